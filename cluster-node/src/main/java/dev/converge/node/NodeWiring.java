@@ -1,0 +1,343 @@
+package dev.converge.node;
+
+import com.typesafe.config.Config;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.node.backup.NodeBackup;
+import dev.converge.node.cluster.ClusterListener;
+import dev.converge.node.cluster.ClusterRuntime;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.entity.Plugins;
+import dev.converge.node.entity.ReadyMadeTypes;
+import dev.converge.node.http.Exposure;
+import dev.converge.node.http.HttpApi;
+import dev.converge.node.lifecycle.DataFolderLock;
+import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.metrics.NodeMetrics;
+import dev.converge.node.metrics.NodeState;
+import dev.converge.node.security.NodeTls;
+import dev.converge.node.store.ReplicatedStore;
+import dev.converge.node.store.StoreLimits;
+import dev.converge.node.tracing.Telemetry;
+import dev.converge.pekko.Entities;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.Housekeeping;
+import dev.converge.pekko.LinkQuestions;
+import dev.converge.pekko.NodeClock;
+import dev.converge.pekko.NodeParts;
+import dev.converge.pekko.ReplicaHome;
+import dev.converge.pekko.Replication;
+import dev.converge.pekko.connection.AddressExchange;
+import dev.converge.pekko.connection.PeerConnections;
+import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.membership.Replicas;
+import dev.converge.pekko.peer.ArteryPeerTransport;
+import dev.converge.pekko.peer.PeerStatus;
+import dev.converge.pekko.peer.PeerTransport;
+import dev.converge.pekko.trace.WriteTraces;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The parts of a node, started in order and connected to each other. {@link ConvergeNode} decides
+ * when they stop.
+ */
+final class NodeWiring {
+  private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
+
+  /** Channels of the connections, the same at all nodes. */
+  private static final int ENTITIES = 0;
+
+  private static final int STORE = 1;
+  private static final Duration WRITE_GRACE = Duration.ofSeconds(4);
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  /** Completes when a part that the node cannot do without has ended. */
+  final CompletableFuture<Throwable> ended = new CompletableFuture<>();
+
+  /** Completes when this incarnation of the replica is over. */
+  final CompletableFuture<Void> over = new CompletableFuture<>();
+
+  final ActorSystem<Void> system;
+  final List<HostedType<?, ?, ?>> hosted;
+  final Entities entities;
+  final ReplicatedStore store;
+  final ClusterRuntime cluster;
+  final Replication replication;
+  final Readiness readiness;
+  private final JournalDatabase database;
+  private final Telemetry telemetry;
+  private final NodeConfig config;
+  private final LongSupplier wallMillis;
+  private final StartedParts parts;
+
+  /**
+   * Starts storage and replication. Each part is added to {@code parts} at once, so that the caller
+   * can undo a start that fails halfway.
+   */
+  NodeWiring(
+      NodeConfig config,
+      Config raw,
+      List<? extends EntityType<?, ?, ?>> ownTypes,
+      LongSupplier wallMillis,
+      StartedParts parts)
+      throws StartupException {
+    this.config = config;
+    this.wallMillis = wallMillis;
+    this.parts = parts;
+    Exposure.check(config);
+    DataFolderLock lock = DataFolderLock.acquire(config.dataDir());
+    parts.add("folder lock", lock::close);
+    telemetry = Telemetry.of(config.name());
+    parts.add("traces", telemetry::close);
+    Incarnations incarnations = new Incarnations(wallMillis);
+    ReplicaHome home = NodeStorage.open(config, incarnations);
+    parts.add("database", home::close);
+    database = home.database();
+    LOG.info("{} starts as replica {}", config.name(), database.self());
+
+    system =
+        ActorSystem.create(Behaviors.empty(), "node", ActorSettings.ofNode(config, raw, database));
+    parts.add(
+        "node system",
+        () -> {
+          system.terminate();
+          StartedParts.await(system.getWhenTerminated());
+        });
+
+    hosted = ReadyMadeTypes.with(config.documents(), Plugins.in(config.entities().plugins()));
+    List<EntityType<?, ?, ?>> types = new ArrayList<>(ownTypes);
+    hosted.forEach(type -> types.add(type.type()));
+    NodeClock clock = new NodeClock(wallMillis);
+    ArteryPeerTransport transport = new ArteryPeerTransport(config.name(), addresses(config));
+    PeerConnections connections =
+        PeerConnections.start(
+            system.classicSystem(), config.name(), ConnectionKeys.settings(raw, config));
+    parts.add("peer connections", connections::close);
+    config.peers().forEach(peer -> connections.expect(peer.name()));
+    replication =
+        new Replication(
+            home,
+            connections.channel(ENTITIES, transport),
+            addresses(config).keySet(),
+            clock,
+            NodeStorage.settings(config));
+    parts.add("replication", replication::close);
+    WriteTraces traces =
+        new WriteTraces(telemetry.api(), config.name(), config.tracing().showsIds());
+    replication.link().follow(traces);
+    LinkQuestions questions = new LinkQuestions(replication.link());
+    entities =
+        Entities.on(
+            system,
+            database,
+            NodeParts.on(database, replication.replicas(), questions, clock).with(traces),
+            types,
+            NodeStorage.entities(config.entities()));
+    parts.add("entities", () -> StartedParts.await(entities.stop()));
+    replication.start(entities.side());
+    CompletableFuture<Throwable> addressesEnded = new CompletableFuture<>();
+    AddressExchange addresses =
+        AddressExchange.start(replication.link(), connections, addressesEnded);
+    parts.add("addresses", addresses::close);
+    Housekeeping housekeeping =
+        Housekeeping.start(
+            replication, entities, config.entities().retention(), config.entities().archive());
+    parts.add("housekeeping", housekeeping::close);
+
+    store =
+        new ReplicatedStore(
+            config.name(),
+            incarnations,
+            clock,
+            config.peers().size() + 1,
+            StoreLimits.DEFAULT.withValues(config.maxValueBytes()),
+            system.executionContext()::execute,
+            NodeStorage.openStore(config),
+            NodeStorage.expiry(config));
+    parts.add("store", store::close);
+    store.connect(
+        connections.channel(STORE, PeerTransport.NONE), () -> members(replication.replicas()));
+    cluster =
+        ClusterRuntime.start(
+            config,
+            ActorSettings.ofCluster(config, raw),
+            List.of(new PeerLinkListener(transport), new StoreListener(store)));
+    parts.add("cluster", cluster::stop);
+    connections.cutWhere(cluster.faults()::isCut);
+    cluster.exchangeConnections(connections.address(), connections::call);
+    cluster.reachableWhere(
+        name -> {
+          PeerStatus status = replication.link().status().get(name);
+          return status != null && status.isUp();
+        });
+
+    readiness =
+        new Readiness(
+            !config.peers().isEmpty(),
+            () -> questions.peers().isEmpty(),
+            store::hasMetPeers,
+            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    List.of(
+            database.ended(),
+            replication.ended(),
+            housekeeping.ended(),
+            addressesEnded,
+            store.ended(),
+            cluster.ended(),
+            system
+                .getWhenTerminated()
+                .thenApply(done -> new IllegalStateException("its actor system has ended")))
+        .forEach(stage -> stage.thenAccept(ended::complete));
+  }
+
+  /**
+   * Opens the node to clients.
+   *
+   * @param takesTraffic the answer of the health check
+   * @param isLeaving tells an orderly stop from a failure or a restart
+   * @param leave begins an orderly stop
+   * @return the steps that precede an orderly stop
+   */
+  Departure serve(BooleanSupplier takesTraffic, BooleanSupplier isLeaving, Runnable leave)
+      throws StartupException {
+    LastRows lastRows =
+        new LastRows(
+            config.name(),
+            () -> database.held().get(database.self()),
+            () -> members(replication.replicas()),
+            () -> replication.link().status());
+    parts.add(
+        "last rows",
+        () -> {
+          if (isLeaving.getAsBoolean()) {
+            lastRows.await();
+            lastRows.report();
+          }
+        });
+    HttpApi http =
+        HttpApi.start(
+            system,
+            config,
+            entities,
+            hosted,
+            store,
+            cluster,
+            Optional.of(replication.replicas()),
+            Optional.of(database),
+            Optional.of(
+                new NodeBackup(
+                    config.name(),
+                    database,
+                    store::export,
+                    replication.replicas()::level,
+                    wallMillis)),
+            new NodeMetrics(() -> state(takesTraffic)),
+            telemetry.api(),
+            takesTraffic,
+            leave);
+    parts.add("HTTP", () -> StartedParts.await(http.stop(StartedParts.STEP_LIMIT.minusSeconds(1))));
+    Introduction introduction = Introduction.start(config, replication.replicas(), ended);
+    parts.add("introduction", introduction::close);
+    replication.over().thenAccept(over::complete);
+    awaitWrites(replication.replicas());
+    return new Departure(config.drainTime(), http, lastRows);
+  }
+
+  /**
+   * A new database asks the peers first whether they expect it, for some seconds. Whoever starts a
+   * node should find it ready for commands; one that has to join takes longer, and says so.
+   */
+  private static void awaitWrites(Replicas replicas) {
+    long end = System.nanoTime() + WRITE_GRACE.toNanos();
+    while (replicas.refusesWrites() != null && System.nanoTime() < end) {
+      LockSupport.parkNanos(POLL.toNanos());
+    }
+  }
+
+  /** For metrics; without the set of replicas if that does not answer soon. */
+  private CompletionStage<NodeState> state(BooleanSupplier takesTraffic) {
+    return replication
+        .replicas()
+        .status()
+        .toCompletableFuture()
+        .orTimeout(StartedParts.STEP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .handle(
+            (replicas, error) ->
+                new NodeState(
+                    database.self(),
+                    takesTraffic.getAsBoolean(),
+                    cluster.view(),
+                    database.held(),
+                    entities.status(),
+                    entities.conflicted().size(),
+                    store.size(),
+                    replication.link().status(),
+                    replication.link().reports(),
+                    Optional.ofNullable(replicas),
+                    config.tls().map(files -> NodeTls.of(files).state())));
+  }
+
+  private static Map<String, String> addresses(NodeConfig config) {
+    Map<String, String> addresses = new HashMap<>();
+    config
+        .peers()
+        .forEach(
+            peer ->
+                addresses.put(
+                    peer.name(), "pekko://" + ClusterRuntime.SYSTEM + "@" + peer.remote()));
+    return addresses;
+  }
+
+  /** The names of the present set of replicas; none while this node belongs to no set. */
+  private static Set<String> members(Replicas replicas) {
+    ReplicaSet set = replicas.set();
+    return set == null
+        ? Set.of()
+        : set.members().stream().map(ReplicaId::name).collect(Collectors.toSet());
+  }
+
+  /** Where no connection stands, peer messages travel over whatever cluster system there is. */
+  private record PeerLinkListener(ArteryPeerTransport transport) implements ClusterListener {
+    @Override
+    public void systemStarted(org.apache.pekko.actor.ActorSystem system) {
+      transport.attach(system);
+    }
+
+    @Override
+    public CompletionStage<Void> systemStopping(org.apache.pekko.actor.ActorSystem system) {
+      transport.detach();
+      return CompletableFuture.completedFuture(null);
+    }
+  }
+
+  /** The store keeps its state itself and spreads it through whatever cluster system there is. */
+  private record StoreListener(ReplicatedStore store) implements ClusterListener {
+    @Override
+    public void systemStarted(org.apache.pekko.actor.ActorSystem system) {
+      store.attach(system);
+    }
+
+    @Override
+    public CompletionStage<Void> systemStopping(org.apache.pekko.actor.ActorSystem system) {
+      return store.detach();
+    }
+  }
+}

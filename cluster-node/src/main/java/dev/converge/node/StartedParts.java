@@ -1,0 +1,54 @@
+package dev.converge.node;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The running parts of a node, which stop in the reverse order of their start. Not thread-safe. */
+final class StartedParts {
+  static final Duration STEP_LIMIT = Duration.ofSeconds(5);
+  private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
+
+  private final String node;
+  private final Deque<Part> parts = new ArrayDeque<>();
+
+  private record Part(String name, Stop stop) {}
+
+  interface Stop {
+    void run() throws InterruptedException, ExecutionException, TimeoutException;
+  }
+
+  StartedParts(String node) {
+    this.node = node;
+  }
+
+  void add(String name, Stop stop) {
+    parts.push(new Part(name, stop));
+  }
+
+  /** Stops all parts, even if some fail to stop. */
+  void stop() {
+    while (!parts.isEmpty()) {
+      Part part = parts.pop();
+      try {
+        part.stop().run();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        LOG.warn("{}: {} was interrupted while it stopped", node, part.name());
+      } catch (ExecutionException | TimeoutException | RuntimeException e) {
+        LOG.warn("{}: {} did not stop as it should: {}", node, part.name(), e.toString());
+      }
+    }
+  }
+
+  static void await(CompletionStage<?> stage)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    stage.toCompletableFuture().get(STEP_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+}
