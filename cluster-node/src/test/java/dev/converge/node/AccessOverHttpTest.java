@@ -262,6 +262,7 @@ class AccessOverHttpTest {
             "GET /",
             "GET /console.js",
             "GET /console.css",
+            "GET /console/{file}",
             "GET /health/live",
             "GET /health/ready",
             "POST /v1/session",

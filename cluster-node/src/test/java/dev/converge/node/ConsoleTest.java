@@ -104,6 +104,16 @@ class ConsoleTest {
         .allMatch(answer -> answer.headers().firstValue("Vary").equals(Optional.of("Accept")));
   }
 
+  @Test
+  void filesAreRevalidatedAndNoPathLeavesTheirFolder() throws Exception {
+    String tag = get("/console/design.css").headers().firstValue("ETag").orElseThrow();
+    assertThat(get("/console/design.css", "If-None-Match", tag).statusCode()).isEqualTo(304);
+    assertThat(get("/console/logo.svg", "If-None-Match", tag).statusCode()).isEqualTo(200);
+    for (String name : List.of("none.js", "..%2Findex.html", "..%2F..%2Fopenapi.txt", "js")) {
+      assertThat(get("/console/" + name).statusCode()).as(name).isEqualTo(404);
+    }
+  }
+
   /** It works on a machine without the internet, and nobody else's code gets into it. */
   @Test
   void thePageLoadsNothingFromElsewhereAndForbidsIt() throws Exception {

@@ -54,7 +54,7 @@ final class Caching {
         : tagged;
   }
 
-  private static boolean isKnown(HttpRequest request, String tag) {
+  static boolean isKnown(HttpRequest request, String tag) {
     Optional<String> known = request.getHeader("If-None-Match").map(HttpHeader::value);
     return known.isPresent()
         && Arrays.stream(known.get().split(",", -1))

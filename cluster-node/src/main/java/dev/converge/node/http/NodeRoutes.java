@@ -56,7 +56,7 @@ final class NodeRoutes {
             "GET",
             "/",
             Access.OPEN,
-            plain(call -> Console.isWanted(call) ? Console.page() : index(router)))
+            plain(call -> Console.isWanted(call) ? Console.page(call) : index(router)))
         .add("GET", "/v1/cluster", Access.READ, plain(this::view))
         .add("GET", "/health/live", Access.OPEN, call -> status("live"))
         .add("GET", "/health/ready", Access.OPEN, call -> ready())

@@ -151,7 +151,9 @@ class HttpContractTest extends HttpContract {
     assertThat(placeholders).as(path).isEqualTo(inPath);
     if (!path.startsWith("/health")) {
       String asked =
-          path.replace("{type}", "counter").replace("{key}", "k").replace("{id}", "described");
+          path.replace("{type}", "counter")
+              .replace("{key}", "k")
+              .replaceAll("\\{\\w+}", "described");
       String body = method.equals("POST") ? "{}" : "";
       Answer refused = one.call(method, asked + "?no-such-parameter=1", body);
       assertThat(refused.status()).as(method + " " + path).isEqualTo(400);
