@@ -33,7 +33,9 @@ class DeviceModulesTest {
             "java.util.stream",
             "java.io", // the exceptions of Jackson
             "java.math",
+            "java.nio",
             "java.nio.charset",
+            "java.util.zip",
             "java.security", // SHA-256
             "com.fasterxml.jackson..",
             "org.jspecify..",

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * @param form 0 for the form of HTTP, else the version of the codec's form
  * @param version for codec bytes: the dots in the state, {replica → number}, written as a token is
  * @param erased why the entity was erased; null unless it was. There is no state then
+ * @param patch the difference to an earlier state, sent in place of the state; see {@link #patched}
+ * @param gone whether the entity no longer meets the conditions of the device's filters. There is
+ *     no state then
  */
 public record EntityState(
     String type,
@@ -25,7 +28,58 @@ public record EntityState(
     @Nullable JsonNode state,
     int form,
     @Nullable String version,
-    @Nullable String erased) {
+    @Nullable String erased,
+    @Nullable StatePatch patch,
+    boolean gone) {
+  /** Creates a whole state, or the notice of an erasure. */
+  public EntityState(
+      String type,
+      String id,
+      String seen,
+      long time,
+      @Nullable JsonNode state,
+      int form,
+      @Nullable String version,
+      @Nullable String erased) {
+    this(type, id, seen, time, state, form, version, erased, null, false);
+  }
+
+  /** Creates the notice that an entity has left the device's filters. */
+  public static EntityState gone(String type, String id, String seen) {
+    return new EntityState(type, id, seen, 0, null, 0, null, null, null, true);
+  }
+
+  /**
+   * Returns this state as a patch against {@code base} if that is below 0.8 of its size, else
+   * whole.
+   */
+  public EntityState against(EntityState base) {
+    if (state == null || base.state == null || base.form != form) {
+      return this;
+    }
+    StatePatch made = StatePatch.between(base.seen, base.state, state, form);
+    long size = FrameCodec.bytes(made.steps()).length + (long) base.seen.length();
+    return size * 10 < FrameCodec.bytes(state).length * 8L
+        ? new EntityState(type, id, seen, time, null, form, version, null, made, false)
+        : this;
+  }
+
+  /**
+   * Returns the whole state that the patch makes of {@code base}; this one if it has no patch.
+   *
+   * @throws IllegalArgumentException if the patch was made against another state
+   */
+  public EntityState patched(EntityState base) {
+    if (patch == null) {
+      return this;
+    }
+    if (base.state == null || base.form != form || !base.seen.equals(patch.base())) {
+      throw new IllegalArgumentException("the patch was made against another state");
+    }
+    return new EntityState(
+        type, id, seen, time, patch.apply(base.state, form), form, version, null);
+  }
+
   /** As HTTP shows it. */
   public static EntityState shown(String type, String id, String seen, long time, JsonNode state) {
     return new EntityState(type, id, seen, time, state, 0, null, null);

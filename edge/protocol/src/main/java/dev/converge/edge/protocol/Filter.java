@@ -1,8 +1,11 @@
 package dev.converge.edge.protocol;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -13,21 +16,48 @@ import org.jspecify.annotations.Nullable;
  * @param ids their ids; none if there is a prefix
  * @param prefix what the ids of all others begin with, the empty text for all of the type; null if
  *     they are named one by one
+ * @param where conditions on the state as HTTP shows it: for each dotted path, the values allowed
+ *     there
  */
-public record Filter(String type, SortedSet<String> ids, @Nullable String prefix) {
+public record Filter(
+    String type,
+    SortedSet<String> ids,
+    @Nullable String prefix,
+    Map<String, List<JsonNode>> where) {
   /** The most ids of all filters of a device together. */
   public static final int MAX_IDS = 10_000;
+
+  /** The most values in the conditions of all filters of a device together. */
+  public static final int MAX_VALUES = 1_000;
 
   /**
    * Copies the ids.
    *
-   * @throws IllegalArgumentException if there are ids and a prefix
+   * @throws IllegalArgumentException if there are ids and a prefix, or a condition has no values or
+   *     others than strings, numbers, booleans and null
    */
   public Filter {
     ids = Collections.unmodifiableSortedSet(new TreeSet<>(ids));
     if (prefix != null && !ids.isEmpty()) {
       throw new IllegalArgumentException("a filter has ids or a prefix, not both");
     }
+    Map<String, List<JsonNode>> conditions = new TreeMap<>();
+    where.forEach(
+        (path, values) -> {
+          if (path.isEmpty()
+              || values.isEmpty()
+              || !values.stream().allMatch(JsonNode::isValueNode)) {
+            throw new IllegalArgumentException(
+                "a condition has a path and a string, number, boolean or null, or a list of those");
+          }
+          conditions.put(path, List.copyOf(values));
+        });
+    where = Collections.unmodifiableMap(conditions);
+  }
+
+  /** Creates a filter without conditions. */
+  public Filter(String type, SortedSet<String> ids, @Nullable String prefix) {
+    this(type, ids, prefix, Map.of());
   }
 
   /** These entities. */
@@ -43,6 +73,28 @@ public record Filter(String type, SortedSet<String> ids, @Nullable String prefix
   /** All entities of a type whose ids begin with {@code prefix}. */
   public static Filter all(String type, String prefix) {
     return new Filter(type, new TreeSet<>(), prefix);
+  }
+
+  /** Narrows the filter to entities whose state has one of {@code values} at a dotted path. */
+  public Filter where(String path, List<JsonNode> values) {
+    Map<String, List<JsonNode>> conditions = new TreeMap<>(where);
+    conditions.put(path, values);
+    return new Filter(type, ids, prefix, conditions);
+  }
+
+  /** Tests a state, as HTTP shows it, against all conditions. A missing field counts as null. */
+  public boolean matches(JsonNode state) {
+    for (Map.Entry<String, List<JsonNode>> condition : where.entrySet()) {
+      JsonNode found = state;
+      for (String field : condition.getKey().split("\\.", -1)) {
+        found = found.path(field);
+      }
+      String text = found.isMissingNode() ? "null" : CanonicalJson.text(found);
+      if (condition.getValue().stream().map(CanonicalJson::text).noneMatch(text::equals)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Whether it names this entity. */

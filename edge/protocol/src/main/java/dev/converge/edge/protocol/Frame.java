@@ -1,11 +1,13 @@
 package dev.converge.edge.protocol;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,7 @@ public sealed interface Frame {
    *     shown, not to be reckoned with
    * @param pending how many writes it has that no gateway has taken
    * @param oldest the age of the oldest of them, in milliseconds
+   * @param can the {@link Capabilities} that the gateway may use towards the device
    */
   record Hello(
       int lowest,
@@ -48,13 +51,34 @@ public sealed interface Frame {
       long now,
       long lastSync,
       int pending,
-      long oldest)
+      long oldest,
+      Set<String> can)
       implements Frame {
     /** Copies the collections. */
     public Hello {
       types = Map.copyOf(types);
       want = List.copyOf(want);
       code = Collections.unmodifiableSortedSet(new TreeSet<>(code));
+      can = Set.copyOf(can);
+    }
+
+    /** Creates the hello of a device without capabilities. */
+    public Hello(
+        int lowest,
+        int highest,
+        String device,
+        String run,
+        String client,
+        Map<String, Integer> types,
+        List<Filter> want,
+        SortedSet<String> code,
+        long now,
+        long lastSync,
+        int pending,
+        long oldest) {
+      this(
+          lowest, highest, device, run, client, types, want, code, now, lastSync, pending, oldest,
+          Set.of());
     }
   }
 
@@ -111,13 +135,51 @@ public sealed interface Frame {
    * @param behind of what it wants, what is sent whatever the checkpoint says, also if nothing was
    *     written there yet: it lacks them, or did not take the state that it was sent
    * @param delay how long the answer may wait for something new, in milliseconds
+   * @param room the bytes of states, before compression, after which the answer ends; 0 leaves that
+   *     to the gateway
    */
-  record Got(long ask, @Nullable String from, List<Filter> behind, long delay) implements Frame {
+  record Got(long ask, @Nullable String from, List<Filter> behind, long delay, int room)
+      implements Frame {
     /** Copies the list. */
     public Got {
       behind = List.copyOf(behind);
     }
+
+    /** Creates a question that leaves the size of the answer to the gateway. */
+    public Got(long ask, @Nullable String from, List<Filter> behind, long delay) {
+      this(ask, from, behind, delay, 0);
+    }
   }
+
+  /**
+   * From the device: joins the room of an entity, updates its state there, or leaves. Answered by
+   * {@link Peers}.
+   *
+   * @param state a small value for the others to see, such as a name and a cursor; null to leave
+   */
+  record Presence(String type, String id, @Nullable JsonNode state) implements Frame {
+    /** The most bytes of a state, as JSON. */
+    public static final int MAX_STATE = 1_024;
+  }
+
+  /** From the gateway: all other members of a room. The list replaces the one before. */
+  record Peers(String type, String id, List<Peer> peers) implements Frame {
+    /** Copies the list. */
+    public Peers {
+      peers = List.copyOf(peers);
+    }
+  }
+
+  /** A member of a room, with the state of its last {@link Presence}. */
+  record Peer(String device, String run, JsonNode state) {}
+
+  /**
+   * From the gateway: back-pressure. The session goes on.
+   *
+   * @param millis the pause before the next {@link Write}
+   * @param items the most writes in that one; 0 for as many as {@link Limits} allow
+   */
+  record Slow(long millis, int items) implements Frame {}
 
   /**
    * From the gateway: the answer to {@link Hello}.
@@ -130,6 +192,7 @@ public sealed interface Frame {
    * @param want what the device gets
    * @param limits what the gateway takes
    * @param remember for how many milliseconds the names of writes count
+   * @param can the {@link Capabilities} of the gateway
    */
   record Welcome(
       int protocol,
@@ -139,12 +202,27 @@ public sealed interface Frame {
       Map<String, Versions> types,
       List<Filter> want,
       Limits limits,
-      long remember)
+      long remember,
+      Set<String> can)
       implements Frame {
     /** Copies the collections. */
     public Welcome {
       types = Map.copyOf(types);
       want = List.copyOf(want);
+      can = Set.copyOf(can);
+    }
+
+    /** Creates the welcome of a gateway without capabilities. */
+    public Welcome(
+        int protocol,
+        String node,
+        String sync,
+        long now,
+        Map<String, Versions> types,
+        List<Filter> want,
+        Limits limits,
+        long remember) {
+      this(protocol, node, sync, now, types, want, limits, remember, Set.of());
     }
   }
 

@@ -28,7 +28,11 @@ final class FrameReader {
               part.number("ask"),
               part.textOrNull("from"),
               filters(part, "behind"),
-              part.number("delay", 0));
+              part.number("delay", 0),
+              part.small("room", 0));
+      case "presence" -> presence(part);
+      case "peers" -> peers(part);
+      case "slow" -> new Frame.Slow(part.number("ms", 0), part.small("items", 0));
       case "welcome" -> welcome(part);
       case "verdicts" -> verdicts(part);
       case "changes" ->
@@ -72,7 +76,24 @@ final class FrameReader {
         part.number("now"),
         part.number("lastSync", 0),
         part.small("pending", 0),
-        part.number("oldest", 0));
+        part.number("oldest", 0),
+        new TreeSet<>(part.texts("can")));
+  }
+
+  private static Frame presence(Part part) {
+    JsonNode state = part.has("state") ? part.any("state") : null;
+    if (state != null && FrameCodec.bytes(state).length > Frame.Presence.MAX_STATE) {
+      throw part.tooLarge("state", Frame.Presence.MAX_STATE + " bytes");
+    }
+    return new Frame.Presence(part.text("t"), part.text("k"), state);
+  }
+
+  private static Frame peers(Part part) {
+    List<Frame.Peer> peers = new ArrayList<>();
+    for (Part one : part.parts("peers")) {
+      peers.add(new Frame.Peer(one.text("device"), one.text("run"), one.any("state")));
+    }
+    return new Frame.Peers(part.text("t"), part.text("k"), peers);
   }
 
   private static Frame write(Part part, Limits limits) {
@@ -140,7 +161,8 @@ final class FrameReader {
                     is.small("items", Limits.DEFAULT.items()),
                     is.small("item", Limits.DEFAULT.item()),
                     is.small("message", Limits.DEFAULT.message()))),
-        part.number("remember"));
+        part.number("remember"),
+        new TreeSet<>(part.texts("can")));
   }
 
   private static Frame verdicts(Part part) {
@@ -182,9 +204,11 @@ final class FrameReader {
             part.anyOrNull("state"),
             part.small("form", 0),
             part.textOrNull("version"),
-            part.textOrNull("erased"));
-    if (state.state() == null && state.erased() == null) {
-      throw part.wrong("state", "there, unless the entity was erased");
+            part.textOrNull("erased"),
+            part.has("patch") ? new StatePatch(part.text("base"), part.any("patch")) : null,
+            part.flag("gone"));
+    if (state.state() == null && state.erased() == null && state.patch() == null && !state.gone()) {
+      throw part.wrong("state", "there, unless there is 'patch', 'gone' or 'erased'");
     }
     return state;
   }
@@ -209,6 +233,7 @@ final class FrameReader {
   private static List<Filter> filters(Part part, String field) {
     List<Filter> filters = new ArrayList<>();
     int ids = 0;
+    int values = 0;
     for (Part one : part.parts(field)) {
       String type = one.text("type");
       String prefix = one.textOrNull("prefix");
@@ -219,7 +244,19 @@ final class FrameReader {
       if (ids > Filter.MAX_IDS) {
         throw part.tooLarge(field, Filter.MAX_IDS + " ids");
       }
-      filters.add(filter);
+      Map<String, List<JsonNode>> where = new TreeMap<>();
+      for (Map.Entry<String, JsonNode> condition : one.entries("where").properties()) {
+        List<JsonNode> allowed =
+            condition.getValue().isArray()
+                ? one.part("where").list(condition.getKey())
+                : List.of(condition.getValue());
+        where.put(condition.getKey(), allowed);
+        values += allowed.size();
+      }
+      if (values > Filter.MAX_VALUES) {
+        throw part.tooLarge(field, Filter.MAX_VALUES + " values in conditions");
+      }
+      filters.add(one.checked("where", where, all -> new Filter(type, filter.ids(), prefix, all)));
     }
     return filters;
   }

@@ -7,7 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Frames as JSON. What has its usual value is left out. */
@@ -27,7 +29,14 @@ final class FrameWriter {
     } else if (frame instanceof Frame.Got got) {
       ObjectNode node = text(named("got").put("ask", got.ask()), "from", got.from());
       filters(node, "behind", got.behind());
-      return number(node, "delay", got.delay());
+      return number(number(node, "delay", got.delay()), "room", got.room());
+    } else if (frame instanceof Frame.Presence presence) {
+      ObjectNode node = named("presence").put("t", presence.type()).put("k", presence.id());
+      return presence.state() == null ? node : node.set("state", presence.state());
+    } else if (frame instanceof Frame.Peers peers) {
+      return peers(peers);
+    } else if (frame instanceof Frame.Slow slow) {
+      return number(number(named("slow"), "ms", slow.millis()), "items", slow.items());
     } else if (frame instanceof Frame.Welcome welcome) {
       return welcome(welcome);
     } else if (frame instanceof Frame.Verdicts verdicts) {
@@ -67,7 +76,26 @@ final class FrameWriter {
     node.put("now", hello.now());
     number(node, "lastSync", hello.lastSync());
     number(node, "pending", hello.pending());
-    return number(node, "oldest", hello.oldest());
+    return capabilities(number(node, "oldest", hello.oldest()), hello.can());
+  }
+
+  private static ObjectNode capabilities(ObjectNode node, Set<String> can) {
+    if (!can.isEmpty()) {
+      new TreeSet<>(can).forEach(node.putArray("can")::add);
+    }
+    return node;
+  }
+
+  private static ObjectNode peers(Frame.Peers peers) {
+    ObjectNode node = named("peers").put("t", peers.type()).put("k", peers.id());
+    ArrayNode all = node.putArray("peers");
+    for (Frame.Peer peer : peers.peers()) {
+      all.addObject()
+          .put("device", peer.device())
+          .put("run", peer.run())
+          .set("state", peer.state());
+    }
+    return node;
   }
 
   private static ObjectNode write(Frame.Write write) {
@@ -107,7 +135,7 @@ final class FrameWriter {
         .put("items", limits.items())
         .put("item", limits.item())
         .put("message", limits.message());
-    return node.put("remember", welcome.remember());
+    return capabilities(node.put("remember", welcome.remember()), welcome.can());
   }
 
   private static ObjectNode verdicts(Frame.Verdicts verdicts) {
@@ -139,6 +167,12 @@ final class FrameWriter {
     if (item.state() != null) {
       node.set("state", item.state());
     }
+    if (item.patch() != null) {
+      node.put("base", item.patch().base()).set("patch", item.patch().steps());
+    }
+    if (item.gone()) {
+      node.put("gone", true);
+    }
     number(node, "form", item.form());
     text(node, "version", item.version());
     return text(node, "erased", item.erased());
@@ -161,6 +195,14 @@ final class FrameWriter {
         } else {
           one.put("prefix", filter.prefix());
         }
+        filter
+            .where()
+            .forEach(
+                (path, values) ->
+                    one.withObjectProperty("where")
+                        .set(
+                            path,
+                            values.size() == 1 ? values.get(0) : one.arrayNode().addAll(values)));
       }
     }
   }

@@ -1,0 +1,24 @@
+package dev.converge.edge.protocol;
+
+/** Optional parts of the protocol, as {@code hello.can} and {@code welcome.can} name them. */
+public final class Capabilities {
+  /** Either side reads compressed messages, see {@link Compression}. */
+  public static final String GZIP = "gzip";
+
+  /** The device applies a {@link StatePatch}; the gateway makes them. */
+  public static final String PATCH = "patch";
+
+  /** The gateway evaluates {@link Filter#where()}. */
+  public static final String WHERE = "where";
+
+  /** The gateway has rooms, see {@link Frame.Presence}. */
+  public static final String PRESENCE = "presence";
+
+  /** The gateway takes WebSockets with the subprotocol {@link #SUBPROTOCOL}. */
+  public static final String WEBSOCKET = "websocket";
+
+  /** The name of this protocol in {@code Sec-WebSocket-Protocol}. */
+  public static final String SUBPROTOCOL = "converge-sync.1";
+
+  private Capabilities() {}
+}

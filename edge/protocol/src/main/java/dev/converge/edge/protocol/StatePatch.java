@@ -1,0 +1,46 @@
+package dev.converge.edge.protocol;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.util.Base64;
+
+/**
+ * The difference between two states of an entity. Made by {@link EntityState#against}, applied by
+ * {@link EntityState#patched}.
+ *
+ * @param base the token of the state to which the steps apply
+ * @param steps a JSON array, as {@code docs/sync-protocol.md} describes it
+ */
+public record StatePatch(String base, JsonNode steps) {
+  static StatePatch between(String base, JsonNode before, JsonNode after, int form) {
+    return new StatePatch(
+        base,
+        form == 0
+            ? JsonDiff.between(before, after)
+            : ByteDiff.between(bytes(before), bytes(after)));
+  }
+
+  JsonNode apply(JsonNode before, int form) {
+    require(steps.isArray());
+    return form == 0
+        ? JsonDiff.apply(before, steps)
+        : TextNode.valueOf(
+            Base64.getEncoder().encodeToString(ByteDiff.apply(bytes(before), steps)));
+  }
+
+  static byte[] bytes(JsonNode base64) {
+    return Base64.getDecoder().decode(base64.asText());
+  }
+
+  /** Reads a whole number from 0 to {@code max}. */
+  static int index(JsonNode number, int max) {
+    require(number.isInt() && number.intValue() >= 0 && number.intValue() <= max);
+    return number.intValue();
+  }
+
+  static void require(boolean fits) {
+    if (!fits) {
+      throw new IllegalArgumentException("the patch does not fit its base");
+    }
+  }
+}
