@@ -17,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,12 +25,18 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Two devices under each {@link Fault}. {@code -Dconverge.device.rates=1,5,20,50} and {@code
  * -Dconverge.device.seeds=10} are the whole table. What was run is kept in the file {@code
- * -Dconverge.device.results}, and is not run again.
+ * -Dconverge.device.results}, and is not run again. {@code -Dconverge.device.faults=loss} picks
+ * faults by a pattern.
  */
 class DeviceFaultsTest {
   private static final List<String> NODES = List.of("node-1", "node-2", "node-3");
   private static final String RATES = System.getProperty("converge.device.rates", "20");
   private static final int SEEDS = Integer.getInteger("converge.device.seeds", 1);
+
+  private static final List<Fault> FAULTS =
+      Stream.of(Fault.values())
+          .filter(fault -> fault.word().matches(System.getProperty("converge.device.faults", ".*")))
+          .toList();
 
   /** Runs mostly wait, and each has a network of its own to the one cluster. */
   private static final int AT_ONCE = Integer.getInteger("converge.device.together", 5);
@@ -87,7 +94,7 @@ class DeviceFaultsTest {
   private static List<Run> table() {
     List<Run> all = new ArrayList<>();
     for (long seed = 1; seed <= SEEDS; seed++) {
-      for (Fault fault : Fault.values()) {
+      for (Fault fault : FAULTS) {
         for (String percent : RATES.split(",")) {
           all.add(new Run(fault, Integer.parseInt(percent), seed));
         }

@@ -3,9 +3,11 @@ package dev.converge.multinode.device;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.converge.edge.client.EdgeClient;
+import dev.converge.edge.client.EdgeEntity;
 import dev.converge.edge.client.QueueStatistics;
 import dev.converge.multinode.MultiNode;
 import dev.converge.multinode.suite.JsonHttp;
+import dev.converge.pekko.SessionToken;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -115,6 +117,24 @@ final class DeviceRun {
       doubled += quantity.asInt() > 1 ? 1 : 0;
     }
     int differ = differ(devices);
+    if (differ > 0) {
+      System.out.println(cart + " at the first node: " + items);
+      for (EdgeClient device : devices) {
+        EdgeEntity shown = device.entity("cart", cart);
+        System.out.println(
+            cart
+                + " at "
+                + device.device()
+                + ": "
+                + shown.view()
+                + " "
+                + SessionToken.parse(shown.token())
+                + " "
+                + device.queue().statistics()
+                + " "
+                + device.queue().export());
+      }
+    }
     devices.forEach(EdgeClient::close);
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
     return new Outcome(lost, doubled, !isDone, differ, millis);
@@ -138,7 +158,7 @@ final class DeviceRun {
       if (System.nanoTime() > end) {
         return false;
       }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
     }
     return true;
   }

@@ -275,7 +275,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     // Before events that the answers speak of leave memory.
     commit.answer();
     if (!stopping && wanted != null && !loading) {
-      loadTail(wanted);
+      loadTail(present.needs(wanted));
     }
     if (!stopping) {
       if (commit.hasLooks() || waitsForFrontier) {
@@ -352,7 +352,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
       TailWanted wanted = present.take(rows);
       heldRows = wanted == null ? List.of() : rows;
       if (wanted != null) {
-        loadTail(wanted);
+        loadTail(present.needs(wanted));
       }
       return wanted == null;
     } catch (UnreadableException e) {
@@ -418,7 +418,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     }
   }
 
-  private void loadTail(TailWanted wanted) {
+  private void loadTail(List<TailWanted> wanted) {
     read(() -> new EntityMsg.TailRead(archive.tail(wanted)));
   }
 
@@ -434,7 +434,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
       present.memory().restore(tail.start(), tail.rows());
       checkpointing.restored();
     } catch (TailNeededException e) {
-      loadTail(new TailWanted(e.needed(), null));
+      loadTail(present.needs(new TailWanted(e.needed(), null)));
       return this;
     } catch (UnreadableException e) {
       return stop(reason(e));
@@ -447,6 +447,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
 
   /** The journal no longer has what is wanted. */
   private void withoutTail(LiveEntity<C, E, S> present, IllegalArgumentException why) {
+    present.dropNeeds();
     if (!heldRows.isEmpty()) {
       LOG.error(
           "an event of {} follows what is long gone from the journal ({}); it is folded with what"

@@ -193,11 +193,11 @@ final class EntityStorage<S, E> {
     return rows.isEmpty() ? before : rows.get(rows.size() - 1).position();
   }
 
-  /** What brings back into memory what is wanted. */
-  Tail<S, E> tail(TailWanted wanted) {
+  /** Reads the newest checkpoint that meets all of these needs, and the rows behind it. */
+  Tail<S, E> tail(List<TailWanted> wanted) {
     for (StoredCheckpoint stored : checkpoints.checkpoints(key)) {
       EntityCheckpoint<S, E> start = usable(stored);
-      if (start != null && wanted.isMetBy(start)) {
+      if (start != null && wanted.stream().allMatch(need -> need.isMetBy(start))) {
         return new Tail<>(start, rows(start.position()));
       }
     }

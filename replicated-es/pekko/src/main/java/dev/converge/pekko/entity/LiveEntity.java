@@ -36,9 +36,11 @@ import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LoggedEvent;
 import io.opentelemetry.api.trace.Span;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +63,9 @@ final class LiveEntity<C, E, S> {
   private final EntityMemory<S, E> memory;
   private final HybridClock clock;
   private final IntSupplier level;
+
+  /** The needs for older events since events last left memory. */
+  private final Set<TailWanted> needs = new HashSet<>();
 
   /** What is known to be final. */
   private HybridTimestamp finalTime = HybridTimestamp.ZERO;
@@ -90,6 +95,22 @@ final class LiveEntity<C, E, S> {
 
   EntityMemory<S, E> memory() {
     return memory;
+  }
+
+  /**
+   * Adds a need for older events, and returns all that a checkpoint has to meet. Checkpoints are
+   * not ordered by what they serve: of two authors who never saw each other, each may be served by
+   * one that fails the other. A search for the latest need alone would alternate between those for
+   * ever.
+   */
+  List<TailWanted> needs(TailWanted wanted) {
+    needs.add(wanted);
+    return List.copyOf(needs);
+  }
+
+  /** Forgets needs that the journal cannot meet, so that they do not fail later ones. */
+  void dropNeeds() {
+    needs.clear();
   }
 
   /** What a command comes with; see {@link dev.converge.pekko.RunOptions}, and its span. */
@@ -329,6 +350,7 @@ final class LiveEntity<C, E, S> {
    * @return the events that became final
    */
   List<Folded<E>> advance(Frontier frontier, long ownHold) {
+    needs.clear();
     List<Folded<E>> finals = memory.advance(frontier, ownHold);
     knows(frontier);
     settledTime = finalTime;

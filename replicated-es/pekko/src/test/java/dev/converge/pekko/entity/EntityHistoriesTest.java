@@ -3,6 +3,7 @@ package dev.converge.pekko.entity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.OriginId;
 import dev.converge.pekko.Board;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.OpenConflict;
@@ -49,6 +50,35 @@ class EntityHistoriesTest {
       assertThat(conflicts).isGreaterThan(SEEDS / 10);
       assertThat(marks).isGreaterThan(SEEDS);
       assertThat(numbersAlone).isGreaterThan(SEEDS);
+    }
+  }
+
+  @Test
+  void authors_who_never_see_each_other_do_not_keep_an_entity_searching_for_a_checkpoint() {
+    for (long seed = 0; seed < 20; seed++) {
+      Random random = new Random(seed);
+      AtomicLong wall = new AtomicLong(1_000);
+      List<HistoryNode> nodes =
+          List.of(
+              new HistoryNode("n1", wall::incrementAndGet),
+              new HistoryNode("n2", wall::incrementAndGet));
+      List<List<OriginId>> authors = List.of(new ArrayList<>(), new ArrayList<>());
+      for (int step = 0; step < 24; step++) {
+        List<OriginId> own = authors.get(random.nextInt(2));
+        OriginId name = new OriginId("r" + step);
+        nodes
+            .get(random.nextInt(2))
+            .blind(name, own, new Board.Command("a", List.of("t" + step)), random);
+        own.add(name);
+        spread(nodes, random);
+        nodes.get(random.nextInt(2)).promise();
+        for (HistoryNode node : nodes) {
+          nodes.forEach(other -> node.receive(other, random));
+          node.advance(nodes);
+          node.checkpoint();
+        }
+      }
+      nodes.forEach(HistoryNode::check);
     }
   }
 

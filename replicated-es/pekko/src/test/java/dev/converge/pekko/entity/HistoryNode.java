@@ -92,6 +92,13 @@ final class HistoryNode {
     write(() -> live.run(command, new LiveEntity.Request(request, all, 1L)), random);
   }
 
+  /** Runs a command of an author who has seen nothing but the own earlier requests. */
+  void blind(OriginId name, List<OriginId> own, Board.Command command, Random random) {
+    LiveEntity.Request request =
+        new LiveEntity.Request(name, VersionVector.empty(), null, own, null, null, null);
+    write(() -> live.run(command, request), random);
+  }
+
   /** A device sends its writes, be it once more. */
   void writesOfDevice(Board.Command command, Random random) {
     for (int number = 1; number <= 9; number++) {
@@ -182,9 +189,9 @@ final class HistoryNode {
   }
 
   private void restore(TailWanted first) {
-    tailsRead++;
     for (TailWanted wanted = first; wanted != null; ) {
-      EntityStorage.Tail<Board.State, Board.Event> tail = archive.tail(wanted);
+      assertThat(++tailsRead).as("the search for a checkpoint ends").isLessThan(2_000);
+      EntityStorage.Tail<Board.State, Board.Event> tail = archive.tail(live.needs(wanted));
       try {
         live.memory().restore(tail.start(), tail.rows());
         wanted = null;
