@@ -414,6 +414,7 @@ final class Admission {
     if (!(cause instanceof EntityUnavailableException)) {
       LOG.warn("a device's command to {} '{}' failed", item.type(), item.id(), cause);
     }
-    return Verdict.waits(item.name(), why, SOON);
+    // A commit that took too long may still succeed.
+    return new Verdict(item.name(), Verdict.Is.WAIT, null, Verdict.UNDECIDED, why, null, SOON);
   }
 }

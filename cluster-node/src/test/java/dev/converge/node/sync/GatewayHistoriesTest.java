@@ -128,6 +128,7 @@ class GatewayHistoriesTest {
     }
 
     private Gateway gateway(SimulatedNode node) {
+      node.commitIsSlow = () -> happens(trouble / 2);
       return new Gateway(
           node.name(),
           node,

@@ -87,7 +87,11 @@ final class SimulatedEntity implements EntityRef<Tag, Tag, List<String>> {
     if (late > 0) {
       throw new CommandTooLateException(late);
     }
-    return answer(List.of(node.mint(key, command, request, context)));
+    Dot written = node.mint(key, command, request, context);
+    if (node.commitIsSlow.getAsBoolean()) {
+      throw new EntityUnavailableException("there is no answer within 3000 ms", null);
+    }
+    return answer(List.of(written));
   }
 
   private void requireHere(SessionToken seen) {

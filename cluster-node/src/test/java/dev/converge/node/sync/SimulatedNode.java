@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -37,6 +38,9 @@ final class SimulatedNode implements NodeSide {
   record Row(ReplicaId origin, long lsn, String key, ReplicatedEvent<Tag> event) {}
 
   private record Wait(VersionVector rows, CompletableFuture<Void> done) {}
+
+  /** Decides whether a command is committed only after its caller has given up. */
+  BooleanSupplier commitIsSlow = () -> false;
 
   private final ReplicaId id;
   private final LongSupplier time;

@@ -23,6 +23,9 @@ public record Verdict(
     @Nullable String why,
     @Nullable String conflict,
     long after) {
+  /** The rule of a {@link Is#WAIT} after which the gateway may still commit the write. */
+  public static final String UNDECIDED = "undecided";
+
   /** Kinds of verdicts. */
   public enum Is {
     /** An event has come of it, and is stored at the gateway. */

@@ -42,7 +42,10 @@ final class Applier {
       case NONE -> turn.put(write.ledToNothing());
       case REFUSED -> turn.put(write.left(Status.REFUSED, verdict.rule(), verdict.why()));
       case RENAMED -> turn.put(write.renamed(new WriteName(turn.self.run(), turn.nextNumber++)));
-      case WAIT -> turn.put(write.notTaken(tried).later(later, write.tries(), verdict.why()));
+      case WAIT -> {
+        Queued waiting = Verdict.UNDECIDED.equals(verdict.rule()) ? write : write.notTaken(tried);
+        turn.put(waiting.later(later, write.tries(), verdict.why()));
+      }
       case AGAIN -> again(turn, write.notTaken(tried), verdict, later);
     }
   }
