@@ -111,8 +111,10 @@ final class ConfigFile {
               ReadLevel.eventual(Duration.ofMillis(time(type, "maxStaleness", 60_000)));
           default -> ReadLevel.session();
         };
+    WritePolicy write =
+        new WritePolicy(type.oneOf("write", "local", "majority").equals("majority"));
     type.end();
-    return config.read(name, read);
+    return config.read(name, read).write(name, write);
   }
 
   private static int number(Fields fields, String field, int usual) {

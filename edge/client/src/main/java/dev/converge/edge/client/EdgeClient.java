@@ -38,8 +38,10 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,21 +72,21 @@ public final class EdgeClient implements AutoCloseable {
   private final Loop loop;
   private final Shown shown;
   private final Map<String, ReadLevel> levels;
+  private final Map<String, WritePolicy> policies;
   private final @Nullable Damage damage;
 
-  private EdgeClient(
-      EdgeConfig config, DeviceStore store, Transport transport, @Nullable Damage damage) {
+  EdgeClient(EdgeConfig config, DeviceStore store, Transport transport, @Nullable Damage damage) {
     this.damage = damage;
     this.levels = config.levels();
+    this.policies = config.writes();
     Map<String, Integer> schemas = new HashMap<>();
     for (HostedType<?, ?, ?> type : config.types()) {
       EngineView<?, ?, ?> view = new EngineView<>(type);
       types.put(type.type().name(), view);
       schemas.put(type.type().name(), view.schema());
     }
-    Self self =
-        new Self(
-            store.load().device(), name(), config.client(), schemas, new TreeSet<>(types.keySet()));
+    Function<String, Self> self =
+        device -> new Self(device, name(), config.client(), schemas, new TreeSet<>(types.keySet()));
     this.loop = new Loop(config.settings(), self, store, transport, this::hear);
     this.shown = new Shown(loop);
   }
@@ -192,6 +194,50 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
+   * Selects among the entities that are here, also offline. Reads each within the query's prefix.
+   */
+  public List<Query.Row> query(Query query) {
+    type(query.area().type());
+    DeviceState state = loop.state();
+    List<EntityName> names = new ArrayList<>();
+    state
+        .entities()
+        .forEach(
+            (name, known) -> {
+              if (query.area().has(name) && state.exists(name)) {
+                names.add(name);
+              }
+            });
+    return query.run(names, this::view);
+  }
+
+  /**
+   * Calls with the rows of a query, now and after changes within its prefix, on a thread of the
+   * client's, until the result is run.
+   */
+  public Runnable watchQuery(Query query, Consumer<List<Query.Row>> watcher) {
+    type(query.area().type());
+    AtomicBoolean isDue = new AtomicBoolean(true);
+    Runnable refresh =
+        () -> {
+          isDue.set(false);
+          watcher.accept(query(query));
+        };
+    // One run for all the changes of a message.
+    Runnable stop =
+        listen(
+            news -> {
+              if (news instanceof News.Changed changed
+                  && query.area().has(changed.entity())
+                  && !isDue.getAndSet(true)) {
+                loop.afterNews(refresh);
+              }
+            });
+    loop.afterNews(refresh);
+    return stop;
+  }
+
+  /**
    * What was wrong with the device's data when this was opened: then a new database has what could
    * be read of the writes, and states come again by themselves.
    */
@@ -206,6 +252,10 @@ public final class EdgeClient implements AutoCloseable {
           "this device does not know the entity type '" + name + "'; it knows " + types.keySet());
     }
     return view;
+  }
+
+  WritePolicy policy(EntityName name) {
+    return policies.getOrDefault(name.type(), WritePolicy.DEFAULT);
   }
 
   Written write(EntityName name, JsonNode command) {
@@ -302,8 +352,10 @@ public final class EdgeClient implements AutoCloseable {
   private void hear(News news) {
     if (news instanceof News.Moved moved && moved.write().status() != Status.PENDING) {
       Queued write = moved.write();
-      CompletableFuture<QueuedWrite> verdict =
-          write.status() == Status.SENDING ? null : verdicts.remove(write.seq());
+      boolean isEarly =
+          write.status() == Status.SENDING
+              || (write.status() == Status.APPLIED && policy(write.entity()).awaitsMajority());
+      CompletableFuture<QueuedWrite> verdict = isEarly ? null : verdicts.remove(write.seq());
       if (verdict != null) {
         verdict.complete(QueuedWrite.of(write, loop.command(write.seq())));
       }

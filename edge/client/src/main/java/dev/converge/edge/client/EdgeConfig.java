@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *     ReadLevel#session} for all others
  * @param client the name and version of the program, for logs
  * @param settings times and sizes
+ * @param writes by type, how writes are treated; {@link WritePolicy#DEFAULT} for all others
  */
 public record EdgeConfig(
     @Nullable File folder,
@@ -40,12 +42,40 @@ public record EdgeConfig(
     List<HostedType<?, ?, ?>> types,
     Map<String, ReadLevel> levels,
     String client,
-    Settings settings) {
+    Settings settings,
+    Map<String, WritePolicy> writes) {
   /** Copies the collections. */
   public EdgeConfig {
     levels = Map.copyOf(levels);
+    writes = Map.copyOf(writes);
     gateways = List.copyOf(gateways);
     types = List.copyOf(types);
+  }
+
+  /** With the default policy for all writes. */
+  public EdgeConfig(
+      @Nullable File folder,
+      @Nullable String device,
+      List<String> gateways,
+      @Nullable String credential,
+      @Nullable File authorities,
+      boolean survivesPowerLoss,
+      List<HostedType<?, ?, ?>> types,
+      Map<String, ReadLevel> levels,
+      String client,
+      Settings settings) {
+    this(
+        folder,
+        device,
+        gateways,
+        credential,
+        authorities,
+        survivesPowerLoss,
+        types,
+        levels,
+        client,
+        settings,
+        Map.of());
   }
 
   /** With the authorities of the JVM. */
@@ -98,47 +128,27 @@ public record EdgeConfig(
 
   /** With these nodes, each of which will do. */
   public EdgeConfig gateway(String... addresses) {
-    return with(
-        device,
-        List.of(addresses),
-        credential,
-        authorities,
-        survivesPowerLoss,
-        types,
-        levels,
-        client,
-        settings);
+    return with(next -> next.gateways = List.of(addresses));
   }
 
   /** With a name of the device. */
   public EdgeConfig device(String name) {
-    return with(
-        name,
-        gateways,
-        credential,
-        authorities,
-        survivesPowerLoss,
-        types,
-        levels,
-        client,
-        settings);
+    return with(next -> next.device = name);
   }
 
   /** With a bearer token. */
   public EdgeConfig credential(String token) {
-    return with(
-        device, gateways, token, authorities, survivesPowerLoss, types, levels, client, settings);
+    return with(next -> next.credential = token);
   }
 
   /** Takes certificates of the authorities in that PEM file, and no others. */
   public EdgeConfig trust(File pem) {
-    return with(
-        device, gateways, credential, pem, survivesPowerLoss, types, levels, client, settings);
+    return with(next -> next.authorities = pem);
   }
 
   /** With writes that survive a loss of power, and take longer. */
   public EdgeConfig survivingPowerLoss() {
-    return with(device, gateways, credential, authorities, true, types, levels, client, settings);
+    return with(next -> next.survivesPowerLoss = true);
   }
 
   /** With a type of documents that the cluster has by this name. */
@@ -155,55 +165,52 @@ public record EdgeConfig(
 
   /** With one more type. */
   public EdgeConfig type(HostedType<?, ?, ?> more) {
-    List<HostedType<?, ?, ?>> all = new ArrayList<>(types);
-    all.add(more);
-    return with(
-        device,
-        gateways,
-        credential,
-        authorities,
-        survivesPowerLoss,
-        all,
-        levels,
-        client,
-        settings);
+    return with(next -> next.types.add(more));
   }
 
   /** With how new a value of a type has to be where a read does not say. */
   public EdgeConfig read(String type, ReadLevel level) {
-    Map<String, ReadLevel> all = new HashMap<>(levels);
-    all.put(type, level);
-    return with(
-        device, gateways, credential, authorities, survivesPowerLoss, types, all, client, settings);
+    return with(next -> next.levels.put(type, level));
+  }
+
+  /** With a policy for the writes to a type. */
+  public EdgeConfig write(String type, WritePolicy policy) {
+    return with(next -> next.writes.put(type, policy));
   }
 
   /** With other times and sizes. */
   public EdgeConfig settings(Settings other) {
-    return with(
-        device, gateways, credential, authorities, survivesPowerLoss, types, levels, client, other);
+    return with(next -> next.settings = other);
   }
 
-  private EdgeConfig with(
-      @Nullable String newDevice,
-      List<String> newGateways,
-      @Nullable String newCredential,
-      @Nullable File newAuthorities,
-      boolean newSurvivesPowerLoss,
-      List<HostedType<?, ?, ?>> newTypes,
-      Map<String, ReadLevel> newLevels,
-      String newClient,
-      Settings newSettings) {
+  private EdgeConfig with(Consumer<Draft> change) {
+    Draft next = new Draft();
+    change.accept(next);
     return new EdgeConfig(
         folder,
-        newDevice,
-        newGateways,
-        newCredential,
-        newAuthorities,
-        newSurvivesPowerLoss,
-        newTypes,
-        newLevels,
-        newClient,
-        newSettings);
+        next.device,
+        next.gateways,
+        next.credential,
+        next.authorities,
+        next.survivesPowerLoss,
+        next.types,
+        next.levels,
+        client,
+        next.settings,
+        next.writes);
+  }
+
+  /** A mutable copy of this configuration. */
+  private final class Draft {
+    @Nullable String device = device();
+    List<String> gateways = gateways();
+    @Nullable String credential = credential();
+    @Nullable File authorities = authorities();
+    boolean survivesPowerLoss = survivesPowerLoss();
+    Settings settings = settings();
+    final List<HostedType<?, ?, ?>> types = new ArrayList<>(types());
+    final Map<String, ReadLevel> levels = new HashMap<>(levels());
+    final Map<String, WritePolicy> writes = new HashMap<>(writes());
   }
 
   /** Without the credential. */

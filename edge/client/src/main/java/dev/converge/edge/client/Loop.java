@@ -1,6 +1,7 @@
 package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.core.Contents;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.DeviceSync;
 import dev.converge.edge.client.core.Effect;
@@ -25,6 +26,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +40,10 @@ final class Loop implements Transport.Listener, AutoCloseable {
   private static final long NANOS = 1_000_000;
 
   private final Settings settings;
-  private final Self self;
+
+  /** Makes a new run of a device. Each load needs one, as it numbers writes from 1 again. */
+  private final Function<String, Self> self;
+
   private final DeviceStore store;
   private final Transport transport;
   private final Consumer<News> listener;
@@ -51,7 +56,7 @@ final class Loop implements Transport.Listener, AutoCloseable {
 
   Loop(
       Settings settings,
-      Self self,
+      Function<String, Self> self,
       DeviceStore store,
       Transport transport,
       Consumer<News> listener) {
@@ -79,7 +84,8 @@ final class Loop implements Transport.Listener, AutoCloseable {
 
   private DeviceState load() {
     int gateway = ThreadLocalRandom.current().nextInt(1 << 20);
-    return DeviceState.of(settings, self, store.load(), gateway, now());
+    Contents contents = store.load();
+    return DeviceState.of(settings, self.apply(contents.device()), contents, gateway, now());
   }
 
   Moment now() {

@@ -6,17 +6,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Status;
+import dev.converge.edge.client.store.DeviceStore;
+import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.client.store.StoreException;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -152,6 +157,58 @@ class EdgeClientTest {
       assertThatThrownBy(phone::sync).hasMessageContaining("PAUSED");
       phone.resume();
       assertThat(sync(phone).error()).isNull();
+    }
+  }
+
+  @Test
+  void the_verdict_of_a_majority_write_waits_until_it_is_safe() throws Exception {
+    ScriptedGateway gateway = new ScriptedGateway(EdgeClientTest::applied);
+    EdgeConfig config =
+        EdgeConfig.in(folder.toFile())
+            .documents("note")
+            .documents("bill")
+            .write("bill", WritePolicy.DEFAULT.majority());
+    try (EdgeClient phone = EdgeClient.open(config, gateway)) {
+      Written bill = phone.document("bill", "b").patch(Map.of("sum", 7));
+      Written note = phone.document("note", "n").patch(Map.of("title", "tea"));
+      note.verdict().get(SECONDS, TimeUnit.SECONDS);
+      sync(phone);
+      assertThat(bill.verdict()).isNotDone();
+      gateway.safe = List.of(WriteName.parse(phone.queue().all().get(0).name()));
+      sync(phone);
+      sync(phone); // the first may have been under way
+      assertThat(bill.verdict().get(SECONDS, TimeUnit.SECONDS).status()).isEqualTo(Status.SAFE);
+    }
+  }
+
+  @Test
+  void no_name_is_used_twice_after_the_disk_has_failed() {
+    MemoryStore memory = new MemoryStore("phone");
+    AtomicBoolean isFull = new AtomicBoolean();
+    DeviceStore disk =
+        (DeviceStore)
+            java.lang.reflect.Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {DeviceStore.class},
+                (proxy, method, arguments) -> {
+                  if (method.getName().equals("save") && isFull.getAndSet(false)) {
+                    throw new StoreException("full", null);
+                  }
+                  return method.invoke(memory, arguments);
+                });
+    ScriptedGateway nobody = new ScriptedGateway(EdgeClientTest::applied);
+    nobody.isThere = false;
+    try (EdgeClient phone = new EdgeClient(EdgeConfig.in(folder.toFile()), disk, nobody, null)) {
+      JsonNode increment = Json.object().put("command", "increment");
+      EdgeEntity counter = phone.entity("counter", "c");
+      counter.write(increment);
+      isFull.set(true);
+      assertThatThrownBy(() -> counter.write(increment)).hasMessage("full");
+      assertThat(counter.write(increment).view().value().get("value").asInt()).isEqualTo(2);
+      assertThat(phone.queue().all())
+          .extracting(QueuedWrite::name)
+          .hasSize(2)
+          .doesNotHaveDuplicates();
     }
   }
 }

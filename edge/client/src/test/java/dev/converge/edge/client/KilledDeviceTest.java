@@ -7,6 +7,7 @@ import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,25 @@ class KilledDeviceTest {
         micros.size(),
         micros.get(micros.size() / 2),
         micros.get(micros.size() * 99 / 100));
+  }
+
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void prints_how_long_a_write_takes_until_it_is_stored_and_shown(boolean survivesPowerLoss) {
+    long[] micros = new long[5_000];
+    try (EdgeClient phone = open(folder, survivesPowerLoss)) {
+      for (int i = 0; i < micros.length; i++) {
+        long start = System.nanoTime();
+        View view = phone.document("note", "n" + i % 50).patch(Map.of("count", i)).view();
+        micros[i] = (System.nanoTime() - start) / NANOS_IN_MICRO;
+        assertThat(view.pending()).isEqualTo(i / 50 + 1);
+      }
+    }
+    Arrays.sort(micros);
+    System.out.printf(
+        "survivesPowerLoss=%s: p50 %d us, p99 %d us%n",
+        survivesPowerLoss, micros[micros.length / 2], micros[micros.length * 99 / 100]);
   }
 
   /** Returns how long each write took, in microseconds. */

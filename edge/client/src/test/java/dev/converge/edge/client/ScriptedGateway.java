@@ -6,6 +6,7 @@ import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Limits;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.WriteName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ final class ScriptedGateway implements Transport {
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
   private final Function<WriteItem, Verdict> verdicts;
   volatile boolean isThere = true;
+  volatile List<WriteName> safe = List.of();
   volatile @Nullable EntityState answer;
   private volatile @Nullable Listener listener;
   final List<WriteItem> taken = new ArrayList<>();
@@ -62,6 +64,7 @@ final class ScriptedGateway implements Transport {
       List<Verdict> items = write.items().stream().map(verdicts).toList();
       answers.add(new Frame.Verdicts(write.batch(), items, List.of()));
     } else if (frame instanceof Frame.Got got && got.delay() == 0) {
+      answers.add(new Frame.Verdicts(0, List.of(), safe));
       answers.add(new Frame.Changes(got.ask(), List.of(), "AQA", 0, false));
     } else if (frame instanceof Frame.Read read) {
       EntityState state = answer;

@@ -1,6 +1,7 @@
 package dev.converge.edge.client.core;
 
 import dev.converge.crdt.persistent.PersistentMap;
+import dev.converge.pekko.SessionToken;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -120,5 +121,12 @@ public record DeviceState(
   public boolean isFinal(EntityName name) {
     Known known = entities.get(name);
     return known != null && !known.isBehind() && known.time() <= finalTo;
+  }
+
+  /** Tells whether anybody is known to have written an entity. */
+  public boolean exists(EntityName name) {
+    Known known = entities.get(name);
+    return (known != null && !known.seen().equals(SessionToken.EMPTY))
+        || queue.of(name).stream().anyMatch(Queued::isOnTop);
   }
 }
