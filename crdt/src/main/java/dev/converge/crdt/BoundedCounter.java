@@ -60,10 +60,10 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
   private static final BoundedCounter EMPTY =
       new BoundedCounter(PersistentMap.empty(), GCounter.empty());
 
-  /** By giver, what it has given in all, by receiver. What it gave itself are its increments. */
+  /** Total rights transferred, by giver and then receiver. Transfers to oneself are increments. */
   private final PersistentMap<ReplicaId, GCounter> given;
 
-  /** What each replica has taken in all. Invariant: no rights are negative. */
+  /** Total decrements of each replica. Invariant: no rights are negative. */
   private final GCounter taken;
 
   private BoundedCounter(PersistentMap<ReplicaId, GCounter> given, GCounter taken) {
@@ -71,13 +71,13 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
     this.taken = taken;
   }
 
-  /** The counter that nobody has changed: 0. */
+  /** Returns the initial counter, with value 0. */
   public static BoundedCounter empty() {
     return EMPTY;
   }
 
   /**
-   * A counter from its parts. O(r²).
+   * Creates a counter from its parts. O(r²).
    *
    * @param given by giver, what it has given in all, by receiver; to itself: its increments
    * @param taken what each replica has taken in all
@@ -99,7 +99,7 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
     return row == null ? GCounter.empty() : row;
   }
 
-  /** What each has received in all, less what it has given to others and taken. */
+  /** Returns each replica's balance: rights received, less transfers to others and decrements. */
   private Map<ReplicaId, BigInteger> balances() {
     Map<ReplicaId, BigInteger> balances = new HashMap<>();
     given.forEach(
@@ -116,7 +116,7 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
     return balances;
   }
 
-  /** A replica whose rights are negative; null if there is none. */
+  /** Returns a replica whose rights are negative; null if there is none. */
   private @Nullable ReplicaId overdrawn() {
     for (Map.Entry<ReplicaId, BigInteger> e : balances().entrySet()) {
       if (e.getValue().signum() < 0) {
@@ -126,25 +126,25 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
     return null;
   }
 
-  /** How much {@code replica} may take, or hand on; not negative. */
+  /** Returns the amount that {@code replica} may decrement or transfer; never negative. */
   public BigInteger rights(ReplicaId replica) {
     return balances().getOrDefault(replica, BigInteger.ZERO);
   }
 
-  /** The rights of each replica that has any. Unmodifiable; made anew at each call. */
+  /** Returns the rights of each replica that has any. Unmodifiable; rebuilt on each call. */
   public SortedMap<ReplicaId, BigInteger> rights() {
     TreeMap<ReplicaId, BigInteger> rights = new TreeMap<>(balances());
     rights.values().removeIf(amount -> amount.signum() == 0);
     return Collections.unmodifiableSortedMap(rights);
   }
 
-  /** The quantity: all increments less all decrements, which is the sum of all rights. */
+  /** Returns the quantity: all increments less all decrements, which is the sum of all rights. */
   public BigInteger value() {
     return balances().values().stream().reduce(BigInteger.ZERO, BigInteger::add);
   }
 
   /**
-   * The delta that adds {@code by}, and gives {@code replica} the rights to it.
+   * Returns the delta that adds {@code by}, and gives {@code replica} the rights to it.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
@@ -153,7 +153,7 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
   }
 
   /**
-   * The delta that adds {@code by}, and gives {@code replica} the rights to it.
+   * Returns the delta that adds {@code by}, and gives {@code replica} the rights to it.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
@@ -163,8 +163,8 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
   }
 
   /**
-   * The delta that takes {@code by}, in the name of {@code replica}. As values never change, {@link
-   * #rights(ReplicaId)} of this value tells beforehand whether it will be refused.
+   * Returns the delta that subtracts {@code by}, on behalf of {@code replica}. As values never
+   * change, {@link #rights(ReplicaId)} of this value tells beforehand whether it will be refused.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    * @throws InsufficientRightsException if {@code replica} has fewer rights
@@ -174,8 +174,8 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
   }
 
   /**
-   * The delta that takes {@code by}, in the name of {@code replica}. As values never change, {@link
-   * #rights(ReplicaId)} of this value tells beforehand whether it will be refused.
+   * Returns the delta that subtracts {@code by}, on behalf of {@code replica}. As values never
+   * change, {@link #rights(ReplicaId)} of this value tells beforehand whether it will be refused.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    * @throws InsufficientRightsException if {@code replica} has fewer rights
@@ -187,8 +187,8 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
   }
 
   /**
-   * The delta that hands rights to {@code amount} from one replica to another. The caller writes as
-   * {@code from}.
+   * Returns the delta that transfers rights to {@code amount} from one replica to another. The
+   * caller writes as {@code from}.
    *
    * @throws IllegalArgumentException if {@code amount} is not positive, or both are one replica
    * @throws InsufficientRightsException if {@code from} has fewer rights
@@ -198,8 +198,8 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
   }
 
   /**
-   * The delta that hands rights to {@code amount} from one replica to another. The caller writes as
-   * {@code from}.
+   * Returns the delta that transfers rights to {@code amount} from one replica to another. The
+   * caller writes as {@code from}.
    *
    * @throws IllegalArgumentException if {@code amount} is not positive, or both are one replica
    * @throws InsufficientRightsException if {@code from} has fewer rights
@@ -221,9 +221,9 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
   }
 
   /**
-   * The part of this counter that shows where {@code replica}'s rights come from: its row, and the
-   * rows of those who gave to it, and to them. With that in the delta, no state that has merged it
-   * can have the use of a right without its source.
+   * Returns the part of this counter that justifies {@code replica}'s rights: its row and,
+   * transitively, the rows of its givers. Deltas include it, so that no state sees a right used
+   * without also seeing its source.
    */
   private BoundedCounter evidence(ReplicaId replica) {
     Set<ReplicaId> involved = new HashSet<>(Set.of(replica));
@@ -250,20 +250,23 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
     return new BoundedCounter(PersistentMap.copyOf(rows), GCounter.of(used));
   }
 
-  /** By giver, what it has given in all, by receiver; to itself: its increments. A copy. */
+  /**
+   * Returns a copy of the total rights transferred, by giver and then receiver. Transfers to
+   * oneself are increments.
+   */
   public SortedMap<ReplicaId, GCounter> given() {
     TreeMap<ReplicaId, GCounter> sorted = new TreeMap<>();
     given.forEach(sorted::put);
     return Collections.unmodifiableSortedMap(sorted);
   }
 
-  /** What each replica has taken in all. */
+  /** Returns the total decrements of each replica. */
   public GCounter taken() {
     return taken;
   }
 
   /**
-   * The greater of each two numbers.
+   * Merges by taking the maximum of each entry.
    *
    * @throws IllegalStateException if rights have been spent twice, because a replica id had two
    *     writers or a writer lost its memory, so that some are negative now
@@ -287,7 +290,7 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
     return merged;
   }
 
-  /** Same numbers of the same replicas. */
+  /** Compares the counts of each replica. */
   @Override
   public boolean equals(@Nullable Object o) {
     return o instanceof BoundedCounter other
@@ -300,7 +303,7 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
     return 31 * given.hashCode() + taken.hashCode();
   }
 
-  /** The value and the rights, {@code 7 {laptop=1, phone=6}}. */
+  /** Returns the value and the rights, {@code 7 {laptop=1, phone=6}}. */
   @Override
   public String toString() {
     return value() + " " + rights();

@@ -37,12 +37,12 @@ public final class CausalGCounter extends CausalValue<CausalGCounter, DotFun<Big
     super(causal);
   }
 
-  /** The counter that nobody has incremented. */
+  /** Returns the initial counter, with value 0. */
   public static CausalGCounter empty() {
     return TYPE.empty();
   }
 
-  /** The type of counters in a map, and what restores one from its parts. */
+  /** Returns the type of counters in a map, which also restores one from its parts. */
   public static CausalType<CausalGCounter> type() {
     return TYPE;
   }
@@ -60,7 +60,7 @@ public final class CausalGCounter extends CausalValue<CausalGCounter, DotFun<Big
   }
 
   /**
-   * The delta that adds {@code by}, in the name of {@code replica}.
+   * Returns the delta that adds {@code by}, on behalf of {@code replica}.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
@@ -69,7 +69,7 @@ public final class CausalGCounter extends CausalValue<CausalGCounter, DotFun<Big
   }
 
   /**
-   * The delta that adds {@code by}, in the name of {@code replica}.
+   * Returns the delta that adds {@code by}, on behalf of {@code replica}.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
@@ -77,12 +77,12 @@ public final class CausalGCounter extends CausalValue<CausalGCounter, DotFun<Big
     return with(Contributions.add(causal, replica, Contributions.positive(by)));
   }
 
-  /** The sum of all increments. */
+  /** Returns the sum of all increments. */
   public BigInteger value() {
     return Contributions.total(store());
   }
 
-  /** The value. */
+  /** Returns the value. */
   @Override
   public String toString() {
     return value().toString();

@@ -27,12 +27,12 @@ public final class CausalGSet<E> extends DottedSet<E, CausalGSet<E>> {
     super(causal);
   }
 
-  /** The set to which nothing has happened. */
+  /** Returns the empty set, without history. */
   public static <E> CausalGSet<E> empty() {
     return CausalGSet.<E>type().empty();
   }
 
-  /** The type of sets in a map, and what restores one from its parts. */
+  /** Returns the type of sets in a map, which also restores one from its parts. */
   @SuppressWarnings({"unchecked", "rawtypes"}) // It treats all elements alike.
   public static <E> CausalType<CausalGSet<E>> type() {
     return (CausalType) TYPE;

@@ -40,12 +40,12 @@ public final class CausalLWWRegister<T>
     super(causal);
   }
 
-  /** The register that nobody has written. */
+  /** Returns the initial, unwritten register. */
   public static <T> CausalLWWRegister<T> empty() {
     return CausalLWWRegister.<T>type().empty();
   }
 
-  /** The type of registers in a map, and what restores one from its parts. */
+  /** Returns the type of registers in a map, which also restores one from its parts. */
   @SuppressWarnings({"unchecked", "rawtypes"}) // It treats all values alike.
   public static <T> CausalType<CausalLWWRegister<T>> type() {
     return (CausalType) TYPE;
@@ -57,8 +57,8 @@ public final class CausalLWWRegister<T>
   }
 
   /**
-   * The delta that writes {@code value}, in the name of {@code replica}. It shows only if {@code
-   * time} is later than {@link #time}: let the clock observe that first.
+   * Returns the delta that writes {@code value}, on behalf of {@code replica}. It shows only if
+   * {@code time} is later than {@link #time}: let the clock observe that first.
    */
   public CausalLWWRegister<T> set(ReplicaId replica, HybridTimestamp time, T value) {
     Dot dot = causal.next(replica);
@@ -66,25 +66,25 @@ public final class CausalLWWRegister<T>
     return with(Causal.delta(DotFun.of(dot, write), Writes.overwritten(store(), dot, write)));
   }
 
-  /** What the last write wrote; empty if there is none. */
+  /** Returns the value of the last write; empty if there is none. */
   public Optional<T> value() {
     var last = Writes.last(store());
     return last == null ? Optional.empty() : Optional.of(last.getValue().value());
   }
 
-  /** When the last write was made; empty if there is none. */
+  /** Returns the time of the last write; empty if there is none. */
   public Optional<HybridTimestamp> time() {
     var last = Writes.last(store());
     return last == null ? Optional.empty() : Optional.of(last.getValue().time());
   }
 
-  /** Who made the last write; empty if there is none. */
+  /** Returns the author of the last write; empty if there is none. */
   public Optional<ReplicaId> writer() {
     var last = Writes.last(store());
     return last == null ? Optional.empty() : Optional.of(last.getKey().replica());
   }
 
-  /** The value and its time. */
+  /** Returns the value and its time. */
   @Override
   public String toString() {
     var last = Writes.last(store());

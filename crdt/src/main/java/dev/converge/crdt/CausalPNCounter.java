@@ -37,12 +37,12 @@ public final class CausalPNCounter extends CausalValue<CausalPNCounter, DotFun<B
     super(causal);
   }
 
-  /** The counter that nobody has changed. */
+  /** Returns the initial counter, with value 0. */
   public static CausalPNCounter empty() {
     return TYPE.empty();
   }
 
-  /** The type of counters in a map, and what restores one from its parts. */
+  /** Returns the type of counters in a map, which also restores one from its parts. */
   public static CausalType<CausalPNCounter> type() {
     return TYPE;
   }
@@ -53,7 +53,7 @@ public final class CausalPNCounter extends CausalValue<CausalPNCounter, DotFun<B
   }
 
   /**
-   * The delta that adds {@code by}, in the name of {@code replica}.
+   * Returns the delta that adds {@code by}, on behalf of {@code replica}.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
@@ -62,7 +62,7 @@ public final class CausalPNCounter extends CausalValue<CausalPNCounter, DotFun<B
   }
 
   /**
-   * The delta that adds {@code by}, in the name of {@code replica}.
+   * Returns the delta that adds {@code by}, on behalf of {@code replica}.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
@@ -71,7 +71,7 @@ public final class CausalPNCounter extends CausalValue<CausalPNCounter, DotFun<B
   }
 
   /**
-   * The delta that takes away {@code by}, in the name of {@code replica}.
+   * Returns the delta that subtracts {@code by}, on behalf of {@code replica}.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
@@ -80,7 +80,7 @@ public final class CausalPNCounter extends CausalValue<CausalPNCounter, DotFun<B
   }
 
   /**
-   * The delta that takes away {@code by}, in the name of {@code replica}.
+   * Returns the delta that subtracts {@code by}, on behalf of {@code replica}.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
@@ -88,12 +88,12 @@ public final class CausalPNCounter extends CausalValue<CausalPNCounter, DotFun<B
     return with(Contributions.add(causal, replica, Contributions.positive(by).negate()));
   }
 
-  /** The sum of all increments less the sum of all decrements. */
+  /** Returns the sum of all increments less the sum of all decrements. */
   public BigInteger value() {
     return Contributions.total(store());
   }
 
-  /** The value. */
+  /** Returns the value. */
   @Override
   public String toString() {
     return value().toString();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What all causal types share: their state is all there is to them. */
+/** Base class of the causal types, each of which consists solely of its causal state. */
 abstract class CausalValue<V extends CausalValue<V, S>, S extends DotStore>
     implements CausalCrdt<V> {
   final Causal<S> causal;
@@ -18,14 +18,14 @@ abstract class CausalValue<V extends CausalValue<V, S>, S extends DotStore>
     this.causal = Objects.requireNonNull(causal, "causal");
   }
 
-  /** A value of this type with another state. */
+  /** Returns a value of this type with another state. */
   abstract V with(Causal<S> state);
 
   final S store() {
     return causal.store();
   }
 
-  /** The dots of a store that may not be there. */
+  /** Returns the dots of {@code store}; none if it is null. */
   static List<Dot> dotsIn(@Nullable DotStore store) {
     List<Dot> dots = new ArrayList<>(1);
     if (store != null) {
@@ -34,16 +34,17 @@ abstract class CausalValue<V extends CausalValue<V, S>, S extends DotStore>
     return dots;
   }
 
-  /** The state: what is alive and what has been seen. */
+  /** Returns the state: the live dots and the causal context. */
   @Override
   public final Causal<S> causal() {
     return causal;
   }
 
   /**
-   * The causal join. O(delta · log n), on average over the merges of a history. A delta for one key
-   * that is merged first with the very value whose mutator made it costs O(1), as the mutator has
-   * done the work; kept without that merge, it keeps that value alive.
+   * Computes the causal join. O(delta · log n), amortized over the merges of a history. A
+   * single-key delta costs O(1) if it is first merged with the same instance whose mutator made it,
+   * because the mutator has done the work. Until that merge, the delta keeps a reference to that
+   * instance.
    */
   @Override
   @SuppressWarnings("unchecked") // V is the class of this.
@@ -52,12 +53,12 @@ abstract class CausalValue<V extends CausalValue<V, S>, S extends DotStore>
     return merged == causal ? (V) this : with(merged);
   }
 
-  /** The delta that takes away all that this value has seen. O(n). */
+  /** Returns the delta that removes everything this value has seen. O(n). */
   public final V clear() {
     return with(causal.removal());
   }
 
-  /** Same type and same state, so also the same causal context. */
+  /** Compares type and state, including the causal context. */
   @Override
   public final boolean equals(@Nullable Object o) {
     return o instanceof CausalValue<?, ?> other

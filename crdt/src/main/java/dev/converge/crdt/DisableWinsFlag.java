@@ -35,12 +35,12 @@ public final class DisableWinsFlag extends CausalValue<DisableWinsFlag, DotFun<B
     super(causal);
   }
 
-  /** The flag that nobody has touched: off. */
+  /** Returns the initial flag, which is off. */
   public static DisableWinsFlag empty() {
     return TYPE.empty();
   }
 
-  /** The type of flags in a map, and what restores one from its parts. */
+  /** Returns the type of flags in a map, which also restores one from its parts. */
   public static CausalType<DisableWinsFlag> type() {
     return TYPE;
   }
@@ -54,22 +54,24 @@ public final class DisableWinsFlag extends CausalValue<DisableWinsFlag, DotFun<B
     return with(Causal.delta(DotFun.of(causal.next(replica), on), dotsIn(store())));
   }
 
-  /** The delta that switches the flag on, in the name of {@code replica}. */
+  /** Returns the delta that switches the flag on, on behalf of {@code replica}. */
   public DisableWinsFlag enable(ReplicaId replica) {
     return write(replica, true);
   }
 
-  /** The delta that switches the flag off, in the name of {@code replica}. */
+  /** Returns the delta that switches the flag off, on behalf of {@code replica}. */
   public DisableWinsFlag disable(ReplicaId replica) {
     return write(replica, false);
   }
 
-  /** Whether the flag is on: somebody has switched it on, and nobody off without seeing that. */
+  /**
+   * Returns whether the flag is on: it was enabled, and no concurrent or later write disabled it.
+   */
   public boolean isEnabled() {
     return Switches.isOn(store());
   }
 
-  /** {@code enabled} or {@code disabled}. */
+  /** Returns {@code enabled} or {@code disabled}. */
   @Override
   public String toString() {
     return isEnabled() ? "enabled" : "disabled";

@@ -27,7 +27,7 @@ abstract class DottedSet<E, V extends DottedSet<E, V>> extends CausalValue<V, Do
   }
 
   /**
-   * The delta that adds {@code element}, in the name of {@code replica}. Adding what is there
+   * Returns the delta that adds {@code element}, on behalf of {@code replica}. Adding what is there
    * already makes it survive removals that have not seen this. O(log n).
    */
   public final V add(ReplicaId replica, E element) {
@@ -36,7 +36,7 @@ abstract class DottedSet<E, V extends DottedSet<E, V>> extends CausalValue<V, Do
   }
 
   /**
-   * The delta that adds these elements, in the name of {@code replica}: one delta for all.
+   * Returns the delta that adds these elements, on behalf of {@code replica}: one delta for all.
    * O(elements · log n).
    */
   public final V addAll(ReplicaId replica, Collection<? extends E> elements) {
@@ -52,38 +52,36 @@ abstract class DottedSet<E, V extends DottedSet<E, V>> extends CausalValue<V, Do
     return with(Causal.delta(DotMap.of(added), replaced));
   }
 
-  /** Whether {@code element} is in the set. O(log n). */
+  /** Returns whether {@code element} is in the set. O(log n). */
   public final boolean contains(E element) {
     return store().containsKey(element);
   }
 
-  /** How many elements. O(1). */
+  /** Returns the number of elements. O(1). */
   public final int size() {
     return store().keyCount();
   }
 
-  /** Whether there are no elements. O(1). */
+  /** Returns whether there are no elements. O(1). */
   public final boolean isEmpty() {
     return store().isEmpty();
   }
 
-  /** The elements, unmodifiable and in no order that a caller can rely on. O(1). */
+  /** Returns the elements, unmodifiable and in unspecified order. O(1). */
   public final Set<E> elements() {
     return Views.keys(store(), store().keyCount(), store()::containsKey);
   }
 
-  /** The elements. */
   @Override
   public final Iterator<E> iterator() {
     return elements().iterator();
   }
 
-  /** The elements. */
   public final Stream<E> stream() {
     return elements().stream();
   }
 
-  /** The elements, {@code [a, b]}. */
+  /** Returns the elements, {@code [a, b]}. */
   @Override
   public final String toString() {
     return elements().toString();

@@ -32,12 +32,12 @@ public final class EnableWinsFlag extends CausalValue<EnableWinsFlag, DotSet> {
     super(causal);
   }
 
-  /** The flag that nobody has touched: off. */
+  /** Returns the initial flag, which is off. */
   public static EnableWinsFlag empty() {
     return TYPE.empty();
   }
 
-  /** The type of flags in a map, and what restores one from its parts. */
+  /** Returns the type of flags in a map, which also restores one from its parts. */
   public static CausalType<EnableWinsFlag> type() {
     return TYPE;
   }
@@ -47,22 +47,22 @@ public final class EnableWinsFlag extends CausalValue<EnableWinsFlag, DotSet> {
     return new EnableWinsFlag(state);
   }
 
-  /** The delta that switches the flag on, in the name of {@code replica}. */
+  /** Returns the delta that switches the flag on, on behalf of {@code replica}. */
   public EnableWinsFlag enable(ReplicaId replica) {
     return with(Causal.delta(DotSet.of(causal.next(replica)), dotsIn(store())));
   }
 
-  /** The delta that switches the flag off: it takes away what has been switched on as seen here. */
+  /** Returns the delta that switches the flag off by removing the enables observed here. */
   public EnableWinsFlag disable() {
     return clear();
   }
 
-  /** Whether the flag is on. */
+  /** Returns whether the flag is on. */
   public boolean isEnabled() {
     return !store().isEmpty();
   }
 
-  /** {@code enabled} or {@code disabled}. */
+  /** Returns {@code enabled} or {@code disabled}. */
   @Override
   public String toString() {
     return isEnabled() ? "enabled" : "disabled";

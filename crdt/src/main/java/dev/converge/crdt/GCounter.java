@@ -29,20 +29,20 @@ import org.jspecify.annotations.Nullable;
 public final class GCounter implements Crdt<GCounter> {
   private static final GCounter EMPTY = new GCounter(PersistentMap.empty());
 
-  /** By replica, all positive. */
+  /** Counts by replica, all positive. */
   private final PersistentMap<ReplicaId, BigInteger> counts;
 
   private GCounter(PersistentMap<ReplicaId, BigInteger> counts) {
     this.counts = counts;
   }
 
-  /** The counter that nobody has incremented. */
+  /** Returns the initial counter, with value 0. */
   public static GCounter empty() {
     return EMPTY;
   }
 
   /**
-   * A counter from its parts.
+   * Creates a counter from its parts.
    *
    * @param counts by replica, the sum of its increments
    * @throws IllegalArgumentException if a count is not positive
@@ -56,7 +56,7 @@ public final class GCounter implements Crdt<GCounter> {
   }
 
   /**
-   * The delta that adds {@code by}, in the name of {@code replica}.
+   * Returns the delta that adds {@code by}, on behalf of {@code replica}.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
@@ -65,7 +65,7 @@ public final class GCounter implements Crdt<GCounter> {
   }
 
   /**
-   * The delta that adds {@code by}, in the name of {@code replica}.
+   * Returns the delta that adds {@code by}, on behalf of {@code replica}.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
@@ -74,34 +74,36 @@ public final class GCounter implements Crdt<GCounter> {
     return new GCounter(PersistentMap.of(replica, count));
   }
 
-  /** The sum of all increments. */
+  /** Returns the sum of all increments. */
   public BigInteger value() {
     BigInteger[] sum = {BigInteger.ZERO};
     counts.forEach((replica, count) -> sum[0] = sum[0].add(count));
     return sum[0];
   }
 
-  /** The sum of the increments made in the name of {@code replica}. */
+  /** Returns the sum of the increments made on behalf of {@code replica}. */
   public BigInteger count(ReplicaId replica) {
     BigInteger count = counts.get(replica);
     return count == null ? BigInteger.ZERO : count;
   }
 
-  /** By replica, the sum of its increments, all positive. Unmodifiable; made anew at each call. */
+  /**
+   * Returns the sum of each replica's increments, all positive. Unmodifiable; rebuilt on each call.
+   */
   public SortedMap<ReplicaId, BigInteger> counts() {
     TreeMap<ReplicaId, BigInteger> sorted = new TreeMap<>();
     counts.forEach(sorted::put);
     return Collections.unmodifiableSortedMap(sorted);
   }
 
-  /** The greater count of each replica. */
+  /** Returns the greater count of each replica. */
   @Override
   public GCounter merge(GCounter other) {
     PersistentMap<ReplicaId, BigInteger> merged = counts.merge(other.counts, BigInteger::max);
     return merged == counts ? this : new GCounter(merged);
   }
 
-  /** Same counts of the same replicas. */
+  /** Compares the counts of each replica. */
   @Override
   public boolean equals(@Nullable Object o) {
     return o instanceof GCounter other && counts.equals(other.counts);
@@ -112,7 +114,7 @@ public final class GCounter implements Crdt<GCounter> {
     return counts.hashCode();
   }
 
-  /** The value. */
+  /** Returns the value. */
   @Override
   public String toString() {
     return value().toString();

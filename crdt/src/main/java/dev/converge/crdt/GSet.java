@@ -34,43 +34,43 @@ public final class GSet<E> implements Crdt<GSet<E>>, Iterable<E> {
     this.elements = elements;
   }
 
-  /** The set without elements. */
+  /** Returns the set without elements. */
   @SuppressWarnings("unchecked") // It holds no element.
   public static <E> GSet<E> empty() {
     return (GSet<E>) EMPTY;
   }
 
-  /** The set of these elements. O(n). */
+  /** Returns the set of these elements. O(n). */
   public static <E> GSet<E> of(Collection<? extends E> elements) {
     return elements.isEmpty() ? empty() : new GSet<>(PersistentSet.copyOf(elements));
   }
 
-  /** The delta that adds {@code element}. */
+  /** Returns the delta that adds {@code element}. */
   public GSet<E> add(E element) {
     return new GSet<>(PersistentSet.<E>empty().add(element));
   }
 
-  /** The delta that adds these elements. */
+  /** Returns the delta that adds these elements. */
   public GSet<E> addAll(Collection<? extends E> added) {
     return of(added);
   }
 
-  /** Whether {@code element} is in the set. O(log n). */
+  /** Returns whether {@code element} is in the set. O(log n). */
   public boolean contains(E element) {
     return elements.contains(element);
   }
 
-  /** How many elements. O(1). */
+  /** Returns the number of elements. O(1). */
   public int size() {
     return elements.size();
   }
 
-  /** Whether there are no elements. O(1). */
+  /** Returns whether there are no elements. O(1). */
   public boolean isEmpty() {
     return elements.isEmpty();
   }
 
-  /** The elements, unmodifiable and in no order that a caller can rely on. O(1). */
+  /** Returns the elements, unmodifiable and in unspecified order. O(1). */
   public Set<E> elements() {
     return new AbstractSet<>() {
       @Override
@@ -91,13 +91,11 @@ public final class GSet<E> implements Crdt<GSet<E>>, Iterable<E> {
     };
   }
 
-  /** The elements. */
   @Override
   public Iterator<E> iterator() {
     return elements().iterator();
   }
 
-  /** The elements. */
   public Stream<E> stream() {
     return elements.stream();
   }
@@ -108,7 +106,7 @@ public final class GSet<E> implements Crdt<GSet<E>>, Iterable<E> {
     return union == elements ? this : new GSet<>(union);
   }
 
-  /** Same elements. */
+  /** Compares the elements. */
   @Override
   public boolean equals(@Nullable Object o) {
     return o instanceof GSet<?> other && elements.equals(other.elements);
@@ -119,7 +117,7 @@ public final class GSet<E> implements Crdt<GSet<E>>, Iterable<E> {
     return elements.hashCode();
   }
 
-  /** The elements, {@code [a, b]}. */
+  /** Returns the elements, {@code [a, b]}. */
   @Override
   public String toString() {
     return elements.toString();

@@ -29,17 +29,17 @@ public final class InsufficientRightsException extends IllegalStateException {
     this.rights = rights;
   }
 
-  /** Who wanted too much. */
+  /** Returns the replica that exceeded its rights. */
   public ReplicaId replica() {
     return replica;
   }
 
-  /** How much it wanted. */
+  /** Returns the amount requested. */
   public BigInteger wanted() {
     return wanted;
   }
 
-  /** How much it has rights to. */
+  /** Returns the amount that the replica has rights to. */
   public BigInteger rights() {
     return rights;
   }

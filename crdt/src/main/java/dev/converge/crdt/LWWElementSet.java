@@ -54,12 +54,12 @@ public final class LWWElementSet<E> extends RecordedSet<E, Timestamped<Boolean>,
     super(causal);
   }
 
-  /** The set to which nothing has happened. */
+  /** Returns the empty set, without history. */
   public static <E> LWWElementSet<E> empty() {
     return LWWElementSet.<E>type().empty();
   }
 
-  /** The type of sets in a map, and what restores one from its parts. */
+  /** Returns the type of sets in a map, which also restores one from its parts. */
   @SuppressWarnings({"unchecked", "rawtypes"}) // It treats all elements alike.
   public static <E> CausalType<LWWElementSet<E>> type() {
     return (CausalType) TYPE;
@@ -108,8 +108,8 @@ public final class LWWElementSet<E> extends RecordedSet<E, Timestamped<Boolean>,
   }
 
   /**
-   * The delta that adds {@code element} at {@code time}, in the name of {@code replica}. It shows
-   * only if {@code time} is later than what has been written about the element: let the clock
+   * Returns the delta that adds {@code element} at {@code time}, on behalf of {@code replica}. It
+   * shows only if {@code time} is later than what has been written about the element: let the clock
    * observe that first. O(log n).
    */
   public LWWElementSet<E> add(ReplicaId replica, HybridTimestamp time, E element) {
@@ -117,8 +117,8 @@ public final class LWWElementSet<E> extends RecordedSet<E, Timestamped<Boolean>,
   }
 
   /**
-   * The delta that removes {@code element} at {@code time}, in the name of {@code replica}, here or
-   * not: it beats all adds that are older. O(log n).
+   * Returns the delta that removes {@code element} at {@code time}, on behalf of {@code replica},
+   * whether present or not: it beats all adds that are older. O(log n).
    */
   public LWWElementSet<E> remove(ReplicaId replica, HybridTimestamp time, E element) {
     return write(replica, time, element, false);

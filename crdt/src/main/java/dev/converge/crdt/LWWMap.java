@@ -55,12 +55,12 @@ public final class LWWMap<K, T> extends CausalValue<LWWMap<K, T>, DotMap<K, DotF
     super(causal);
   }
 
-  /** The map to which nothing has happened. */
+  /** Returns the empty map, without history. */
   public static <K, T> LWWMap<K, T> empty() {
     return LWWMap.<K, T>type().empty();
   }
 
-  /** The type of maps in a map, and what restores one from its parts. */
+  /** Returns the type of maps in a map, which also restores one from its parts. */
   @SuppressWarnings({"unchecked", "rawtypes"}) // It treats all keys and values alike.
   public static <K, T> CausalType<LWWMap<K, T>> type() {
     return (CausalType) TYPE;
@@ -72,9 +72,9 @@ public final class LWWMap<K, T> extends CausalValue<LWWMap<K, T>, DotMap<K, DotF
   }
 
   /**
-   * The delta that writes {@code value} under {@code key}, in the name of {@code replica}. It shows
-   * only if {@code time} is later than {@link #time} of the key: let the clock observe that first.
-   * O(log n).
+   * Returns the delta that writes {@code value} under {@code key}, on behalf of {@code replica}. It
+   * shows only if {@code time} is later than {@link #time} of the key: let the clock observe that
+   * first. O(log n).
    */
   public LWWMap<K, T> put(ReplicaId replica, HybridTimestamp time, K key, T value) {
     Dot dot = causal.next(replica);
@@ -89,46 +89,46 @@ public final class LWWMap<K, T> extends CausalValue<LWWMap<K, T>, DotMap<K, DotF
   }
 
   /**
-   * The delta that removes {@code key}: it takes away the writes seen here. Of a key that is not
-   * here, an empty delta. O(log n).
+   * Returns the delta that removes {@code key}: it takes away the writes seen here. The delta is
+   * empty if the key is absent. O(log n).
    */
   public LWWMap<K, T> remove(K key) {
     return with(Causal.remove(causal, key));
   }
 
-  /** What the last write under {@code key} wrote; empty if the key is not there. O(log n). */
+  /** Returns the value last written under {@code key}; empty if the key is absent. O(log n). */
   public Optional<T> get(K key) {
     var last = Writes.last(store().get(key));
     return last == null ? Optional.empty() : Optional.of(last.getValue().value());
   }
 
-  /** When the last write under {@code key} was made; empty if the key is not there. O(log n). */
+  /** Returns the time of the last write under {@code key}; empty if the key is absent. O(log n). */
   public Optional<HybridTimestamp> time(K key) {
     var last = Writes.last(store().get(key));
     return last == null ? Optional.empty() : Optional.of(last.getValue().time());
   }
 
-  /** Whether there is something under {@code key}. O(log n). */
+  /** Returns whether there is something under {@code key}. O(log n). */
   public boolean containsKey(K key) {
     return store().containsKey(key);
   }
 
-  /** How many keys. O(1). */
+  /** Returns the number of keys. O(1). */
   public int size() {
     return store().keyCount();
   }
 
-  /** Whether there are no keys. O(1). */
+  /** Returns whether there are no keys. O(1). */
   public boolean isEmpty() {
     return store().isEmpty();
   }
 
-  /** The keys, unmodifiable and in no order that a caller can rely on. O(1). */
+  /** Returns the keys, unmodifiable and in unspecified order. O(1). */
   public Set<K> keys() {
     return Views.keys(store(), size(), store()::containsKey);
   }
 
-  /** The keys with what shows under them, in no order. O(n) to go through. */
+  /** Returns the keys with their winning values, in unspecified order. O(n) to iterate. */
   public Stream<Map.Entry<K, T>> stream() {
     return StreamSupport.stream(store().spliterator(), false)
         .map(
@@ -138,7 +138,7 @@ public final class LWWMap<K, T> extends CausalValue<LWWMap<K, T>, DotMap<K, DotF
                     Objects.requireNonNull(Writes.last(e.getValue())).getValue().value()));
   }
 
-  /** The keys with what shows under them, in no order. */
+  /** Returns the keys with their winning values, in unspecified order. */
   @Override
   public Iterator<Map.Entry<K, T>> iterator() {
     return stream().iterator();
@@ -149,7 +149,7 @@ public final class LWWMap<K, T> extends CausalValue<LWWMap<K, T>, DotMap<K, DotF
     stream().forEach(e -> action.accept(e.getKey(), e.getValue()));
   }
 
-  /** {@code {key=value}}. */
+  /** Formats as {@code {key=value}}. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder("{");

@@ -46,13 +46,13 @@ public final class LWWRegister<T> implements Crdt<LWWRegister<T>> {
     this.write = write;
   }
 
-  /** The register that nobody has written. */
+  /** Returns the initial, unwritten register. */
   @SuppressWarnings("unchecked") // It holds no value.
   public static <T> LWWRegister<T> empty() {
     return (LWWRegister<T>) EMPTY;
   }
 
-  /** A register from its parts: the write that {@code writer} made at {@code time}. */
+  /** Creates a register from its parts: the write that {@code writer} made at {@code time}. */
   public static <T> LWWRegister<T> of(ReplicaId writer, HybridTimestamp time, T value) {
     Objects.requireNonNull(time, "time");
     Objects.requireNonNull(writer, "writer");
@@ -60,31 +60,31 @@ public final class LWWRegister<T> implements Crdt<LWWRegister<T>> {
   }
 
   /**
-   * The delta that writes {@code value}, in the name of {@code replica}. It shows only if {@code
-   * time} is later than {@link #time}: let the clock observe that first. A replica must not write
-   * twice at one time.
+   * Returns the delta that writes {@code value}, on behalf of {@code replica}. It shows only if
+   * {@code time} is later than {@link #time}: let the clock observe that first. A replica must not
+   * write twice at one time.
    */
   public LWWRegister<T> set(ReplicaId replica, HybridTimestamp time, T value) {
     return of(replica, time, value);
   }
 
-  /** What the last write wrote; empty if there is none. */
+  /** Returns the value of the last write; empty if there is none. */
   public Optional<T> value() {
     return Optional.ofNullable(write).map(Write::value);
   }
 
-  /** When the last write was made; empty if there is none. */
+  /** Returns the time of the last write; empty if there is none. */
   public Optional<HybridTimestamp> time() {
     return Optional.ofNullable(write).map(Write::time);
   }
 
-  /** Who made the last write; empty if there is none. */
+  /** Returns the author of the last write; empty if there is none. */
   public Optional<ReplicaId> writer() {
     return Optional.ofNullable(write).map(Write::writer);
   }
 
   /**
-   * The later of the two writes.
+   * Returns the later of the two writes.
    *
    * @throws IllegalStateException if one replica has written two values at one time: neither is the
    *     last
@@ -112,7 +112,7 @@ public final class LWWRegister<T> implements Crdt<LWWRegister<T>> {
     return order >= 0 ? this : other;
   }
 
-  /** Same write: value, time and writer. */
+  /** Compares value, time and writer. */
   @Override
   public boolean equals(@Nullable Object o) {
     return o instanceof LWWRegister<?> other && Objects.equals(write, other.write);
@@ -123,7 +123,7 @@ public final class LWWRegister<T> implements Crdt<LWWRegister<T>> {
     return Objects.hashCode(write);
   }
 
-  /** The value and its time. */
+  /** Returns the value and its time. */
   @Override
   public String toString() {
     return write == null ? "(unwritten)" : write.value() + " @ " + write.time();

@@ -45,12 +45,12 @@ public final class MVRegister<T> extends CausalValue<MVRegister<T>, DotFun<T>> {
     super(causal);
   }
 
-  /** The register that nobody has written. */
+  /** Returns the initial, unwritten register. */
   public static <T> MVRegister<T> empty() {
     return MVRegister.<T>type().empty();
   }
 
-  /** The type of registers in a map, and what restores one from its parts. */
+  /** Returns the type of registers in a map, which also restores one from its parts. */
   @SuppressWarnings({"unchecked", "rawtypes"}) // It treats all values alike.
   public static <T> CausalType<MVRegister<T>> type() {
     return (CausalType) TYPE;
@@ -62,8 +62,8 @@ public final class MVRegister<T> extends CausalValue<MVRegister<T>, DotFun<T>> {
   }
 
   /**
-   * The delta that writes {@code value}, in the name of {@code replica}, over all siblings that are
-   * seen here.
+   * Returns the delta that writes {@code value}, on behalf of {@code replica}, over all siblings
+   * that are seen here.
    */
   public MVRegister<T> set(ReplicaId replica, T value) {
     DotFun<T> write = DotFun.of(causal.next(replica), Objects.requireNonNull(value, "value"));
@@ -71,8 +71,8 @@ public final class MVRegister<T> extends CausalValue<MVRegister<T>, DotFun<T>> {
   }
 
   /**
-   * The siblings, those that are equal once: none if nobody has written, one if there is no
-   * conflict. Unmodifiable, and in the same order at all replicas: that of their dots.
+   * Returns the distinct siblings: none if the register is unwritten, one if there is no conflict.
+   * Unmodifiable, and ordered by dot, hence the same at all replicas.
    */
   public Set<T> values() {
     TreeMap<Dot, T> byDot = new TreeMap<>();
@@ -82,12 +82,12 @@ public final class MVRegister<T> extends CausalValue<MVRegister<T>, DotFun<T>> {
     return Collections.unmodifiableSet(new LinkedHashSet<>(byDot.values()));
   }
 
-  /** Whether there are siblings that differ. */
+  /** Returns whether there are siblings that differ. */
   public boolean hasConflict() {
     return values().size() > 1;
   }
 
-  /** The siblings, {@code [Ann, Anne]}. */
+  /** Returns the siblings, {@code [Ann, Anne]}. */
   @Override
   public String toString() {
     return values().toString();

@@ -47,12 +47,12 @@ public final class ORMap<K, V extends CausalCrdt<V>>
     this.valueType = valueType;
   }
 
-  /** The map to which nothing has happened, for values of one type. */
+  /** Returns an empty map, without history, for values of the given type. */
   public static <K, V extends CausalCrdt<V>> ORMap<K, V> empty(CausalType<V> valueType) {
     return ORMap.<K, V>type(valueType).empty();
   }
 
-  /** The type of maps in a map, and what restores one from its parts. */
+  /** Returns the type of maps in a map, which also restores one from its parts. */
   public static <K, V extends CausalCrdt<V>> CausalType<ORMap<K, V>> type(CausalType<V> valueType) {
     return CausalType.of(
         "ormap",
@@ -66,7 +66,7 @@ public final class ORMap<K, V extends CausalCrdt<V>>
     return new ORMap<>(valueType, state);
   }
 
-  /** The value of {@code key}; empty if the key is not there. O(log n). */
+  /** Returns the value of {@code key}; empty if the key is not there. O(log n). */
   public Optional<V> get(K key) {
     return containsKey(key) ? Optional.of(valueOf(key)) : Optional.empty();
   }
@@ -76,8 +76,8 @@ public final class ORMap<K, V extends CausalCrdt<V>>
   }
 
   /**
-   * The delta that changes the value of {@code key}; costs what {@code mutation} costs, and O(log
-   * n).
+   * Returns the delta that changes the value of {@code key}; costs what {@code mutation} costs, and
+   * O(log n).
    *
    * @param mutation given the value, or the empty one if the key is not there, returns the delta of
    *     the change. Several changes are one delta after the other, each made from the value with
@@ -90,40 +90,40 @@ public final class ORMap<K, V extends CausalCrdt<V>>
   }
 
   /**
-   * The delta that removes {@code key}: it takes away all that is seen under it here. Of a key that
-   * is not here, an empty delta. O(size of the value · log n).
+   * Returns the delta that removes {@code key}: it takes away all that is seen under it here. The
+   * delta is empty if the key is absent. O(size of the value · log n).
    */
   public ORMap<K, V> remove(K key) {
     return with(Causal.remove(causal, key));
   }
 
-  /** Whether there is something under {@code key}. O(log n). */
+  /** Returns whether there is something under {@code key}. O(log n). */
   public boolean containsKey(K key) {
     return store().containsKey(key);
   }
 
-  /** How many keys. O(1). */
+  /** Returns the number of keys. O(1). */
   public int size() {
     return store().keyCount();
   }
 
-  /** Whether there are no keys. O(1). */
+  /** Returns whether there are no keys. O(1). */
   public boolean isEmpty() {
     return store().isEmpty();
   }
 
-  /** The keys, unmodifiable and in no order that a caller can rely on. O(1). */
+  /** Returns the keys, unmodifiable and in unspecified order. O(1). */
   public Set<K> keys() {
     return Views.keys(store(), size(), store()::containsKey);
   }
 
-  /** The keys with their values, in no order. O(n) to go through. */
+  /** Returns the keys with their values, in unspecified order. O(n) to iterate. */
   public Stream<Map.Entry<K, V>> stream() {
     return StreamSupport.stream(store().spliterator(), false)
         .map(e -> Map.entry(e.getKey(), valueOf(e.getKey())));
   }
 
-  /** The keys with their values, in no order. */
+  /** Returns the keys with their values, in unspecified order. */
   @Override
   public Iterator<Map.Entry<K, V>> iterator() {
     return stream().iterator();
@@ -146,12 +146,12 @@ public final class ORMap<K, V extends CausalCrdt<V>>
     store().forEachChangedKey(other.store(), action);
   }
 
-  /** The type of the values. */
+  /** Returns the type of the values. */
   public CausalType<V> valueType() {
     return valueType;
   }
 
-  /** {@code {key=value}}. */
+  /** Formats as {@code {key=value}}. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder("{");

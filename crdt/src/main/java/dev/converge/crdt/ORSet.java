@@ -38,12 +38,12 @@ public final class ORSet<E> extends DottedSet<E, ORSet<E>> {
     super(causal);
   }
 
-  /** The set to which nothing has happened. */
+  /** Returns the empty set, without history. */
   public static <E> ORSet<E> empty() {
     return ORSet.<E>type().empty();
   }
 
-  /** The type of sets in a map, and what restores one from its parts. */
+  /** Returns the type of sets in a map, which also restores one from its parts. */
   @SuppressWarnings({"unchecked", "rawtypes"}) // It treats all elements alike.
   public static <E> CausalType<ORSet<E>> type() {
     return (CausalType) TYPE;
@@ -55,14 +55,14 @@ public final class ORSet<E> extends DottedSet<E, ORSet<E>> {
   }
 
   /**
-   * The delta that removes {@code element}: it takes away the adds seen here. Of an element that is
-   * not here, an empty delta. O(log n).
+   * Returns the delta that removes {@code element}: it takes away the adds seen here. The delta is
+   * empty if the element is absent. O(log n).
    */
   public ORSet<E> remove(E element) {
     return with(Causal.remove(causal, element));
   }
 
-  /** The delta that removes these elements: one delta for all. O(elements · log n). */
+  /** Returns the delta that removes these elements: one delta for all. O(elements · log n). */
   public ORSet<E> removeAll(Collection<? extends E> elements) {
     List<Dot> dots = new ArrayList<>();
     for (E element : elements) {

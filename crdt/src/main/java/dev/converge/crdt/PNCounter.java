@@ -25,13 +25,13 @@ import java.math.BigInteger;
 public record PNCounter(GCounter increments, GCounter decrements) implements Crdt<PNCounter> {
   private static final PNCounter EMPTY = new PNCounter(GCounter.empty(), GCounter.empty());
 
-  /** The counter that nobody has changed. */
+  /** Returns the initial counter, with value 0. */
   public static PNCounter empty() {
     return EMPTY;
   }
 
   /**
-   * The delta that adds {@code by}, in the name of {@code replica}.
+   * Returns the delta that adds {@code by}, on behalf of {@code replica}.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
@@ -40,7 +40,7 @@ public record PNCounter(GCounter increments, GCounter decrements) implements Crd
   }
 
   /**
-   * The delta that adds {@code by}, in the name of {@code replica}.
+   * Returns the delta that adds {@code by}, on behalf of {@code replica}.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
@@ -49,7 +49,7 @@ public record PNCounter(GCounter increments, GCounter decrements) implements Crd
   }
 
   /**
-   * The delta that takes away {@code by}, in the name of {@code replica}.
+   * Returns the delta that subtracts {@code by}, on behalf of {@code replica}.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
@@ -58,7 +58,7 @@ public record PNCounter(GCounter increments, GCounter decrements) implements Crd
   }
 
   /**
-   * The delta that takes away {@code by}, in the name of {@code replica}.
+   * Returns the delta that subtracts {@code by}, on behalf of {@code replica}.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
@@ -66,7 +66,7 @@ public record PNCounter(GCounter increments, GCounter decrements) implements Crd
     return new PNCounter(GCounter.empty(), decrements.increment(replica, by));
   }
 
-  /** The sum of all increments less the sum of all decrements. */
+  /** Returns the sum of all increments less the sum of all decrements. */
   public BigInteger value() {
     return increments.value().subtract(decrements.value());
   }
@@ -78,7 +78,7 @@ public record PNCounter(GCounter increments, GCounter decrements) implements Crd
     return up == increments && down == decrements ? this : new PNCounter(up, down);
   }
 
-  /** The value. */
+  /** Returns the value. */
   @Override
   public String toString() {
     return value().toString();

@@ -47,12 +47,12 @@ public final class RWSet<E> extends RecordedSet<E, Boolean, RWSet<E>> {
     super(causal);
   }
 
-  /** The set to which nothing has happened. */
+  /** Returns the empty set, without history. */
   public static <E> RWSet<E> empty() {
     return RWSet.<E>type().empty();
   }
 
-  /** The type of sets in a map, and what restores one from its parts. */
+  /** Returns the type of sets in a map, which also restores one from its parts. */
   @SuppressWarnings({"unchecked", "rawtypes"}) // It treats all elements alike.
   public static <E> CausalType<RWSet<E>> type() {
     return (CausalType) TYPE;
@@ -83,16 +83,16 @@ public final class RWSet<E> extends RecordedSet<E, Boolean, RWSet<E>> {
   }
 
   /**
-   * The delta that adds {@code element}, in the name of {@code replica}; removals that are seen
-   * here are over. O(log n).
+   * Returns the delta that adds {@code element}, on behalf of {@code replica}; it overrides the
+   * removals observed here. O(log n).
    */
   public RWSet<E> add(ReplicaId replica, E element) {
     return write(replica, element, true);
   }
 
   /**
-   * The delta that removes {@code element}, in the name of {@code replica}, here or not: it beats
-   * all adds that have not seen it. O(log n).
+   * Returns the delta that removes {@code element}, on behalf of {@code replica}, whether present
+   * or not: it beats all adds that have not seen it. O(log n).
    */
   public RWSet<E> remove(ReplicaId replica, E element) {
     return write(replica, element, false);

@@ -16,22 +16,22 @@ import java.util.stream.StreamSupport;
 /** Elements with the last writes about each: adds, and removals that have to be remembered. */
 abstract class RecordedSet<E, W, V extends RecordedSet<E, W, V>>
     extends CausalValue<V, DotMap<E, DotFun<W>>> implements Iterable<E> {
-  /** How many elements are present; -1 until somebody asks. A race computes the same twice. */
+  /** The number of present elements; -1 until first computed. A race only computes it twice. */
   private int size = -1;
 
   RecordedSet(Causal<DotMap<E, DotFun<W>>> causal) {
     super(causal);
   }
 
-  /** Whether an element about which these writes stand is in the set. */
+  /** Returns whether an element with these writes is in the set. */
   abstract boolean isPresent(DotFun<W> writes);
 
-  /** Whether it is not, for a reason that {@code stable} covers. */
+  /** Returns whether the element is absent because of a removal that {@code stable} covers. */
   abstract boolean isGoneForGood(DotFun<W> writes, CausalContext stable);
 
   /**
-   * The delta that forgets the removal records of elements whose removals are in {@code stable},
-   * and the older adds which those removals hide. What the set shows stays the same. O(n).
+   * Returns the delta that forgets the removal records of elements whose removals are in {@code
+   * stable}, and the older adds which those removals hide. What the set shows stays the same. O(n).
    *
    * <p>The caller's duty: {@code stable} may have a dot only if every replica has it, <em>and</em>
    * everything that any replica wrote before it had it has been merged here. That is so for what is
@@ -59,20 +59,20 @@ abstract class RecordedSet<E, W, V extends RecordedSet<E, W, V>>
   }
 
   /**
-   * How many removed elements are remembered: what {@link #forget} can bring down. O(n) for the
-   * first call on a value, then O(1).
+   * Returns the number of removed elements still remembered, which {@link #forget} can reduce. O(n)
+   * for the first call on a value, then O(1).
    */
   public final int removalRecords() {
     return store().keyCount() - size();
   }
 
-  /** Whether {@code element} is in the set. O(log n). */
+  /** Returns whether {@code element} is in the set. O(log n). */
   public final boolean contains(E element) {
     DotFun<W> writes = store().get(element);
     return writes != null && isPresent(writes);
   }
 
-  /** How many elements. O(n) for the first call on a value, then O(1). */
+  /** Returns the number of elements. O(n) for the first call on a value, then O(1). */
   public final int size() {
     if (size < 0) {
       int present = 0;
@@ -84,14 +84,14 @@ abstract class RecordedSet<E, W, V extends RecordedSet<E, W, V>>
     return size;
   }
 
-  /** Whether there are no elements. O(n) for the first call on a value, then O(1). */
+  /** Returns whether there are no elements. O(n) for the first call on a value, then O(1). */
   public final boolean isEmpty() {
     return size() == 0;
   }
 
   /**
-   * The elements, unmodifiable and in no order that a caller can rely on. A view, which costs
-   * nothing but {@link #size}.
+   * Returns the elements, unmodifiable and in unspecified order. A view, which costs nothing but
+   * {@link #size}.
    */
   public final Set<E> elements() {
     return Views.keys(this::present, size(), this::contains);
@@ -103,18 +103,16 @@ abstract class RecordedSet<E, W, V extends RecordedSet<E, W, V>>
         .iterator();
   }
 
-  /** The elements. */
   @Override
   public final Iterator<E> iterator() {
     return elements().iterator();
   }
 
-  /** The elements. */
   public final Stream<E> stream() {
     return elements().stream();
   }
 
-  /** The elements, {@code [a, b]}. */
+  /** Returns the elements, {@code [a, b]}. */
   @Override
   public final String toString() {
     return elements().toString();

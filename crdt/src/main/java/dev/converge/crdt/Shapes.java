@@ -33,7 +33,10 @@ final class Shapes {
         });
   }
 
-  /** The message is made only if it is thrown: there may be a million conditions that hold. */
+  /**
+   * Throws unless {@code condition} holds. The message is built lazily, as there may be a million
+   * checks.
+   */
   static void require(boolean condition, Supplier<String> message) {
     if (!condition) {
       throw new IllegalArgumentException(message.get());

@@ -9,7 +9,7 @@ import java.util.Map;
 final class Switches {
   private Switches() {}
 
-  /** Whether there is an "on" and no "off". */
+  /** Returns whether there is an "on" and no "off". */
   static boolean isOn(DotFun<Boolean> switches) {
     for (Map.Entry<Dot, Boolean> e : switches) {
       if (!e.getValue()) {
@@ -19,7 +19,7 @@ final class Switches {
     return !switches.isEmpty();
   }
 
-  /** Whether there is an "off", and every one of them is in {@code stable}. */
+  /** Returns whether there is an "off", and every one of them is in {@code stable}. */
   static boolean isOffForGood(DotFun<Boolean> switches, CausalContext stable) {
     boolean off = false;
     for (Map.Entry<Dot, Boolean> e : switches) {

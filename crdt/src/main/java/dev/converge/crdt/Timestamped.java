@@ -15,13 +15,12 @@ import java.util.Objects;
  * @param value what was written
  */
 public record Timestamped<T>(HybridTimestamp time, T value) {
-  /** Checks that both are there. */
   public Timestamped {
     Objects.requireNonNull(time, "time");
     Objects.requireNonNull(value, "value");
   }
 
-  /** {@code value @ millis.counter}. */
+  /** Formats as {@code value @ millis.counter}. */
   @Override
   public String toString() {
     return value + " @ " + time;

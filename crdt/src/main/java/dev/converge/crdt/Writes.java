@@ -16,7 +16,7 @@ final class Writes {
     return byTime != 0 ? byTime : d.compareTo(e);
   }
 
-  /** The last write; null if there is none. O(writes). */
+  /** Returns the last write; null if there is none. O(writes). */
   static <T> Map.@Nullable Entry<Dot, Timestamped<T>> last(
       @Nullable DotFun<Timestamped<T>> writes) {
     Map.Entry<Dot, Timestamped<T>> last = null;
@@ -30,7 +30,7 @@ final class Writes {
     return last;
   }
 
-  /** The writes that one more makes superfluous: those that come before it in the order. */
+  /** Returns the writes that a new write supersedes: those ordered before it. */
   static <T> List<Dot> overwritten(
       @Nullable DotFun<Timestamped<T>> writes, Dot dot, Timestamped<T> write) {
     List<Dot> overwritten = new ArrayList<>(1);

@@ -51,7 +51,7 @@ final class CodecName {
     this.depth = depth;
   }
 
-  /** The parts between commas that stand in no brackets. */
+  /** Splits at the commas that are outside brackets. */
   private static List<String> split(String text) {
     List<String> parts = new ArrayList<>();
     int open = 0;
@@ -68,7 +68,7 @@ final class CodecName {
     return parts;
   }
 
-  /** Null if there is none of that name. */
+  /** Returns the codec of this name, or null if there is none. */
   @Nullable CrdtCodec<?> codec() {
     CrdtCodec<?> causal = causal();
     if (causal != null) {

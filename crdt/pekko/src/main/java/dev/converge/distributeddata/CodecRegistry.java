@@ -28,7 +28,7 @@ public final class CodecRegistry implements Extension {
     }
   }
 
-  /** That of a system. */
+  /** Returns the registry of an actor system. */
   public static CodecRegistry get(ClassicActorSystemProvider system) {
     return ID.get(system);
   }
@@ -39,7 +39,7 @@ public final class CodecRegistry implements Extension {
     return this;
   }
 
-  /** The codec of that name; null if there is none. */
+  /** Returns the codec of that name; null if there is none. */
   @Nullable CrdtCodec<?> find(String name) {
     CrdtCodec<?> known = byName.get(name);
     if (known == null) {

@@ -39,7 +39,7 @@ public final class ReplicatedValue<V extends Crdt<V>>
   private final V value;
   private final CrdtCodec<V> codec;
 
-  /** What was changed since the Replicator last took note; null if nothing. */
+  /** The changes since the Replicator last reset the delta; null if there are none. */
   private final @Nullable V delta;
 
   private ReplicatedValue(V value, CrdtCodec<V> codec, @Nullable V delta) {
@@ -48,7 +48,7 @@ public final class ReplicatedValue<V extends Crdt<V>>
     this.delta = delta;
   }
 
-  /** The name of a value in the Replicator; at all nodes of the same type. */
+  /** Returns the Replicator key of a value, which must have the same type on all nodes. */
   public static <V extends Crdt<V>> Key<ReplicatedValue<V>> key(String id) {
     return new ValueKey<>(id);
   }
@@ -62,7 +62,7 @@ public final class ReplicatedValue<V extends Crdt<V>>
   }
 
   /**
-   * A value to begin with: mostly the empty one.
+   * Wraps an initial value, usually the empty one.
    *
    * @param codec its form between nodes. Other nodes know all those of {@code Codecs} by name;
    *     others are to be {@linkplain CodecRegistry#add added} there
@@ -72,8 +72,8 @@ public final class ReplicatedValue<V extends Crdt<V>>
   }
 
   /**
-   * Who writes at this node: its address, with the incarnation that it has in the cluster. No other
-   * process ever has the same.
+   * Returns this node's writer id: its address and its cluster incarnation. No other process ever
+   * has the same id.
    */
   public static ReplicaId self(ClassicActorSystemProvider system) {
     UniqueAddress self = DistributedData.get(system).selfUniqueAddress().uniqueAddress();
@@ -84,7 +84,6 @@ public final class ReplicatedValue<V extends Crdt<V>>
         self.longUid() & Long.MAX_VALUE);
   }
 
-  /** The value. */
   public V value() {
     return value;
   }
@@ -124,13 +123,13 @@ public final class ReplicatedValue<V extends Crdt<V>>
     return delta == null ? this : of(value, codec);
   }
 
-  /** Itself: a delta is a value, and to merge it twice is to merge it once. */
+  /** Returns this value: a delta is itself a value, and merging is idempotent. */
   @Override
   public ReplicatedValue<V> zero() {
     return this;
   }
 
-  /** Whether the values are equal, whatever has changed last. */
+  /** Compares the values only, ignoring pending deltas. */
   @Override
   public boolean equals(@Nullable Object o) {
     return o instanceof ReplicatedValue<?> other && value.equals(other.value);

@@ -17,7 +17,6 @@ public final class ReplicatedValueSerializer extends SerializerWithStringManifes
 
   private final CodecRegistry codecs;
 
-  /** For a system. */
   public ReplicatedValueSerializer(ExtendedActorSystem system) {
     this.codecs = CodecRegistry.get(system);
   }

@@ -31,6 +31,6 @@ package dev.converge.crdt.algebra;
  * @param <S> the implementing type
  */
 public interface Crdt<S> {
-  /** The least value that includes both: the join. */
+  /** Returns the least value that includes both: the join. */
   S merge(S other);
 }

@@ -101,7 +101,7 @@ public final class AnyCodec implements ElementCodec<Object> {
     return readAll(in, 1).get(0);
   }
 
-  /** The numbers of the types, then the values of each type by number. */
+  /** Writes the numbers of the types, then the values of each type by number. */
   @Override
   public void writeAll(BinaryWriter out, List<?> values) {
     @Nullable List<Object>[] byType = columns();

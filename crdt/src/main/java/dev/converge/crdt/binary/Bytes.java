@@ -16,12 +16,12 @@ public final class Bytes implements Comparable<Bytes> {
     this.bytes = bytes;
   }
 
-  /** A copy of these bytes. */
+  /** Returns a copy of these bytes. */
   public static Bytes of(byte... bytes) {
     return new Bytes(bytes.clone());
   }
 
-  /** These bytes themselves, which nobody changes any more. */
+  /** Wraps the array without copying; it must not be modified afterwards. */
   static Bytes wrap(byte[] bytes) {
     return new Bytes(bytes);
   }
@@ -30,12 +30,12 @@ public final class Bytes implements Comparable<Bytes> {
     return bytes;
   }
 
-  /** A copy of the bytes. */
+  /** Returns a copy of the bytes. */
   public byte[] toArray() {
     return bytes.clone();
   }
 
-  /** How many. */
+  /** Returns the number of bytes. */
   public int size() {
     return bytes.length;
   }
@@ -55,7 +55,7 @@ public final class Bytes implements Comparable<Bytes> {
     return Arrays.hashCode(bytes);
   }
 
-  /** In hexadecimal. */
+  /** Formats as hexadecimal. */
   @Override
   public String toString() {
     return HexFormat.of().formatHex(bytes);

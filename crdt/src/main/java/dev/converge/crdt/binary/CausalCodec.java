@@ -17,7 +17,7 @@ public final class CausalCodec<V extends CausalCrdt<V>> extends CrdtCodec<V> {
   private final CausalType<V> type;
   private final StoreCodec<DotStore> store;
 
-  /** Whether all that {@link #store} can make is a store of {@link #type}. */
+  /** True if every store that {@link #store} can decode is valid for {@link #type}. */
   private final boolean isExact;
 
   private CausalCodec(
@@ -29,7 +29,7 @@ public final class CausalCodec<V extends CausalCrdt<V>> extends CrdtCodec<V> {
   }
 
   /**
-   * The form of {@code type}.
+   * Creates a codec for {@code type}.
    *
    * @param name the type in the words of the format, with its parameters; it never changes
    * @param type what restores a value, and checks what was read
@@ -45,7 +45,10 @@ public final class CausalCodec<V extends CausalCrdt<V>> extends CrdtCodec<V> {
         false);
   }
 
-  /** The form of a type that is sets of dots by element: every store of that shape is one of it. */
+  /**
+   * Creates a codec for a type that maps elements to dot sets, and for which every such store is
+   * valid.
+   */
   @SuppressWarnings("unchecked") // A map of sets of dots is a store.
   static <V extends CausalCrdt<V>> CausalCodec<V> ofDotSets(
       String name, CausalType<V> type, ElementCodec<?> element) {
@@ -58,12 +61,11 @@ public final class CausalCodec<V extends CausalCrdt<V>> extends CrdtCodec<V> {
     return name;
   }
 
-  /** The type. */
   public CausalType<V> type() {
     return type;
   }
 
-  /** The form of the bare store: what a map has under each key. */
+  /** Returns the codec of the bare store, as a map holds it under each key. */
   public StoreCodec<? extends DotStore> store() {
     return store;
   }

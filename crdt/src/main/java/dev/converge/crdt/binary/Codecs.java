@@ -31,37 +31,37 @@ import java.util.function.Function;
 public final class Codecs {
   private Codecs() {}
 
-  /** Text. */
+  /** Returns the codec for text. */
   public static ElementCodec<String> string() {
     return StringCodec.INSTANCE;
   }
 
-  /** Whole numbers of 64 bits. */
+  /** Returns the codec for 64-bit integers. */
   public static ElementCodec<Long> int64() {
     return ElementCodecs.LONG;
   }
 
-  /** Whole numbers of 32 bits. */
+  /** Returns the codec for 32-bit integers. */
   public static ElementCodec<Integer> int32() {
     return ElementCodecs.INTEGER;
   }
 
-  /** Whole numbers of any size. */
+  /** Returns the codec for integers of any size. */
   public static ElementCodec<BigInteger> integer() {
     return ElementCodecs.BIG_INTEGER;
   }
 
-  /** True and false. */
+  /** Returns the codec for booleans. */
   public static ElementCodec<Boolean> bool() {
     return ElementCodecs.BOOLEAN;
   }
 
-  /** Floating-point numbers of 64 bits. */
+  /** Returns the codec for floating-point numbers of 64 bits. */
   public static ElementCodec<Double> float64() {
     return ElementCodecs.DOUBLE;
   }
 
-  /** UUIDs. */
+  /** Returns the codec for UUIDs. */
   public static ElementCodec<UUID> uuid() {
     return ElementCodecs.UUID_CODEC;
   }
@@ -89,52 +89,52 @@ public final class Codecs {
     return ElementCodecs.as(name, base, to, from);
   }
 
-  /** {@link GCounter}. */
+  /** Returns the codec for {@link GCounter}. */
   public static CrdtCodec<GCounter> gCounter() {
     return PlainCodecs.G_COUNTER;
   }
 
-  /** {@link PNCounter}. */
+  /** Returns the codec for {@link PNCounter}. */
   public static CrdtCodec<PNCounter> pnCounter() {
     return PlainCodecs.PN_COUNTER;
   }
 
-  /** {@link BoundedCounter}. */
+  /** Returns the codec for {@link BoundedCounter}. */
   public static CrdtCodec<BoundedCounter> boundedCounter() {
     return BoundedCounterCodec.INSTANCE;
   }
 
-  /** {@link GSet}. */
+  /** Returns the codec for {@link GSet}. */
   public static <E> CrdtCodec<GSet<E>> gSet(ElementCodec<E> element) {
     return PlainCodecs.gSet(element);
   }
 
-  /** {@link LWWRegister}. */
+  /** Returns the codec for {@link LWWRegister}. */
   public static <T> CrdtCodec<LWWRegister<T>> lwwRegister(ElementCodec<T> value) {
     return PlainCodecs.lwwRegister(value);
   }
 
-  /** {@link ORSet}. */
+  /** Returns the codec for {@link ORSet}. */
   public static <E> CausalCodec<ORSet<E>> orSet(ElementCodec<E> element) {
     return CausalCodec.ofDotSets("orset<" + element.name() + ">", ORSet.type(), element);
   }
 
-  /** {@link CausalGSet}. */
+  /** Returns the codec for {@link CausalGSet}. */
   public static <E> CausalCodec<CausalGSet<E>> causalGSet(ElementCodec<E> element) {
     return CausalCodec.ofDotSets("causalgset<" + element.name() + ">", CausalGSet.type(), element);
   }
 
-  /** {@link CausalGCounter}. */
+  /** Returns the codec for {@link CausalGCounter}. */
   public static CausalCodec<CausalGCounter> causalGCounter() {
     return CausalCodec.of("causalgcounter", CausalGCounter.type(), StoreCodec.values(integer()));
   }
 
-  /** {@link CausalPNCounter}. */
+  /** Returns the codec for {@link CausalPNCounter}. */
   public static CausalCodec<CausalPNCounter> causalPNCounter() {
     return CausalCodec.of("causalpncounter", CausalPNCounter.type(), StoreCodec.values(integer()));
   }
 
-  /** {@link CausalLWWRegister}. */
+  /** Returns the codec for {@link CausalLWWRegister}. */
   public static <T> CausalCodec<CausalLWWRegister<T>> causalLwwRegister(ElementCodec<T> value) {
     return CausalCodec.of(
         "causallwwregister<" + value.name() + ">",
@@ -142,7 +142,7 @@ public final class Codecs {
         StoreCodec.values(ElementCodecs.timestamped(value)));
   }
 
-  /** {@link RWSet}. */
+  /** Returns the codec for {@link RWSet}. */
   public static <E> CausalCodec<RWSet<E>> rwSet(ElementCodec<E> element) {
     return CausalCodec.of(
         "rwset<" + element.name() + ">",
@@ -150,7 +150,7 @@ public final class Codecs {
         StoreCodec.map(element, StoreCodec.values(bool())));
   }
 
-  /** {@link LWWElementSet}. */
+  /** Returns the codec for {@link LWWElementSet}. */
   public static <E> CausalCodec<LWWElementSet<E>> lwwElementSet(ElementCodec<E> element) {
     return CausalCodec.of(
         "lwwset<" + element.name() + ">",
@@ -158,23 +158,23 @@ public final class Codecs {
         StoreCodec.map(element, StoreCodec.values(ElementCodecs.timestamped(bool()))));
   }
 
-  /** {@link MVRegister}. */
+  /** Returns the codec for {@link MVRegister}. */
   public static <T> CausalCodec<MVRegister<T>> mvRegister(ElementCodec<T> value) {
     return CausalCodec.of(
         "mvregister<" + value.name() + ">", MVRegister.type(), StoreCodec.values(value));
   }
 
-  /** {@link EnableWinsFlag}. */
+  /** Returns the codec for {@link EnableWinsFlag}. */
   public static CausalCodec<EnableWinsFlag> enableWinsFlag() {
     return CausalCodec.of("ewflag", EnableWinsFlag.type(), StoreCodec.dots());
   }
 
-  /** {@link DisableWinsFlag}. */
+  /** Returns the codec for {@link DisableWinsFlag}. */
   public static CausalCodec<DisableWinsFlag> disableWinsFlag() {
     return CausalCodec.of("dwflag", DisableWinsFlag.type(), StoreCodec.values(bool()));
   }
 
-  /** {@link LWWMap}. */
+  /** Returns the codec for {@link LWWMap}. */
   public static <K, T> CausalCodec<LWWMap<K, T>> lwwMap(
       ElementCodec<K> key, ElementCodec<T> value) {
     return CausalCodec.of(
@@ -183,7 +183,7 @@ public final class Codecs {
         StoreCodec.map(key, StoreCodec.values(ElementCodecs.timestamped(value))));
   }
 
-  /** {@link ORMap}, of values of one type. */
+  /** Returns the codec for {@link ORMap}, of values of one type. */
   public static <K, V extends CausalCrdt<V>> CausalCodec<ORMap<K, V>> orMap(
       ElementCodec<K> key, CausalCodec<V> value) {
     return CausalCodec.of(
@@ -193,8 +193,8 @@ public final class Codecs {
   }
 
   /**
-   * {@link Variant}: described by itself, so values of types that are not known here pass through.
-   * What stands in it is of the types that {@code any} knows.
+   * Returns the codec for {@link Variant}. The encoding is self-describing, so values of unknown
+   * types pass through. Their elements must be of types that {@code any} knows.
    */
   public static CausalCodec<Variant> variant(AnyCodec any) {
     return CausalCodec.of(

@@ -15,7 +15,7 @@ import java.util.List;
 final class Columns {
   private Columns() {}
 
-  /** In order. */
+  /** Returns the store's dots, sorted. */
   static Dot[] dotsOf(DotStore store) {
     Dot[] dots = new Dot[store.size()];
     int[] filled = {0};
@@ -26,7 +26,7 @@ final class Columns {
     return dots;
   }
 
-  /** The smallest. */
+  /** Returns the store's smallest dot. */
   static Dot firstOf(DotStore store) {
     return new FirstDot().of(store).dot();
   }
@@ -68,15 +68,15 @@ final class Columns {
     }
   }
 
-  /** How a store is made of its dots, and gives back the first. */
+  /** A factory that builds a store from its dots and can report the first of them. */
   interface Maker<S> {
-    /** Of its only dot, as nearly all stores have. */
+    /** Builds a store with a single dot, by far the most common case. */
     S one(ReplicaId replica, long sequence);
 
-    /** Of all its dots, in order. */
+    /** Builds a store from sorted dots. */
     S several(Dot[] dots);
 
-    /** The first dot of what was made. */
+    /** Returns the first dot of a store built here. */
     Dot first(S store);
   }
 
@@ -165,7 +165,7 @@ final class Columns {
     return (int) number;
   }
 
-  /** The sequence number that a step leads to, which has been seen. */
+  /** Returns the sequence number that a step leads to, which has been seen. */
   private static long sequence(BinaryReader in, StoreCodec.Seen seen, int replica, long step) {
     long sequence = seen.replicas().sequence(replica, step, in);
     if (!seen.contains(replica, sequence)) {

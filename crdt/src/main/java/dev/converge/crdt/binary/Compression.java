@@ -1,9 +1,9 @@
 package dev.converge.crdt.binary;
 
-/** Whether bytes are compressed. */
+/** The compression mode of an encoding. */
 public enum Compression {
   /** Never: the same bytes on every machine, for whoever hashes or compares them. */
   NONE,
-  /** By Deflate (RFC 1951) at its fastest, where there are enough bytes and it makes them fewer. */
+  /** Deflate (RFC 1951) at its fastest level, used if the input is large enough and shrinks. */
   FAST
 }

@@ -14,10 +14,10 @@ import java.util.Objects;
  * @param <T> the type
  */
 public abstract class CrdtCodec<T> {
-  /** For codecs here, and of types elsewhere. */
+  /** Allows subclasses, including codecs for types defined elsewhere. */
   protected CrdtCodec() {}
 
-  /** The type in the words of the format, as {@code orset<string>}; it never changes. */
+  /** Returns the type's name in the format, such as {@code orset<string>}; it never changes. */
   public abstract String name();
 
   /** Writes the bare value, in an order that depends on nothing but the value. */
@@ -30,19 +30,19 @@ public abstract class CrdtCodec<T> {
    */
   public abstract T read(BinaryReader in);
 
-  /** The bytes of {@code value}, compressed if they are many and it helps. O(n log n). */
+  /** Encodes {@code value}, with compression if it is large and shrinks. O(n log n). */
   public final byte[] encode(T value) {
     return encode(value, Compression.FAST);
   }
 
-  /** The bytes of {@code value}. O(n log n). */
+  /** Encodes {@code value}. O(n log n). */
   public final byte[] encode(T value, Compression compression) {
     BinaryWriter body = new BinaryWriter(256);
     write(body, value);
     return Envelope.wrap(name(), body, compression);
   }
 
-  /** As {@link #decode(byte[], DecodingLimits)}, with the limits' defaults. */
+  /** Calls {@link #decode(byte[], DecodingLimits)} with the default limits. */
   public final T decode(byte[] bytes) {
     return decode(bytes, DecodingLimits.DEFAULT);
   }
@@ -68,7 +68,6 @@ public abstract class CrdtCodec<T> {
     }
   }
 
-  /** The name. */
   @Override
   public final String toString() {
     return name();

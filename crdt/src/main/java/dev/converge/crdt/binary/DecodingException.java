@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 public final class DecodingException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Where there is no telling, as in a value that is wrong as a whole. */
+  /** The offset of an error without a location, such as a value that is invalid as a whole. */
   public static final int UNKNOWN = -1;
 
   private final int offset;
 
   /**
-   * What is wrong, at no known place.
+   * Creates an exception without an offset.
    *
    * @param message what is wrong
    * @param cause what found it, or null
@@ -29,7 +29,7 @@ public final class DecodingException extends RuntimeException {
   }
 
   /**
-   * What is wrong, and where.
+   * Creates an exception for an error at {@code offset}.
    *
    * @param message what is wrong
    * @param offset the byte at which it was noticed: from the start of the input, or of the
@@ -40,7 +40,7 @@ public final class DecodingException extends RuntimeException {
     this.offset = offset;
   }
 
-  /** The byte at which it was noticed; {@link #UNKNOWN} if there is no telling. */
+  /** Returns the byte offset at which the error was detected, or {@link #UNKNOWN}. */
   public int offset() {
     return offset;
   }

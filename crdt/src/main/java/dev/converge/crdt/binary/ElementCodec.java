@@ -14,7 +14,7 @@ import java.util.List;
  * @param <E> the values: immutable, with {@code equals} and {@code hashCode}
  */
 public interface ElementCodec<E> {
-  /** The type in the words of the format, as {@code string}; it never changes. */
+  /** Returns the type's name in the format, such as {@code string}; it never changes. */
   String name();
 
   /** Writes one value: one byte at least. */
@@ -28,8 +28,8 @@ public interface ElementCodec<E> {
   E read(BinaryReader in);
 
   /**
-   * A total order of the values, the same on every machine: the order of elements that have no
-   * dots. By default that of the bytes written.
+   * Compares in a total order that is the same on every machine, used for elements without dots.
+   * The default compares the encoded bytes.
    */
   default int compare(E a, E b) {
     BinaryWriter first = new BinaryWriter();

@@ -31,7 +31,7 @@ final class ElementCodecs {
           BinaryReader::readBigInteger,
           BigInteger::compareTo);
 
-  /** As unsigned bytes, unlike {@link UUID#compareTo}. */
+  /** The UUID codec. It orders by unsigned bytes, unlike {@link UUID#compareTo}. */
   static final ElementCodec<UUID> UUID_CODEC =
       new Simple<>(
           "uuid",

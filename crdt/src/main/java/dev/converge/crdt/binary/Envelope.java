@@ -42,7 +42,10 @@ final class Envelope {
     return out.writeByte(STORED).writeString(name).writeRaw(body).toByteArray();
   }
 
-  /** A sample tells: to compress what is random costs more than all else, and gains nothing. */
+  /**
+   * Estimates from a sample whether compression pays: on random data it dominates the cost and
+   * gains nothing.
+   */
   private static boolean isWorthwhile(BinaryWriter body) {
     if (body.size() < SAMPLES * SAMPLE * 4) {
       return true;
@@ -55,7 +58,7 @@ final class Envelope {
     return deflate(sample, new byte[sample.size() - sample.size() / 16]) > 0;
   }
 
-  /** How many bytes of {@code target} were filled; 0 if it is too small. */
+  /** Compresses into {@code target} and returns the length, or 0 if {@code target} is too small. */
   private static int deflate(BinaryWriter body, byte[] target) {
     Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
     try {
@@ -103,7 +106,7 @@ final class Envelope {
     return in.readUtf8(length);
   }
 
-  /** The name of the type of a value that {@link #wrap} made. */
+  /** Returns the name of the type of a value that {@link #wrap} made. */
   static String typeOf(byte[] bytes) {
     BinaryReader in = new BinaryReader(bytes, DecodingLimits.DEFAULT);
     readHeader(in);

@@ -42,7 +42,7 @@ final class FirstDots {
   }
 
   /**
-   * The indexes of the entries in order.
+   * Returns the indexes of the entries in order.
    *
    * @param counts at {@code r + 1} how many are of replica {@code r}; changed
    */
@@ -80,7 +80,7 @@ final class FirstDots {
     }
   }
 
-  /** Nearly contiguous numbers each have a place of their own. */
+  /** Sorts nearly contiguous numbers by putting each directly into its own slot. */
   private static void spread(
       int[] indexes, int from, int to, long[] sequences, long min, int range) {
     int[] places = new int[range];

@@ -62,7 +62,7 @@ final class PlainCodecs {
     }
   }
 
-  /** The elements in their own order. */
+  /** Returns a codec that writes the elements in their codec's order. */
   static <E> CrdtCodec<GSet<E>> gSet(ElementCodec<E> element) {
     return new CrdtCodec<>() {
       @Override

@@ -32,7 +32,7 @@ final class Replicas {
     }
   }
 
-  /** Those of a causal context. */
+  /** Returns the replicas of a causal context. */
   static Replicas of(CausalContext context) {
     TreeSet<ReplicaId> all = new TreeSet<>(context.vector().entries().keySet());
     for (Dot dot : context.cloud()) {
@@ -41,7 +41,7 @@ final class Replicas {
     return new Replicas(List.copyOf(all));
   }
 
-  /** These, in order and each once. */
+  /** Returns the given replicas, sorted and without duplicates. */
   static Replicas of(Collection<ReplicaId> replicas) {
     return new Replicas(List.copyOf(new TreeSet<>(replicas)));
   }
@@ -66,14 +66,17 @@ final class Replicas {
     return lastAnswer;
   }
 
-  /** How far {@code sequence} is from the one expected next of that replica; remembers it. */
+  /**
+   * Returns the distance of {@code sequence} from the replica's next expected number, and advances
+   * its cursor.
+   */
   long step(int replica, long sequence) {
     long step = sequence - cursor[replica] - 1;
     cursor[replica] = sequence;
     return step;
   }
 
-  /** The sequence number that {@link #step} made the step of. */
+  /** Inverts {@link #step}. */
   long sequence(int replica, long step, BinaryReader in) {
     long sequence = cursor[replica] + 1 + step;
     if (sequence < 1) {
@@ -96,7 +99,7 @@ final class Replicas {
     return new ReplicaId(name, incarnation);
   }
 
-  /** All of them, for values without a causal context. */
+  /** Writes all replicas, for values without a causal context. */
   void write(BinaryWriter out) {
     out.writeVarint(size());
     ids.forEach(replica -> write(out, replica));
@@ -156,7 +159,7 @@ final class Replicas {
     runs.forEach(out::writeVarint);
   }
 
-  /** What {@link #writeContext} wrote. */
+  /** Reads the output of {@link #writeContext}. */
   static StoreCodec.Seen readContext(BinaryReader in) {
     int count = in.readCount(5);
     List<ReplicaId> ids = new ArrayList<>(count);
@@ -185,7 +188,7 @@ final class Replicas {
   }
 
   /**
-   * A run takes few bytes and many words, so they are counted.
+   * Validates a run and counts its size, since a few bytes can expand to many words of memory.
    *
    * @param beyond how many dots all runs before had
    */

@@ -9,7 +9,7 @@ import java.util.Arrays;
 final class Runs {
   private long[] numbers = new long[4];
 
-  /** Where each run ends. */
+  /** The end of each run. */
   private int[] ends = new int[4];
 
   private int at;
@@ -37,7 +37,7 @@ final class Runs {
     return runs;
   }
 
-  /** The next number; there must be one. */
+  /** Returns the next number; there must be one. */
   long next() {
     if (at == ends[run]) {
       run++;
@@ -46,7 +46,7 @@ final class Runs {
     return numbers[run];
   }
 
-  /** All of them, none of which has been taken. */
+  /** Expands all numbers into an array; none may have been consumed yet. */
   long[] spread(int count) {
     long[] all = new long[count];
     for (int i = 0, r = 0; i < count; r++) {

@@ -44,7 +44,7 @@ public abstract class StoreCodec<S extends DotStore> {
     return new SelfDescribingCodec(any);
   }
 
-  /** The shape in the words of the format. */
+  /** Returns the shape's name in the format. */
   abstract String name();
 
   /**
@@ -62,7 +62,7 @@ public abstract class StoreCodec<S extends DotStore> {
    */
   abstract List<S> readAll(BinaryReader in, Seen seen, int[] sizes, int count);
 
-  /** As many, each in a group of its own: in no order. */
+  /** Reads {@code count} stores, each in a group of its own, so that no order is required. */
   final List<S> readApart(BinaryReader in, Seen seen, int count) {
     int[] sizes = new int[count];
     Arrays.fill(sizes, 1);
@@ -86,12 +86,12 @@ public abstract class StoreCodec<S extends DotStore> {
     }
   }
 
-  /** What a reader knows of the dots: who made them, and all that have been seen. */
+  /** The decoded causal context: the replicas and all dots seen. */
   static final class Seen {
     private final Replicas replicas;
     private final CausalContext context;
 
-    /** For each replica, the last of its dots that follow one another from the first. */
+    /** The end of each replica's contiguous prefix of dots. */
     private final long[] contiguous;
 
     Seen(Replicas replicas, CausalContext context) {

@@ -35,7 +35,7 @@ final class StringCodec implements ElementCodec<String> {
     return in.readString();
   }
 
-  /** By code points, which is also the order of the bytes. */
+  /** Compares by code points, which is also the order of the bytes. */
   @Override
   public int compare(String a, String b) {
     return Utf8.compare(a, b);

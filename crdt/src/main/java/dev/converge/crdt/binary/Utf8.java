@@ -9,14 +9,14 @@ import java.nio.charset.StandardCharsets;
 final class Utf8 {
   private Utf8() {}
 
-  /** Whether a surrogate pair begins at {@code i}. */
+  /** Returns whether a surrogate pair begins at {@code i}. */
   private static boolean isPair(CharSequence text, int i, int to) {
     return Character.isHighSurrogate(text.charAt(i))
         && i + 1 < to
         && Character.isLowSurrogate(text.charAt(i + 1));
   }
 
-  /** How many bytes {@link #encode} will write. */
+  /** Returns the number of bytes that {@link #encode} will write. */
   static int length(String text, int from, int to) {
     long length = 0;
     for (int i = from; i < to; i++) {
@@ -56,7 +56,7 @@ final class Utf8 {
     return end;
   }
 
-  /** Whether there is nothing but ASCII. */
+  /** Returns whether there is nothing but ASCII. */
   static boolean isAscii(byte[] bytes, int from, int to) {
     int all = 0;
     for (int i = from; i < to; i++) {
@@ -104,13 +104,13 @@ final class Utf8 {
     return new String(chars, 0, length);
   }
 
-  /** A string of bytes that are all ASCII. */
+  /** Returns a string of bytes that are all ASCII. */
   static String ascii(byte[] bytes, int from, int to) {
     return new String(bytes, from, to - from, StandardCharsets.ISO_8859_1);
   }
 
   /**
-   * A string of the bytes.
+   * Returns a string of the bytes.
    *
    * @throws DecodingException if the bytes are not UTF-8, with {@code in}'s position
    */
@@ -125,7 +125,7 @@ final class Utf8 {
     }
   }
 
-  /** The order of the encoded bytes, without encoding. */
+  /** Compares in the order of the encoded bytes, without encoding. */
   static int compare(String a, String b) {
     int both = Math.min(a.length(), b.length());
     for (int i = 0; i < both; i++) {
@@ -138,7 +138,7 @@ final class Utf8 {
     return a.length() - b.length();
   }
 
-  /** The char at {@code i}, with halves of pairs moved above all else. */
+  /** Returns the sort rank of the char at {@code i}; surrogate pairs rank above everything else. */
   private static int rank(String text, int i) {
     char c = text.charAt(i);
     boolean paired =

@@ -12,13 +12,13 @@ import java.util.List;
 final class UuidText {
   private static final int LENGTH = 36;
 
-  /** By character: the value of a digit, else -1. */
+  /** The digit value of each character, or -1. */
   private static final byte[] DIGITS = new byte[256];
 
-  /** By byte: its two digits, the higher one above. */
+  /** The two hex digits of each byte, the high digit in the high bits. */
   private static final short[] PAIRS = new short[256];
 
-  /** Where each byte's two digits stand. */
+  /** The offset of each byte's two digits in the text. */
   private static final int[] PLACES = {0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34};
 
   static {
@@ -48,7 +48,10 @@ final class UuidText {
     return !values.isEmpty();
   }
 
-  /** Whether all are UUIDs, and there is one: such must not be written otherwise. */
+  /**
+   * Returns whether the list is non-empty and holds only UUIDs, in which case it must be encoded as
+   * UUIDs.
+   */
   static boolean areAll(List<String> values) {
     byte[] uuid = new byte[16];
     for (String text : values) {

@@ -13,6 +13,6 @@ import dev.converge.crdt.algebra.Crdt;
  * @param <V> the implementing type
  */
 public interface CausalCrdt<V> extends Crdt<V> {
-  /** The state. */
+  /** Returns the state. */
   Causal<?> causal();
 }

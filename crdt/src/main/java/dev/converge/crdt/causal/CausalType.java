@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * How a type that can live in a map is made from its state.
+ * A descriptor of a type that can be nested in a map; it builds values from their state.
  *
  * <p>Immutable and thread-safe.
  *
@@ -46,23 +46,22 @@ public final class CausalType<V extends CausalCrdt<V>> {
         name, shape, causal -> wrap.apply((Causal<S>) causal), store -> check.accept((S) store));
   }
 
-  /** The name. */
   public String name() {
     return name;
   }
 
-  /** The store without dots. */
+  /** Returns the store without dots. */
   public DotStore shape() {
     return shape;
   }
 
-  /** The value in which nothing has happened. */
+  /** Returns the initial value. */
   public V empty() {
     return wrap.apply(Causal.empty(shape));
   }
 
   /**
-   * A value from a state that came from outside. O(n).
+   * Validates an external state and builds a value from it. O(n).
    *
    * @throws IllegalArgumentException if the state cannot be one of this type; says why
    */
@@ -72,10 +71,9 @@ public final class CausalType<V extends CausalCrdt<V>> {
   }
 
   /**
-   * A value from a state whose store was made by code that can make no other than one of this type,
-   * as a codec does that was put together for it. O(1): nothing is checked, and a store that is not
-   * right makes methods of the value throw a {@code ClassCastException} at some later time. If in
-   * doubt, {@link #restore}.
+   * Builds a value from a state known to be valid for this type, such as one from a dedicated
+   * codec. O(1): nothing is checked, and an invalid store makes the value's methods throw a {@code
+   * ClassCastException} later. If in doubt, use {@link #restore}.
    */
   public V restoreUnchecked(Causal<?> state) {
     return wrap.apply(state);
@@ -100,8 +98,8 @@ public final class CausalType<V extends CausalCrdt<V>> {
   }
 
   /**
-   * The value under {@code key} of {@code map}; the empty value, which has seen all that the map
-   * has, if there is none. O(log n).
+   * Returns the value under {@code key} of {@code map}; the empty value, which has seen all that
+   * the map has, if there is none. O(log n).
    *
    * @throws IllegalArgumentException if what is there has another shape
    */
@@ -109,7 +107,6 @@ public final class CausalType<V extends CausalCrdt<V>> {
     return wrap.apply(Causal.at(map, key, shape));
   }
 
-  /** The name. */
   @Override
   public String toString() {
     return name;

@@ -27,7 +27,7 @@ public final class DotConflictException extends IllegalStateException {
     this.dot = dot;
   }
 
-  /** The dot. */
+  /** Returns the conflicting dot. */
   public Dot dot() {
     return dot;
   }

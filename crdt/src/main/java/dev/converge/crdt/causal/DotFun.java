@@ -29,23 +29,23 @@ public final class DotFun<V> extends DotStore implements Iterable<Map.Entry<Dot,
     this.values = values;
   }
 
-  /** No dots. */
+  /** Returns the empty store. */
   @SuppressWarnings("unchecked") // It holds no value.
   public static <V> DotFun<V> none() {
     return (DotFun<V>) EMPTY;
   }
 
-  /** One dot. */
+  /** Returns a store with one dot. */
   public static <V> DotFun<V> of(Dot dot, V value) {
     return new DotFun<>(PersistentMap.of(dot, value));
   }
 
-  /** These dots. */
+  /** Returns a store with the given dots. */
   public static <V> DotFun<V> of(Map<Dot, V> values) {
     return values.isEmpty() ? none() : new DotFun<>(PersistentMap.copyOf(values));
   }
 
-  /** What collects the dots of a large store: O(dots), with little garbage. */
+  /** Returns a builder for a large store: O(dots), with little garbage. */
   public static <V> Builder<V> builder() {
     return new Builder<>();
   }
@@ -65,7 +65,7 @@ public final class DotFun<V> extends DotStore implements Iterable<Map.Entry<Dot,
     }
 
     /**
-     * The store of the dots put.
+     * Returns the store of the dots put.
      *
      * @throws IllegalArgumentException if a dot came twice
      */
@@ -78,7 +78,7 @@ public final class DotFun<V> extends DotStore implements Iterable<Map.Entry<Dot,
     }
   }
 
-  /** What {@code dot}'s write said; null if it is not alive. */
+  /** Returns the value written at {@code dot}; null if the dot is not alive. */
   public @Nullable V get(Dot dot) {
     return values.get(dot);
   }
@@ -88,7 +88,7 @@ public final class DotFun<V> extends DotStore implements Iterable<Map.Entry<Dot,
     values.forEach(action);
   }
 
-  /** The dots with their values, in no order. */
+  /** Returns the dots with their values, in unspecified order. */
   @Override
   public Iterator<Map.Entry<Dot, V>> iterator() {
     return values.iterator();
@@ -188,7 +188,7 @@ public final class DotFun<V> extends DotStore implements Iterable<Map.Entry<Dot,
     return values.hashCode();
   }
 
-  /** <code>{node-1:3=value}</code>. */
+  /** Formats as <code>{node-1:3=value}</code>. */
   @Override
   public String toString() {
     return values.toString();

@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For each dot of a map the key under which it stands: by replica, a radix tree of its sequence
- * numbers, which are nearly contiguous in most maps, so that a dot takes few bytes. Immutable.
+ * An index from each dot of a map to its key. Each replica has a radix tree of sequence numbers,
+ * which are nearly contiguous in most maps, so that a dot takes few bytes. Immutable.
  *
  * <p>The trees lag behind: the latest changes stand in a list, so that a write costs one object
  * here, and paths of the trees are copied once for many changes. Whoever looks up a dot in the
@@ -34,7 +34,7 @@ class DotIndex<K> {
   /** The key under which {@link #dot} is new; null if it is gone. */
   private final @Nullable K key;
 
-  /** How many changes are not in the trees yet. */
+  /** The number of changes not yet applied to the trees. */
   private final int lag;
 
   private DotIndex(
@@ -59,48 +59,50 @@ class DotIndex<K> {
     }
   }
 
-  /** The index of no dots. */
+  /** Returns the index of no dots. */
   @SuppressWarnings("unchecked") // It holds no key.
   static <K> DotIndex<K> empty() {
     return (DotIndex<K>) EMPTY;
   }
 
-  /** The index of these trees, none of which is empty. */
+  /** Returns the index of these trees, none of which is empty. */
   static <K> DotIndex<K> of(PersistentMap<ReplicaId, PersistentLongMap<K>> byReplica) {
     return new DotIndex<>(byReplica, null, null, null);
   }
 
-  /** How many changes are not in the trees yet. */
+  /** Returns the number of changes not yet applied to the trees. */
   int lag() {
     return lag;
   }
 
   /**
-   * With {@code dot}, which has never been here, under {@code key}: the very object by which the
-   * stores hold it. O(1).
+   * Adds a new {@code dot} under {@code key}, which must be the same instance that the stores use.
+   * O(1).
    */
   DotIndex<K> add(Dot dot, K key) {
     return new DotIndex<>(byReplica, this, dot, key);
   }
 
-  /** Without {@code dot}, which is here. O(1). */
+  /** Removes {@code dot}, which must be present. O(1). */
   DotIndex<K> remove(Dot dot) {
     return new DotIndex<>(byReplica, this, dot, null);
   }
 
-  /** With {@code dot}, which has never been here, in place of another under an equal key. O(1). */
+  /** Replaces {@code gone} with a new {@code dot} under an equal key. O(1). */
   DotIndex<K> replace(Dot gone, Dot dot, K key) {
     return new Replacing<>(this, gone, dot, key);
   }
 
-  /** The key of {@code dot} in the trees: if there is a lag, the dot may be gone. O(log n). */
+  /**
+   * Returns the key of {@code dot} in the trees: if there is a lag, the dot may be gone. O(log n).
+   */
   @Nullable K inTrees(Dot dot) {
     PersistentLongMap<K> own = byReplica.get(dot.replica());
     return own == null ? null : own.get(dot.sequence());
   }
 
   /**
-   * The same without a lag. O(lag · log n).
+   * Returns this index with all pending changes applied to the trees. O(lag · log n).
    *
    * @param stores of the map as it is after all of the changes
    */
@@ -199,32 +201,36 @@ class DotIndex<K> {
     }
   }
 
-  /** Of a settled index: whether {@code vector} has seen all dots. O(r · log n). */
+  /** Returns whether {@code vector} has seen all dots. The index must be settled. O(r · log n). */
   boolean isWithin(VersionVector vector) {
     return byReplica.findKey((replica, own) -> own.lastKey() > vector.get(replica)) == null;
   }
 
-  /** What {@link #forEach} calls for each dot. */
+  /** The callback of {@link #forEach}. */
   @FunctionalInterface
   interface DotConsumer {
     /** Takes one dot. */
     void accept(ReplicaId replica, long sequence);
   }
 
-  /** Of a settled index: calls {@code action} for each dot, by replica in ascending order. */
+  /**
+   * Calls {@code action} for each dot, ascending within each replica. The index must be settled.
+   */
   void forEach(DotConsumer action) {
     byReplica.forEach(
         (replica, own) -> own.forEach((sequence, key) -> action.accept(replica, sequence)));
   }
 
-  /** What {@link #forEachDifference} calls for each dot that differs. */
+  /** The callback of {@link #forEachDifference}, called for each dot that differs. */
   @FunctionalInterface
   interface Difference<K> {
     /** Takes one dot; on a side where it is not, its key is null. */
     void accept(ReplicaId replica, long sequence, @Nullable K mine, @Nullable K theirs);
   }
 
-  /** Of settled ones: skips what both share; the keys of a dot that is met may be equal. */
+  /**
+   * Compares two settled indexes, skipping shared structure; a reported dot may have equal keys.
+   */
   void forEachDifference(DotIndex<K> other, Difference<K> action) {
     byReplica.forEachDifference(
         other.byReplica,

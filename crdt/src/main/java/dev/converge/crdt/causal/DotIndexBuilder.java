@@ -21,7 +21,7 @@ final class DotIndexBuilder<K> {
     final ReplicaId replica;
     long[] sequences = new long[8];
 
-    /** In pieces so small that the garbage collector takes each for young, as it is. */
+    /** The keys, in chunks small enough to be allocated in the young generation. */
     Object[][] keys = {new Object[8]};
 
     int size;
@@ -78,7 +78,7 @@ final class DotIndexBuilder<K> {
       }
     }
 
-    /** Nearly contiguous numbers each have a place of their own. */
+    /** Sorts nearly contiguous numbers by putting each directly into its own slot. */
     private void spread(long min, int range) {
       Object[] places = new Object[range];
       for (int i = 0; i < size; i++) {
@@ -134,7 +134,7 @@ final class DotIndexBuilder<K> {
   }
 
   /**
-   * The index.
+   * Builds the index.
    *
    * @throws IllegalArgumentException if a dot was added twice
    */

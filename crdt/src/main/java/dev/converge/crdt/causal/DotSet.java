@@ -27,18 +27,19 @@ public abstract sealed class DotSet extends DotStore {
 
   private DotSet() {}
 
-  /** No dots. */
+  /** Returns the empty store. */
   public static DotSet none() {
     return EMPTY;
   }
 
-  /** This dot. */
+  /** Returns a store with one dot. */
   public static DotSet of(Dot dot) {
     return new One(dot.replica(), dot.sequence());
   }
 
   /**
-   * The dot {@code (replica, sequence)}. It keeps the very id, so pass one object for one replica.
+   * Returns the dot {@code (replica, sequence)}. It keeps the given id instance, so pass one object
+   * for one replica.
    *
    * @throws IllegalArgumentException if the sequence number is below 1
    */
@@ -49,12 +50,12 @@ public abstract sealed class DotSet extends DotStore {
     return new One(replica, sequence);
   }
 
-  /** These dots. */
+  /** Returns a store with the given dots. */
   public static DotSet of(Dot... dots) {
     return of(List.of(dots));
   }
 
-  /** These dots. */
+  /** Returns a store with the given dots. */
   public static DotSet of(Collection<Dot> dots) {
     return ofSet(PersistentSet.copyOf(dots));
   }
@@ -66,10 +67,10 @@ public abstract sealed class DotSet extends DotStore {
     return set.size() == 1 ? of(set.iterator().next()) : new Many(set);
   }
 
-  /** The dots, in no order. */
+  /** Returns the dots, in unspecified order. */
   public abstract Stream<Dot> stream();
 
-  /** The dots, in no order. Unmodifiable; made anew at each call. */
+  /** Returns the dots, in unspecified order. Unmodifiable; rebuilt on each call. */
   public abstract List<Dot> dots();
 
   abstract PersistentSet<Dot> set();
@@ -126,7 +127,7 @@ public abstract sealed class DotSet extends DotStore {
     set().forEachDifference(((DotSet) other).set(), onlyMine, onlyTheirs);
   }
 
-  /** {@code [node-1:3]}. */
+  /** Formats as {@code [node-1:3]}. */
   @Override
   public final String toString() {
     return set().toString();

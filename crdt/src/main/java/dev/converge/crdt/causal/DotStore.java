@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * What is alive in a causal value, by dots: a {@link DotSet}, a {@link DotFun} that says something
- * about each dot, or a {@link DotMap} of stores by key.
+ * The live dots of a causal value: a {@link DotSet}, a {@link DotFun} with a value for each dot, or
+ * a {@link DotMap} of stores by key.
  *
  * <p>The causal join of stores {@code s}, {@code t} with contexts {@code c}, {@code d} keeps the
  * dots that are in both, those of {@code s} that {@code d} has not seen, and those of {@code t}
@@ -29,15 +29,15 @@ import java.util.function.Consumer;
 public abstract sealed class DotStore permits DotSet, DotFun, DotMap {
   DotStore() {}
 
-  /** How many dots. O(1). */
+  /** Returns the number of dots. O(1). */
   public abstract int size();
 
-  /** Whether there are no dots. */
+  /** Returns whether there are no dots. */
   public final boolean isEmpty() {
     return size() == 0;
   }
 
-  /** Whether {@code dot} is alive. O(log n). */
+  /** Returns whether {@code dot} is alive. O(log n). */
   public abstract boolean contains(Dot dot);
 
   /** Calls {@code action} for each dot, in no order. O(n). */
@@ -46,7 +46,7 @@ public abstract sealed class DotStore permits DotSet, DotFun, DotMap {
   /** Takes a dot by its parts. */
   @FunctionalInterface
   public interface DotParts {
-    /** The dot {@code (replica, sequence)}. */
+    /** Receives the dot {@code (replica, sequence)}. */
     void accept(ReplicaId replica, long sequence);
   }
 
@@ -61,25 +61,25 @@ public abstract sealed class DotStore permits DotSet, DotFun, DotMap {
   }
 
   /**
-   * Whether {@code vector} is known to have seen all dots: a quick answer that spares most callers
-   * to go through them. False if it has not, or if that takes more than a look.
+   * Checks cheaply whether {@code vector} has seen all dots, which spares most callers an
+   * iteration. Returns false if it has not, or if there is no cheap way to tell.
    */
   boolean isSurelyWithin(VersionVector vector) {
     return false;
   }
 
-  /** The store of this shape without dots. */
+  /** Returns the store of this shape without dots. */
   public abstract DotStore empty();
 
-  /** The class that a store of this shape is told apart by. */
+  /** Returns the class that identifies stores of this shape. */
   abstract Class<?> shape();
 
-  /** As the other, for one dot. */
+  /** Computes the causal join restricted to one dot. */
   abstract DotStore apply(CausalContext context, DotStore delta, Dot dot);
 
   /**
-   * The causal join restricted to {@code dots}, which have all been seen by {@code delta}'s side;
-   * every dot that matters must be among them, others do no harm. O(dots · log n).
+   * Returns the causal join restricted to {@code dots}, which have all been seen by {@code delta}'s
+   * side; every dot that matters must be among them, others do no harm. O(dots · log n).
    *
    * @param context what this side has seen
    * @throws DotConflictException if one of {@code dots} has different contents on both sides
@@ -96,9 +96,9 @@ public abstract sealed class DotStore permits DotSet, DotFun, DotMap {
       DotStore other, Consumer<? super Dot> onlyMine, Consumer<? super Dot> onlyTheirs);
 
   /**
-   * The causal join of two stores of one shape, in O(delta · log n): either the dots that one
-   * context has are gone through, if they are few, or the dots in which the stores differ. The very
-   * object {@code mine} if nothing changes for it.
+   * Joins two stores of one shape in O(delta · log n), by iterating over the dots of one context if
+   * they are few, else over the dots in which the stores differ. Returns {@code mine} itself if it
+   * is unchanged.
    */
   static <S extends DotStore> S join(
       S mine, CausalContext seenByMe, S theirs, CausalContext seenByThem) {
@@ -131,7 +131,7 @@ public abstract sealed class DotStore permits DotSet, DotFun, DotMap {
         : apply(theirs, seenByThem, mine, changeTheirs);
   }
 
-  /** Whether to go through the dots that have been seen is cheaper than to compare the stores. */
+  /** Returns whether iterating over the seen dots is cheaper than comparing the stores. */
   private static boolean isFew(CausalContext seen, DotStore store) {
     long dots = seen.size();
     return dots <= 4 || dots <= store.size() / 4;
@@ -153,9 +153,9 @@ public abstract sealed class DotStore permits DotSet, DotFun, DotMap {
   }
 
   /**
-   * The dots of a delta that matter to whoever has seen {@code base}: what is new and alive, and
-   * what both have seen. What is dead before it comes is left out, such as all but the last of many
-   * writes to one counter.
+   * Returns the dots of a delta that matter to a replica with context {@code base}: new live dots,
+   * and dots that both have seen. Dots already dead on arrival are omitted, such as all but the
+   * last of many writes to one counter.
    */
   private static List<Dot> relevant(DotStore delta, CausalContext seen, CausalContext base) {
     List<Dot> dots = new ArrayList<>(4);

@@ -11,19 +11,22 @@ import org.jspecify.annotations.Nullable;
  * Makes the deltas of writes to one key of a map, with their {@link Outcome} where that is easy.
  */
 final class MapDeltas {
-  /** Of more dots the outcome is not made beforehand: it may not be asked for. */
+  /** The most dots for which the outcome is precomputed, since it may never be needed. */
   private static final int FEW = 4;
 
   private MapDeltas() {}
 
-  /** {@code store}, whose only dot is {@code dot}, in place of all that is under {@code key}. */
+  /**
+   * Returns the delta that replaces everything under {@code key} with {@code store}, whose only dot
+   * is {@code dot}.
+   */
   static <K, S extends DotStore> Causal<DotMap<K, S>> put(
       Causal<DotMap<K, S>> map, K key, S store, Dot dot) {
     return put(map, key, store, dot, null);
   }
 
   /**
-   * As the other.
+   * Returns the delta that puts {@code store}, whose only dot is {@code dot}, under {@code key}.
    *
    * @param replaced those of the dots under {@code key} that go; null for all
    */
@@ -45,7 +48,7 @@ final class MapDeltas {
     return Causal.made(DotMap.of(key, store), context, map, Causal.made(after, seen));
   }
 
-  /** Whether these are all the dots of the store, if they are few. */
+  /** Returns whether these are all the dots of the store, if they are few. */
   private static boolean isAll(List<Dot> dots, @Nullable DotStore store) {
     if (store == null || dots.size() != 1) {
       return store == null && dots.isEmpty();
@@ -53,7 +56,7 @@ final class MapDeltas {
     return store.size() == 1 && store.contains(dots.get(0));
   }
 
-  /** Nothing in place of all that is under {@code key}. */
+  /** Returns the delta that removes everything under {@code key}. */
   static <K, S extends DotStore> Causal<DotMap<K, S>> remove(Causal<DotMap<K, S>> map, K key) {
     @Nullable S present = map.store().get(key);
     if (present == null) {
@@ -132,7 +135,9 @@ final class MapDeltas {
         });
   }
 
-  /** Whether {@code value} is what the map has under the key, and has seen what the map has. */
+  /**
+   * Returns whether {@code value} is what the map has under the key, and has seen what the map has.
+   */
   private static boolean isAt(Causal<?> map, @Nullable DotStore present, Causal<?> value) {
     return value.context() == map.context()
         && (present == null ? value.store().isEmpty() : value.store() == present);

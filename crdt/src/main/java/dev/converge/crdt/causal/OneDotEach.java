@@ -27,7 +27,10 @@ final class OneDotEach<K> {
     this.sequences = new long[keys.size()];
   }
 
-  /** Null if the stores are not as said, or there are none. */
+  /**
+   * Builds the index; returns null if there are no stores or they do not meet this class's
+   * conditions.
+   */
   static <K> @Nullable DotIndex<K> index(List<K> keys, List<? extends DotStore> stores) {
     OneDotEach<K> dots = new OneDotEach<>(keys);
     for (DotStore store : stores) {

@@ -1,7 +1,7 @@
 package dev.converge.crdt.causal;
 
 /**
- * What a delta comes to in the very state that it was made from.
+ * The result of merging a delta into the state instance that it was made from.
  *
  * <p>Most deltas are merged first where they were made. Whoever makes a delta for a key has looked
  * the key up, so it makes the new state too, and the merge need not find out again what the delta

@@ -39,17 +39,17 @@ public final class CausalContext implements Crdt<CausalContext> {
     this.cloud = cloud;
   }
 
-  /** No dots. */
+  /** Returns the empty context. */
   public static CausalContext empty() {
     return EMPTY;
   }
 
-  /** All dots that {@code vector} has seen. */
+  /** Returns all dots that {@code vector} has seen. */
   public static CausalContext of(VersionVector vector) {
     return vector.isEmpty() ? EMPTY : new CausalContext(vector, Cloud.EMPTY);
   }
 
-  /** All dots that {@code vector} has seen, and those of {@code cloud}. */
+  /** Returns all dots that {@code vector} has seen, and those of {@code cloud}. */
   public static CausalContext of(VersionVector vector, Collection<Dot> cloud) {
     CausalContext context = of(vector);
     for (Dot dot : cloud) {
@@ -64,7 +64,7 @@ public final class CausalContext implements Crdt<CausalContext> {
         : new CausalContext(VersionVector.empty(), Cloud.ofOne(dot));
   }
 
-  /** Just these dots. */
+  /** Returns a context of exactly these dots. */
   public static CausalContext ofDots(Dot... dots) {
     if (dots.length == 1) {
       return of(dots[0]);
@@ -75,20 +75,20 @@ public final class CausalContext implements Crdt<CausalContext> {
     return of(VersionVector.empty(), List.of(dots));
   }
 
-  /** Whether {@code dot} is in the set. */
+  /** Returns whether {@code dot} is in the set. */
   public boolean contains(Dot dot) {
     return contains(dot.replica(), dot.sequence());
   }
 
-  /** Whether the dot of these parts is in the set; {@code sequence} is at least 1. */
+  /** Returns whether the dot of these parts is in the set; {@code sequence} is at least 1. */
   public boolean contains(ReplicaId replica, long sequence) {
     return sequence <= vector.get(replica) || cloud.contains(replica, sequence);
   }
 
   /**
-   * Whether all dots of {@code replica} from {@code first} to {@code last} are in the set; true if
-   * there are none. Costs O(log n) where the vector has them, else a step for each 64 of those that
-   * it has not, up to the first that is missing.
+   * Returns whether all dots of {@code replica} from {@code first} to {@code last} are in the set;
+   * true if there are none. Costs O(log n) where the vector has them, else a step for each 64 of
+   * those that it has not, up to the first that is missing.
    */
   public boolean containsRange(ReplicaId replica, long first, long last) {
     long from = Math.max(first, vector.get(replica) + 1);
@@ -96,7 +96,8 @@ public final class CausalContext implements Crdt<CausalContext> {
   }
 
   /**
-   * The dot that {@code replica} would mint next: one beyond every dot of its that is in the set.
+   * Returns the dot that {@code replica} would mint next: one beyond every dot of its that is in
+   * the set.
    *
    * @throws ArithmeticException if there is none, after 2<sup>63</sup>−1 dots
    */
@@ -105,7 +106,7 @@ public final class CausalContext implements Crdt<CausalContext> {
     return beyond == 0 ? vector.next(replica) : new Dot(replica, Math.addExact(beyond, 1));
   }
 
-  /** The set with {@code dot}. */
+  /** Returns the set with {@code dot}. */
   public CausalContext with(Dot dot) {
     long sequence = dot.sequence();
     long last = vector.get(dot.replica());
@@ -121,8 +122,8 @@ public final class CausalContext implements Crdt<CausalContext> {
   }
 
   /**
-   * The set with all dots of {@code replica} from {@code first} to {@code last}. O((last − first) /
-   * 64 · log n), and O(log n) where they continue the vector.
+   * Returns the set with all dots of {@code replica} from {@code first} to {@code last}. O((last −
+   * first) / 64 · log n), and O(log n) where they continue the vector.
    *
    * @throws IllegalArgumentException if {@code first} is below 1, or above {@code last}
    */
@@ -138,7 +139,7 @@ public final class CausalContext implements Crdt<CausalContext> {
     return wider == cloud ? this : new CausalContext(vector, wider);
   }
 
-  /** With a vector that covers the present one; takes into it what then continues it. */
+  /** Replaces the vector with one that covers it, and absorbs the dots that become contiguous. */
   private CausalContext withVector(VersionVector grown) {
     if (grown == vector || cloud.isEmpty()) {
       return grown == vector ? this : new CausalContext(grown, cloud);
@@ -148,7 +149,7 @@ public final class CausalContext implements Crdt<CausalContext> {
     return result[0];
   }
 
-  /** In normal form for {@code replica}, whose entry of the vector was {@code before}. */
+  /** Restores normal form for {@code replica}, whose vector entry was {@code before}. */
   private CausalContext absorbing(ReplicaId replica, long before) {
     long from = vector.get(replica);
     if (from == before) {
@@ -161,7 +162,7 @@ public final class CausalContext implements Crdt<CausalContext> {
     return new CausalContext(vector.with(replica, last), cloud.above(replica, before, last));
   }
 
-  /** The union of both sets. */
+  /** Returns the union of both sets. */
   @Override
   public CausalContext merge(CausalContext other) {
     if (this == other || other.isEmpty()) {
@@ -198,7 +199,7 @@ public final class CausalContext implements Crdt<CausalContext> {
     return result[0];
   }
 
-  /** Whether every dot of {@code other} is in this set. */
+  /** Returns whether every dot of {@code other} is in this set. */
   public boolean covers(CausalContext other) {
     if (this == other) {
       return true;
@@ -209,7 +210,7 @@ public final class CausalContext implements Crdt<CausalContext> {
     return covers[0];
   }
 
-  /** How this set stands to {@code other}. */
+  /** Returns the causal relation to {@code other}. */
   public Causality compare(CausalContext other) {
     boolean covers = covers(other);
     boolean covered = other.covers(this);
@@ -219,12 +220,12 @@ public final class CausalContext implements Crdt<CausalContext> {
     return covered ? Causality.BEFORE : Causality.CONCURRENT;
   }
 
-  /** Whether the set has no dot. */
+  /** Returns whether the set has no dot. */
   public boolean isEmpty() {
     return vector.isEmpty() && cloud.isEmpty();
   }
 
-  /** How many dots; {@link Long#MAX_VALUE} if there are more. O(r). */
+  /** Returns the number of dots, capped at {@link Long#MAX_VALUE}. O(r). */
   public long size() {
     if (vector.isEmpty()) {
       return cloud.size();
@@ -238,7 +239,7 @@ public final class CausalContext implements Crdt<CausalContext> {
     return a > Long.MAX_VALUE - b ? Long.MAX_VALUE : a + b;
   }
 
-  /** The dot if the set has just one, else null. O(1). */
+  /** Returns the dot if the set has just one, else null. O(1). */
   public @Nullable Dot only() {
     if (vector.isEmpty()) {
       return cloud.only();
@@ -276,10 +277,10 @@ public final class CausalContext implements Crdt<CausalContext> {
         });
   }
 
-  /** What {@link #forEachRun} calls. */
+  /** The callback of {@link #forEachRun}. */
   @FunctionalInterface
   public interface RunConsumer {
-    /** All dots of {@code replica} from {@code first} to {@code last}. */
+    /** Receives all dots of {@code replica} from {@code first} to {@code last}. */
     void accept(ReplicaId replica, long first, long last);
   }
 
@@ -311,12 +312,14 @@ public final class CausalContext implements Crdt<CausalContext> {
         });
   }
 
-  /** The contiguous part. */
+  /** Returns the contiguous part. */
   public VersionVector vector() {
     return vector;
   }
 
-  /** The dots beyond the contiguous part. Unmodifiable; made anew at each call, O(c log c). */
+  /**
+   * Returns the dots beyond the contiguous part. Unmodifiable; rebuilt on each call, O(c log c).
+   */
   public SortedSet<Dot> cloud() {
     if (cloud.isEmpty()) {
       return Collections.emptySortedSet();
@@ -338,7 +341,7 @@ public final class CausalContext implements Crdt<CausalContext> {
     return 31 * vector.hashCode() + cloud.hashCode();
   }
 
-  /** {@code {node-1=3}+[node-2:7]}. */
+  /** Formats as {@code {node-1=3}+[node-2:7]}. */
   @Override
   public String toString() {
     return cloud.isEmpty() ? vector.toString() : vector + "+" + cloud();

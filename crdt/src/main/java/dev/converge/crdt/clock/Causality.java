@@ -1,7 +1,7 @@
 package dev.converge.crdt.clock;
 
 /**
- * How two points in causal history stand to each other.
+ * The relation between two points in causal history.
  *
  * <pre>{@code
  * Causality how = mine.compare(theirs);

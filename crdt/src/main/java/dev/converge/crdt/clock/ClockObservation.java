@@ -1,8 +1,8 @@
 package dev.converge.crdt.clock;
 
 /**
- * What came of showing a remote time to a {@link HybridLogicalClock}: the clock that has taken it
- * in, and how far ahead of the wall clock the remote time is.
+ * The result of a {@link HybridLogicalClock} observing a remote time: the updated clock, and how
+ * far the remote time is ahead of the wall clock.
  *
  * <p>A remote time far ahead is a fault of some clock. What to do about it is the caller's choice.
  * A <em>replica</em> must take in what others have acknowledged, or it would part from them; it
@@ -37,7 +37,7 @@ package dev.converge.crdt.clock;
  */
 public record ClockObservation(HybridLogicalClock clock, long aheadMillis, long boundMillis) {
   /**
-   * Checks the numbers.
+   * Rejects negative durations.
    *
    * @throws IllegalArgumentException if one is negative
    */
@@ -51,12 +51,12 @@ public record ClockObservation(HybridLogicalClock clock, long aheadMillis, long 
     }
   }
 
-  /** Whether the remote time is further ahead than the bound. */
+  /** Returns whether the remote time is further ahead than the bound. */
   public boolean isBeyondBound() {
     return aheadMillis > boundMillis;
   }
 
-  /** By how many milliseconds the remote time is beyond the bound; 0 if it is not. */
+  /** Returns the milliseconds by which the remote time exceeds the bound, or 0. */
   public long excessMillis() {
     return Math.max(0, aheadMillis - boundMillis);
   }

@@ -24,7 +24,7 @@ abstract sealed class Cloud {
 
   abstract boolean contains(ReplicaId replica, long sequence);
 
-  /** Whether all of {@code replica} from {@code first} to {@code last} are here. */
+  /** Returns whether all of {@code replica} from {@code first} to {@code last} are here. */
   final boolean containsRange(ReplicaId replica, long first, long last) {
     if (!contains(replica, first) || !contains(replica, last)) {
       return false;
@@ -33,13 +33,16 @@ abstract sealed class Cloud {
     return own != null && own.containsRange(first, last);
   }
 
-  /** The highest sequence number of {@code replica}; 0 if there is none. */
+  /** Returns the highest sequence number of {@code replica}; 0 if there is none. */
   abstract long max(ReplicaId replica);
 
-  /** With {@code dot}, which is not here. */
+  /** Adds {@code dot}, which must be absent. */
   abstract Cloud with(Dot dot);
 
-  /** With the numbers of {@code replica} from {@code first} to {@code last}; some may be here. */
+  /**
+   * Adds the numbers of {@code replica} from {@code first} to {@code last}; some may be present
+   * already.
+   */
   final Cloud withRange(ReplicaId replica, long first, long last) {
     if (last - first < FEW) {
       Cloud result = this;
@@ -58,30 +61,32 @@ abstract sealed class Cloud {
         : new Many(numbers.put(replica, wider), size() + wider.size() - present.size());
   }
 
-  /** By replica. */
+  /** Returns the sequence numbers by replica. */
   abstract PersistentMap<ReplicaId, SequenceSet> numbers();
 
-  /** Without the numbers of {@code replica} up to {@code bound}; all are above {@code lower}. */
+  /**
+   * Removes the numbers of {@code replica} up to {@code bound}; all must be above {@code lower}.
+   */
   abstract Cloud above(ReplicaId replica, long lower, long bound);
 
-  /** In no order. */
+  /** Visits the dots in unspecified order. */
   abstract void forEach(Consumer<? super Dot> action);
 
-  /** The longest runs; those of a replica ascend. */
+  /** Visits the maximal runs, ascending within each replica. */
   abstract void forEachRun(CausalContext.RunConsumer action);
 
-  /** Each replica that has a dot here; perhaps several times. */
+  /** Visits each replica that has a dot here, possibly more than once. */
   abstract void forEachReplica(Consumer<? super ReplicaId> action);
 
-  /** The dot if there is just one. */
+  /** Returns the dot if there is just one. */
   abstract @Nullable Dot only();
 
-  /** This one. */
+  /** Returns a cloud of one dot. */
   static Cloud ofOne(Dot dot) {
     return new One(dot);
   }
 
-  /** These two, which may be the same. */
+  /** Returns a cloud of two dots, which may be equal. */
   static Cloud ofTwo(Dot a, Dot b) {
     int order = a.compareTo(b);
     return order == 0 ? new One(a) : new Few(order < 0 ? new Dot[] {a, b} : new Dot[] {b, a});

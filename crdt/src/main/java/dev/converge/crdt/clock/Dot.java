@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Dot(ReplicaId replica, long sequence) implements Comparable<Dot> {
   /**
-   * Checks the parts.
+   * Checks that the sequence number is positive.
    *
    * @throws IllegalArgumentException if the sequence number is below 1
    */
@@ -30,12 +30,12 @@ public record Dot(ReplicaId replica, long sequence) implements Comparable<Dot> {
     }
   }
 
-  /** The dot {@code (replica, sequence)}. */
+  /** Returns the dot {@code (replica, sequence)}. */
   public static Dot of(ReplicaId replica, long sequence) {
     return new Dot(replica, sequence);
   }
 
-  /** Same replica and sequence number. */
+  /** Compares replica and sequence number. */
   @Override
   public boolean equals(@Nullable Object o) {
     return this == o
@@ -53,7 +53,7 @@ public record Dot(ReplicaId replica, long sequence) implements Comparable<Dot> {
     return byReplica != 0 ? byReplica : Long.compare(sequence, other.sequence);
   }
 
-  /** {@code node-1:7}. */
+  /** Formats as {@code node-1:7}. */
   @Override
   public String toString() {
     return replica + ":" + sequence;

@@ -22,7 +22,8 @@ public record HybridLogicalClock(HybridTimestamp last) {
   public static final HybridLogicalClock START = new HybridLogicalClock(HybridTimestamp.ZERO);
 
   /**
-   * The clock after one more reading at wall time {@code nowMillis}; the reading is {@link #last}.
+   * Returns the clock after one more reading at wall time {@code nowMillis}; the reading is {@link
+   * #last}.
    *
    * @param nowMillis milliseconds since the epoch, at most {@link HybridTimestamp#MAX_MILLIS}
    * @throws IllegalArgumentException if {@code nowMillis} is beyond its range
@@ -33,16 +34,18 @@ public record HybridLogicalClock(HybridTimestamp last) {
   }
 
   /**
-   * The clock after it has seen a remote reading. A remote time is always taken in; whether it is
-   * too far ahead of the own wall clock, {@link #observe(HybridTimestamp, long, long)} tells.
+   * Returns the clock after it has seen a remote reading. A remote time is always accepted; {@link
+   * #observe(HybridTimestamp, long, long)} also reports whether it is too far ahead of the local
+   * wall clock.
    */
   public HybridLogicalClock observe(HybridTimestamp remote) {
     return remote.compareTo(last) > 0 ? new HybridLogicalClock(remote) : this;
   }
 
   /**
-   * As {@link #observe(HybridTimestamp)}, and tells whether the remote time is further ahead of the
-   * wall clock than it should be; {@link ClockObservation} shows what a caller can do about it.
+   * Works like {@link #observe(HybridTimestamp)}, and reports whether the remote time is further
+   * ahead of the wall clock than it should be; {@link ClockObservation} shows what a caller can do
+   * about it.
    *
    * @param nowMillis milliseconds since the epoch, not negative
    * @param boundMillis how far ahead a remote clock may be, not negative
@@ -53,7 +56,8 @@ public record HybridLogicalClock(HybridTimestamp last) {
   }
 
   /**
-   * How many milliseconds {@code remote} is ahead of wall time {@code nowMillis}; 0 if it is not.
+   * Returns how many milliseconds {@code remote} is ahead of wall time {@code nowMillis}; 0 if it
+   * is not.
    *
    * @throws IllegalArgumentException if {@code nowMillis} is negative
    */

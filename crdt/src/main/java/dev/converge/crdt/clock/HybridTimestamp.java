@@ -23,11 +23,11 @@ public record HybridTimestamp(long millis, int counter) implements Comparable<Hy
   /** The largest {@code millis}. */
   public static final long MAX_MILLIS = (1L << 47) - 1;
 
-  /** Before everything. */
+  /** The earliest timestamp. */
   public static final HybridTimestamp ZERO = new HybridTimestamp(0, 0);
 
   /**
-   * Checks the parts.
+   * Checks that milliseconds and counter are in range.
    *
    * @throws IllegalArgumentException if a part is out of range
    */
@@ -41,7 +41,7 @@ public record HybridTimestamp(long millis, int counter) implements Comparable<Hy
   }
 
   /**
-   * The reading that comes right after this one.
+   * Returns the reading that comes right after this one.
    *
    * @throws IllegalStateException if this is the last one there is
    */
@@ -55,7 +55,7 @@ public record HybridTimestamp(long millis, int counter) implements Comparable<Hy
         : new HybridTimestamp(millis, counter + 1);
   }
 
-  /** Both parts in one long whose order is the order of the readings. */
+  /** Returns both parts in one long whose order is the order of the readings. */
   public long packed() {
     return millis << 16 | counter;
   }
@@ -77,12 +77,12 @@ public record HybridTimestamp(long millis, int counter) implements Comparable<Hy
     return Long.compare(packed(), other.packed());
   }
 
-  /** The later of the two. */
+  /** Returns the later of the two. */
   public HybridTimestamp max(HybridTimestamp other) {
     return compareTo(other) >= 0 ? this : other;
   }
 
-  /** {@code millis.counter}. */
+  /** Formats as {@code millis.counter}. */
   @Override
   public String toString() {
     return millis + "." + counter;

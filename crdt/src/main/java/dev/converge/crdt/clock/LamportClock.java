@@ -42,7 +42,7 @@ public record LamportClock(long time) implements Comparable<LamportClock> {
   }
 
   /**
-   * The clock after one more reading; the reading is {@link #time}.
+   * Returns the clock after one more reading; the reading is {@link #time}.
    *
    * @throws IllegalStateException if there is none, after 2<sup>63</sup>−1
    */
@@ -55,7 +55,7 @@ public record LamportClock(long time) implements Comparable<LamportClock> {
   }
 
   /**
-   * The clock after it has seen a remote reading.
+   * Returns the clock after it has seen a remote reading.
    *
    * @throws IllegalArgumentException if {@code remote} is negative
    */
@@ -69,7 +69,7 @@ public record LamportClock(long time) implements Comparable<LamportClock> {
     return Long.compare(time, other.time);
   }
 
-  /** The last reading. */
+  /** Returns the last reading. */
   @Override
   public String toString() {
     return Long.toString(time);

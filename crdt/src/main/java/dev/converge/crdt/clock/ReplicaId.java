@@ -25,7 +25,7 @@ public record ReplicaId(String name, long incarnation) implements Comparable<Rep
   public static final int MAX_NAME_LENGTH = 64;
 
   /**
-   * Checks the parts.
+   * Validates name and incarnation.
    *
    * @throws IllegalArgumentException if the name or the incarnation is out of range
    */
@@ -40,12 +40,12 @@ public record ReplicaId(String name, long incarnation) implements Comparable<Rep
     }
   }
 
-  /** The first incarnation of a name: handy where memory is never lost, as in tests. */
+  /** Returns the first incarnation of a name: handy where memory is never lost, as in tests. */
   public static ReplicaId of(String name) {
     return new ReplicaId(name, 0);
   }
 
-  /** Whether {@code name} can be the name of a replica. */
+  /** Returns whether {@code name} can be the name of a replica. */
   public static boolean isValidName(String name) {
     if (name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
       return false;
@@ -66,7 +66,7 @@ public record ReplicaId(String name, long incarnation) implements Comparable<Rep
     return true;
   }
 
-  /** Same name and incarnation. */
+  /** Compares name and incarnation. */
   @Override
   public boolean equals(@Nullable Object o) {
     return this == o
@@ -89,7 +89,7 @@ public record ReplicaId(String name, long incarnation) implements Comparable<Rep
     return byName != 0 ? byName : Long.compare(incarnation, other.incarnation);
   }
 
-  /** {@code node-1} for incarnation 0, else {@code node-1~<incarnation in base 36>}. */
+  /** Formats as {@code node-1} for incarnation 0, else {@code node-1~<incarnation in base 36>}. */
   @Override
   public String toString() {
     return incarnation == 0 ? name : name + "~" + Long.toString(incarnation, 36);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class SequenceSet {
   static final SequenceSet EMPTY = new SequenceSet(PersistentLongMap.empty(), 0, 0);
 
-  /** By {@code sequence / 64}; no word is 0. */
+  /** Bit words keyed by {@code sequence / 64}; no word is 0. */
   private final PersistentLongMap<Long> words;
 
   private final long size;
@@ -43,8 +43,8 @@ final class SequenceSet {
   }
 
   /**
-   * Whether all from {@code first} to {@code last} are here. O(log n) if there is no gap in the
-   * set, else a step for each 64.
+   * Returns whether all from {@code first} to {@code last} are here. O(log n) if there is no gap in
+   * the set, else a step for each 64.
    */
   boolean containsRange(long first, long last) {
     long min = min();
@@ -61,7 +61,7 @@ final class SequenceSet {
     return true;
   }
 
-  /** The lowest number; one more than {@link #max} if there is none. */
+  /** Returns the lowest number; one more than {@link #max} if there is none. */
   private long min() {
     if (size == 0) {
       return max + 1;
@@ -78,7 +78,7 @@ final class SequenceSet {
         : new SequenceSet(words.put(sequence >>> 6, changed), size + 1, Math.max(max, sequence));
   }
 
-  /** With all from {@code first} to {@code last}; O((last − first) / 64 · log n). */
+  /** Adds all numbers from {@code first} to {@code last}; O((last − first) / 64 · log n). */
   SequenceSet withRange(long first, long last) {
     PersistentLongMap<Long> wider = words;
     long added = 0;
@@ -95,7 +95,7 @@ final class SequenceSet {
     return added == 0 ? this : new SequenceSet(wider, size + added, Math.max(max, last));
   }
 
-  /** Without {@code sequence}, which must be the lowest number. */
+  /** Removes {@code sequence}, which must be the lowest number. */
   SequenceSet withoutLowest(long sequence) {
     if (size == 1) {
       return EMPTY;
@@ -107,7 +107,7 @@ final class SequenceSet {
         max);
   }
 
-  /** Those above {@code bound}, where all numbers are known to be above {@code lower} already. */
+  /** Returns the numbers above {@code bound}; all must already be above {@code lower}. */
   SequenceSet above(long lower, long bound) {
     if (bound >= max) {
       return EMPTY;
@@ -126,7 +126,7 @@ final class SequenceSet {
     return result[0];
   }
 
-  /** Ascending. */
+  /** Visits the numbers in ascending order. */
   void forEach(LongConsumer action) {
     words.forEach(
         (key, word) -> {
@@ -136,14 +136,14 @@ final class SequenceSet {
         });
   }
 
-  /** What {@link #forEachRun} calls. */
+  /** The callback of {@link #forEachRun}. */
   @FunctionalInterface
   interface RunConsumer {
-    /** All numbers from {@code first} to {@code last}. */
+    /** Receives all numbers from {@code first} to {@code last}. */
     void accept(long first, long last);
   }
 
-  /** The longest runs, ascending. A step for each run, and for each 64 numbers. */
+  /** Visits the maximal runs in ascending order. A step for each run, and for each 64 numbers. */
   void forEachRun(RunConsumer action) {
     long[] run = {0, -1}; // none has begun
     words.forEach(

@@ -104,7 +104,7 @@ final class CrdtDeserializers extends Deserializers.Base {
     abstract Object finish(JsonInput in) throws IOException;
   }
 
-  /** Not thread-safe, as it keeps what it has read; each document gets its own. */
+  /** A stateful reader of one document; not thread-safe. */
   private static final class CausalReader extends Reader {
     private final JsonTypes.Known known;
     private @Nullable DotStore store;

@@ -34,18 +34,18 @@ public final class CrdtJson {
     this.limits = limits;
   }
 
-  /** With the limits' defaults. */
+  /** Creates an instance with the default limits. */
   public static CrdtJson create() {
     return with(DecodingLimits.DEFAULT);
   }
 
-  /** With these limits on what is read. */
+  /** Creates an instance with the given decoding limits. */
   public static CrdtJson with(DecodingLimits limits) {
     return with(limits, JsonMapper.builder(factory(limits)));
   }
 
   /**
-   * With a mapper that knows modules of the caller's own, for elements of their own.
+   * Creates an instance from the caller's mapper, which may have modules for custom element types.
    *
    * @param builder made with {@link #factory}, so that the limits hold; must not be used again
    */
@@ -58,7 +58,7 @@ public final class CrdtJson {
     return new CrdtJson(mapper, limits);
   }
 
-  /** A factory of parsers that keep the limits, and refuse a field that stands twice. */
+  /** Returns a factory of parsers that enforce the limits and reject duplicate fields. */
   public static JsonFactory factory(DecodingLimits limits) {
     StreamReadConstraints constraints =
         StreamReadConstraints.builder()
@@ -75,7 +75,7 @@ public final class CrdtJson {
   }
 
   /**
-   * The JSON of {@code value}.
+   * Returns the JSON of {@code value}.
    *
    * @throws IllegalArgumentException if Jackson cannot write an element of it
    */
@@ -87,7 +87,7 @@ public final class CrdtJson {
     }
   }
 
-  /** The JSON of {@code value}, in UTF-8. */
+  /** Returns the JSON of {@code value}, in UTF-8. */
   public byte[] writeBytes(Crdt<?> value) {
     try {
       return mapper.writeValueAsBytes(value);

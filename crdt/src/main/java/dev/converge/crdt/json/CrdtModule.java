@@ -22,13 +22,13 @@ import java.util.Objects;
 public final class CrdtModule extends Module {
   private final DecodingLimits limits;
 
-  /** With the limits' defaults. */
+  /** Creates an instance with the default limits. */
   public CrdtModule() {
     this(DecodingLimits.DEFAULT);
   }
 
   /**
-   * With these limits.
+   * Creates an instance with the given decoding limits.
    *
    * @param limits of which those on elements and on the depth of variants are kept here
    */

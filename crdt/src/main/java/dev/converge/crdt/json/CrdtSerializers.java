@@ -22,7 +22,10 @@ final class CrdtSerializers extends Serializers.Base {
     return find(type);
   }
 
-  /** A {@code GSet} or a map could be taken for a collection, so these ways lead here too. */
+  /**
+   * Finds the serializer. Collection look-ups come here too, since a {@code GSet} or a map could be
+   * taken for a collection.
+   */
   private static @Nullable JsonSerializer<?> find(JavaType type) {
     if (JsonTypes.isKnown(type.getRawClass())) {
       return new ForCausal();
@@ -32,7 +35,7 @@ final class CrdtSerializers extends Serializers.Base {
   }
 
   private abstract static class Writer<T> extends JsonSerializer<T> {
-    /** The name of the type in the document is enough. */
+    /** Writes no type id, since the document already names its type. */
     @Override
     public void serializeWithType(
         T value, JsonGenerator out, SerializerProvider provider, TypeSerializer type)

@@ -94,7 +94,7 @@ final class DotText {
    */
   record Run(ReplicaId replica, long from, long to) {}
 
-  /** {@code node-1:1-7}, or {@code node-1:9} for one. */
+  /** Parses a run such as {@code node-1:1-7}, or a single dot such as {@code node-1:9}. */
   Run run(String text) {
     int colon = colon(text);
     int dash = text.indexOf('-', colon);
@@ -149,7 +149,7 @@ final class DotText {
     return context;
   }
 
-  /** Text of a stranger, as far as it belongs into a message. */
+  /** Quotes and truncates untrusted text for an error message. */
   static String shown(String text) {
     return "'" + (text.length() <= 80 ? text : text.substring(0, 80) + "...") + "'";
   }

@@ -75,12 +75,12 @@ final class JsonInput {
     depth--;
   }
 
-  /** To be called for each element, key or write that is kept. */
+  /** Counts one retained element, key or write against the limit. */
   void count() throws IOException {
     count(1);
   }
 
-  /** {@link #count()} for so many at once. */
+  /** Counts {@code more} items at once; see {@link #count()}. */
   void count(int more) throws IOException {
     elements += more;
     if (elements > limits.maxElements()) {

@@ -16,8 +16,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a store is read: it is one field, {@code dots}, {@code writes} or {@code entries}, of the
- * object that it stands in.
+ * A reader of a store, which is one field of the enclosing object: {@code dots}, {@code writes} or
+ * {@code entries}.
  */
 abstract class JsonShape {
   static final String DOTS_FIELD = "dots";
@@ -26,13 +26,13 @@ abstract class JsonShape {
 
   static final JsonShape DOTS = new Dots();
 
-  /** Whatever the field says. */
+  /** The shape that is inferred from the field. */
   static final JsonShape ANY = new Anything();
 
-  /** Whether the field {@code name} is the store. */
+  /** Returns whether the field {@code name} is the store. */
   abstract boolean isField(String name);
 
-  /** The store at the current token, the value of the field {@code name}. */
+  /** Reads the store at the current token, the value of the field {@code name}. */
   abstract DotStore read(JsonInput in, String name) throws IOException;
 
   static JsonShape writes(JsonValue value, boolean timed) {
@@ -67,7 +67,7 @@ abstract class JsonShape {
   private enum Timing {
     ALWAYS,
     NEVER,
-    /** As each write has it. */
+    /** Optional, decided by each write. */
     MAYBE
   }
 

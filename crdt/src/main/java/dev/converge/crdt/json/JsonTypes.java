@@ -108,13 +108,13 @@ final class JsonTypes {
     return ORMap.type((CausalType) nested);
   }
 
-  /** How values of {@code type} are read; null if it is no causal type known here. */
+  /** Returns the reader for {@code type}; null if it is not a known causal type. */
   static @Nullable Known find(JavaType type) {
     Entry entry = ENTRIES.get(type.getRawClass());
     return entry == null ? null : entry.known().apply(type);
   }
 
-  /** The name of the type of {@code value}. */
+  /** Returns the name of the type of {@code value}. */
   static String nameOf(CausalCrdt<?> value) {
     Entry entry = ENTRIES.get(value.getClass());
     if (entry == null) {
@@ -123,7 +123,7 @@ final class JsonTypes {
     return entry.name();
   }
 
-  /** Whether it has a form here. */
+  /** Returns whether the class has a JSON form here. */
   static boolean isKnown(Class<?> raw) {
     return ENTRIES.containsKey(raw);
   }

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.util.UUID;
 
-/** How an element, a key or the value of a write is read. */
+/** A reader of an element, a key or the value of a write. */
 abstract class JsonValue {
   /** The largest whole number that every JSON reader keeps exactly. */
   static final BigInteger MAX_SAFE = BigInteger.valueOf((1L << 53) - 1);
@@ -18,10 +18,10 @@ abstract class JsonValue {
   static final JsonValue INTEGER = new Whole();
   static final JsonValue ANY = new Any();
 
-  /** The value at the current token, never null. */
+  /** Reads the value at the current token, never null. */
   abstract Object read(JsonInput in) throws IOException;
 
-  /** A value that Jackson reads, by its static type. */
+  /** Returns a reader that delegates to Jackson, by static type. */
   static JsonValue of(JavaType type) {
     return new ByJackson(type);
   }

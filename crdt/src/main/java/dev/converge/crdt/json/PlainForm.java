@@ -40,7 +40,7 @@ abstract class PlainForm<T> {
           Text.class,
           RGA.class);
 
-  /** What has been read of one document. */
+  /** The fields read so far from one document. */
   abstract class Parts {
     private final Set<String> seen = new HashSet<>();
 
@@ -66,7 +66,7 @@ abstract class PlainForm<T> {
 
   abstract String name();
 
-  /** Those that must be there. */
+  /** Returns the required fields. */
   abstract List<String> fields();
 
   abstract void write(T value, JsonGenerator out, SerializerProvider provider) throws IOException;
@@ -273,7 +273,7 @@ abstract class PlainForm<T> {
       return List.of("elements");
     }
 
-    /** In the order of their JSON, as there is no other. */
+    /** Writes the elements sorted by their JSON, since they have no other order. */
     @Override
     void write(GSet<Object> set, JsonGenerator out, SerializerProvider provider)
         throws IOException {

@@ -24,7 +24,7 @@ abstract class SequenceForm<T, C> extends PlainForm<T> {
   private static final String RUNS = "runs";
   private static final String DELETIONS = "deletions";
 
-  /** The field of a run with what it holds. */
+  /** Returns the name of the field that holds a run's content. */
   abstract String contentField();
 
   abstract SequenceParts<C> partsOf(T value);

@@ -38,7 +38,7 @@ final class StoreWriter {
     }
   }
 
-  /** The values of a map know their types, which tells what stands in them. */
+  /** Writes a map, using the types of its values to interpret their stores. */
   private <K> void writeMap(ORMap<K, ?> map) throws IOException {
     out.writeArrayFieldStart(JsonShape.ENTRIES_FIELD);
     for (Map.Entry<K, ? extends DotStore> e : inOrder(map.causal().store())) {

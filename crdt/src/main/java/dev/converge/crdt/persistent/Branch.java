@@ -11,7 +11,7 @@ final class Branch {
   final int dataMap;
   final int nodeMap;
 
-  /** How many entries in the whole subtree: more than a bucket holds. */
+  /** The number of entries in the subtree; always more than a bucket holds. */
   final int size;
 
   final Object[] slots;
@@ -23,17 +23,17 @@ final class Branch {
     this.slots = slots;
   }
 
-  /** The slot where the entry at {@code bit} starts, or would. */
+  /** Returns the slot where the entry at {@code bit} starts, or would. */
   int entrySlot(int bit, int width) {
     return width * Integer.bitCount(dataMap & (bit - 1));
   }
 
-  /** The slot of the child at {@code bit}, or the one that would be before it. */
+  /** Returns the slot of the child at {@code bit}, or the one that would be before it. */
   int childSlot(int bit) {
     return slots.length - 1 - Integer.bitCount(nodeMap & (bit - 1));
   }
 
-  /** How many slots the entries take. */
+  /** Returns the number of slots that the entries occupy. */
   int data(int width) {
     return width * Integer.bitCount(dataMap);
   }
@@ -98,7 +98,7 @@ final class Branch {
             : withSlot(at, changed, size - 1));
   }
 
-  /** A branch that has come down to what a bucket holds becomes one. */
+  /** Converts a branch to a bucket if it has shrunk enough to fit. */
   private static Object small(int width, Branch branch) {
     if (branch.size > Trie.BUCKET) {
       return branch;

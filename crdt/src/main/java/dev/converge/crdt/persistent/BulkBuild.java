@@ -9,7 +9,7 @@ import java.util.Arrays;
  * once, when they go to where they stay.
  */
 final class BulkBuild {
-  /** From so many entries on, the first two levels are sorted in one go. */
+  /** The entry count from which the first two levels are sorted in one pass. */
   private static final int MANY = 4096;
 
   private final int width;
@@ -20,7 +20,7 @@ final class BulkBuild {
     this.entries = entries;
   }
 
-  /** The tree of the entries; of several with one key, the last counts. */
+  /** Returns the tree of the entries; of several with one key, the last counts. */
   Object build(int shift) {
     int count = entries.count();
     long[] order = new long[count];
@@ -120,7 +120,7 @@ final class BulkBuild {
     return size == end - from ? branch : canonical(branch);
   }
 
-  /** Of a branch that has lost entries that came twice. */
+  /** Restores the canonical form of a branch after duplicates were dropped. */
   private Object canonical(Branch branch) {
     Parts parts = new Parts(width, 32);
     for (int rest = branch.dataMap | branch.nodeMap; rest != 0; rest &= rest - 1) {
@@ -194,7 +194,7 @@ final class BulkBuild {
       this.children = new Object[most];
     }
 
-    /** A subtree as it comes; a single entry stands in the branch itself. */
+    /** Adds a subtree; a single entry is inlined in the branch. */
     void add(int bit, Object node) {
       size += Trie.size(node, width);
       if (node instanceof Object[] bucket && bucket.length == width) {
@@ -216,7 +216,7 @@ final class BulkBuild {
       data += width;
     }
 
-    /** What was added by {@link #add}: a branch, or the bucket if that holds all. */
+    /** Returns the subtrees given to {@link #add} as a branch, or as a bucket if they fit. */
     Object node() {
       Branch branch = branch(size);
       if (size > Trie.BUCKET) {
@@ -236,7 +236,7 @@ final class BulkBuild {
       return new Branch(dataMap, nodeMap, entriesBelow, slots);
     }
 
-    /** Whether the branch would have just the slots of {@code other}. */
+    /** Returns whether the branch would have just the slots of {@code other}. */
     boolean isSameAs(Branch other, int entriesBelow) {
       if (dataMap != other.dataMap || nodeMap != other.nodeMap || entriesBelow != other.size) {
         return false;

@@ -10,7 +10,7 @@ interface Entries {
 
   Object value(int i);
 
-  /** The keys of one list with the values of another. */
+  /** Returns the keys of one list with the values of another. */
   static Entries ofLists(List<?> keys, List<?> values) {
     return new OfLists(keys, values);
   }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Entries that are added one by one. */
 final class EntryList implements Entries {
-  /** In one chunk: so few that the garbage collector takes it for young, as it is. */
+  /** The log2 of the chunk size, which is small enough for allocation in the young generation. */
   private static final int CHUNK_BITS = 10;
 
   private static final int CHUNK = 1 << CHUNK_BITS;
@@ -73,7 +73,7 @@ final class EntryList implements Entries {
     return chunk;
   }
 
-  /** The root of the tree. */
+  /** Returns the root of the tree. */
   Object build() {
     chunks();
     Object root = count == 0 ? Trie.EMPTY : new BulkBuild(width, this).build(0);

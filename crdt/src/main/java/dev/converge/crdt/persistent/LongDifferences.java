@@ -28,7 +28,10 @@ final class LongDifferences {
     }
   }
 
-  /** Each with the bits above it and the level of its parent, which an array does not know. */
+  /**
+   * Compares two nodes. Each comes with its prefix and its parent's level, which an array node does
+   * not store.
+   */
   private void nodes(
       @Nullable Object a,
       long prefixA,
@@ -85,7 +88,7 @@ final class LongDifferences {
     }
   }
 
-  /** One node stands under a way of the other. */
+  /** Compares two nodes of which one lies under a slot of the other. */
   private void inside(
       LongNode outer, Object node, LongNode view, long prefix, int parent, boolean outerIsMine) {
     int way = 1 << (int) (firstKey(view) >>> outer.shift);

@@ -42,7 +42,7 @@ final class LongNode {
 
   final int shift;
 
-  /** Which ways are taken: two at least. */
+  /** The occupied slots; at least two. */
   final int bitmap;
 
   /** Children, or at level 0 values, in the order of their bits. */
@@ -67,7 +67,7 @@ final class LongNode {
     return Integer.bitCount(bitmap & (bit - 1));
   }
 
-  /** The bits above a child at {@code bit}. */
+  /** Returns the bits above a child at {@code bit}. */
   long under(int bit) {
     return prefix << BITS | Integer.numberOfTrailingZeros(bit);
   }
@@ -76,7 +76,7 @@ final class LongNode {
     return above(key, shift) == prefix;
   }
 
-  /** The node under a way, an array in the form of a node; null if it is a leaf. */
+  /** Returns a child as a node, wrapping it if it is an array; null if it is a leaf. */
   static @Nullable LongNode view(Object node, long prefix, int parentShift) {
     if (node instanceof LongNode branch) {
       return branch;
@@ -116,13 +116,13 @@ final class LongNode {
         : new LongNode(prefix, shift, bitmap, slots);
   }
 
-  /** The node in canonical form under another parent. */
+  /** Returns the node in canonical form under another parent. */
   static Object moved(Object node, long prefix, int from, int to) {
     LongNode view = view(node, prefix, from);
     return view == null ? node : make(view.prefix, view.shift, view.bitmap, view.slots, to);
   }
 
-  /** Whether the way of {@code key} is taken here; what stands there may be without it. */
+  /** Returns whether the slot for {@code key} is occupied; its subtree need not contain the key. */
   boolean has(long key) {
     return leadsTo(key) && (bitmap & bit(key, shift)) != 0;
   }
@@ -135,7 +135,7 @@ final class LongNode {
     return new LongNode(prefix, shift, bitmap, copy);
   }
 
-  /** With an entry, in a leaf or a node that has no way for it yet. */
+  /** Inserts an entry into a leaf, or into a node that has no slot for it yet. */
   static Object insert(Object node, int parentShift, long key, Object value) {
     if (node instanceof Leaf leaf) {
       return leaf.key == key
@@ -156,7 +156,9 @@ final class LongNode {
     return make(branch.prefix, shift, branch.bitmap | bit, copy, parentShift);
   }
 
-  /** With entries that belong here at level 0; null if one does not, or is here already. */
+  /**
+   * Adds entries that belong here at level 0; returns null if one does not, or is already present.
+   */
   @Nullable Object withBlock(int parentShift, long[] keys, Object[] values, int from, int end) {
     int added = 0;
     for (int i = from; i < end; i++) {
@@ -175,7 +177,10 @@ final class LongNode {
     return make(prefix, 0, bitmap | added, grown, parentShift);
   }
 
-  /** A node of what stands at {@code oldKey} and of a new entry, at the level where they part. */
+  /**
+   * Returns a node of what stands at {@code oldKey} and of a new entry, at the level where they
+   * part.
+   */
   private static Object pair(
       long oldKey, Object old, int oldParentShift, long key, Object value, int parentShift) {
     int shift = (63 - Long.numberOfLeadingZeros(oldKey ^ key)) / BITS * BITS;
@@ -192,7 +197,10 @@ final class LongNode {
     return make(above(key, shift), shift, bit(oldKey, shift) | bit(key, shift), slots, parentShift);
   }
 
-  /** A node of these parts without the entry {@code key}, which stands in the slot {@code at}. */
+  /**
+   * Returns a node of these parts without the entry {@code key}, which stands in the slot {@code
+   * at}.
+   */
   static Object without(long key, int shift, int bitmap, Object[] slots, int at, int parentShift) {
     int left = bitmap & ~bit(key, shift);
     long prefix = above(key, shift);
@@ -235,7 +243,10 @@ final class LongNode {
     return make(above(first, shift), shift, bitmap, slots, parentShift);
   }
 
-  /** Where the keys end that go the way of the first; at once where there are no gaps. */
+  /**
+   * Returns the end of the keys that share the first key's slot; in constant time if they have no
+   * gaps.
+   */
   private static int endOfWay(long[] keys, int start, int end, int shift) {
     long last = keys[start] | (1L << shift) - 1;
     int most = (int) Math.min(end, start + 1 + (last - keys[start]));

@@ -7,7 +7,7 @@ final class LongRemoval {
   /** Ascending. */
   private final long[] keys;
 
-  /** How many of the keys were there. */
+  /** The number of keys that were present. */
   int removed;
 
   LongRemoval(long[] keys) {
@@ -15,7 +15,7 @@ final class LongRemoval {
   }
 
   /**
-   * The node without the keys from {@code from} to {@code end}; null if nothing is left.
+   * Returns the node without the keys from {@code from} to {@code end}; null if nothing is left.
    *
    * @param prefix the bits above the node, and the level of its parent, which an array does not
    *     know
@@ -86,7 +86,7 @@ final class LongRemoval {
     return copy == null ? node : of(view, left, copy, parentShift);
   }
 
-  /** A node of the children that are left in {@code copy}. */
+  /** Returns a node of the children that are left in {@code copy}. */
   private static @Nullable Object of(LongNode view, int left, Object[] copy, int parentShift) {
     int count = Integer.bitCount(left);
     Object[] slots = copy;

@@ -38,14 +38,14 @@ public final class PersistentLongMap<V> {
     this.size = size;
   }
 
-  /** What {@link #forEach} calls for each entry. */
+  /** The callback of {@link #forEach}. */
   @FunctionalInterface
   public interface EntryConsumer<V> {
     /** Takes one entry. */
     void accept(long key, V value);
   }
 
-  /** What {@link #forEachDifference} calls for each key that differs. */
+  /** The callback of {@link #forEachDifference}, called for each key that differs. */
   @FunctionalInterface
   public interface Difference<V> {
     /**
@@ -58,13 +58,13 @@ public final class PersistentLongMap<V> {
     void accept(long key, @Nullable V mine, @Nullable V theirs);
   }
 
-  /** The map without entries. */
+  /** Returns the map without entries. */
   public static <V> PersistentLongMap<V> empty() {
     return (PersistentLongMap<V>) EMPTY;
   }
 
   /**
-   * The map of these entries. O(n), with no garbage but the map itself.
+   * Returns the map of these entries. O(n), with no garbage but the map itself.
    *
    * @param keys ascending, none of them twice; those from {@code count} on are left out
    * @param values gives the value for the key at a place
@@ -76,7 +76,8 @@ public final class PersistentLongMap<V> {
   }
 
   /**
-   * The map of the entries in a part of two lists. O(n), with no garbage but the map itself.
+   * Returns the map of the entries in a part of two lists. O(n), with no garbage but the map
+   * itself.
    *
    * @param keys ascending in that part, none of them twice
    * @param values for each key its value, at the same place
@@ -101,33 +102,34 @@ public final class PersistentLongMap<V> {
         LongNode.build(keys, values, from, end, LongNode.NONE), end - from);
   }
 
-  /** How many entries. O(1). */
+  /** Returns the number of entries. O(1). */
   public int size() {
     return size;
   }
 
-  /** Whether there are no entries. */
+  /** Returns whether there are no entries. */
   public boolean isEmpty() {
     return size == 0;
   }
 
-  /** The greatest key, -1 if there are no entries. O(log n). */
+  /** Returns the greatest key, -1 if there are no entries. O(log n). */
   public long lastKey() {
     return root == null ? -1 : LongNode.lastKey(root, 0, LongNode.NONE);
   }
 
-  /** The least key, -1 if there are no entries. O(log n). */
+  /** Returns the least key, -1 if there are no entries. O(log n). */
   public long firstKey() {
     return root == null ? -1 : LongNode.firstKey(root, 0, LongNode.NONE);
   }
 
-  /** The value of {@code key}, null if there is none. */
+  /** Returns the value of {@code key}, null if there is none. */
   public @Nullable V get(long key) {
     return root == null ? null : (V) LongNode.get(root, key);
   }
 
   /**
-   * The map with {@code key} at {@code value}; this map if that very value is there already.
+   * Returns the map with {@code key} at {@code value}; this map if the same value instance is there
+   * already.
    *
    * @throws IllegalArgumentException if {@code key} is negative
    */
@@ -172,7 +174,7 @@ public final class PersistentLongMap<V> {
   }
 
   /**
-   * The map with these entries, none of which is here; neighbours are put in at once.
+   * Returns the map with these entries, none of which is here; neighbours are put in at once.
    *
    * @param keys ascending, none of them twice; those from {@code count} on are left out
    * @param values for each key its value
@@ -192,7 +194,9 @@ public final class PersistentLongMap<V> {
     return result;
   }
 
-  /** With new entries of one node at level 0; null if there is no such node, or not all are new. */
+  /**
+   * Adds entries to one node at level 0; returns null if there is no such node, or not all are new.
+   */
   private @Nullable PersistentLongMap<V> withBlock(
       long[] keys, Object[] values, int from, int end) {
     long key = keys[from];
@@ -234,7 +238,7 @@ public final class PersistentLongMap<V> {
     return was == value ? this : new PersistentLongMap<>(changed, present ? size : size + 1);
   }
 
-  /** The map without {@code key}; this map if it is not there. */
+  /** Returns the map without {@code key}; this map if it is not there. */
   public PersistentLongMap<V> remove(long key) {
     if (root == null) {
       return this;
@@ -274,7 +278,8 @@ public final class PersistentLongMap<V> {
   }
 
   /**
-   * The map without these keys; this map if none is here. One walk copies a path once for many.
+   * Returns the map without these keys; this map if none is here. One walk copies a path once for
+   * many.
    *
    * @param keys ascending
    */
@@ -307,7 +312,7 @@ public final class PersistentLongMap<V> {
     }
   }
 
-  /** Same entries. O(n), less what both share. */
+  /** Compares the entries. O(n), less what both share. */
   @Override
   public boolean equals(@Nullable Object o) {
     if (!(o instanceof PersistentLongMap<?> other) || size != other.size) {
@@ -317,7 +322,7 @@ public final class PersistentLongMap<V> {
         || (root != null && other.root != null && LongNode.equal(root, other.root, LongNode.NONE));
   }
 
-  /** As {@link java.util.Map#hashCode}. O(n). */
+  /** Computes the hash as specified by {@link java.util.Map#hashCode}. O(n). */
   @Override
   public int hashCode() {
     int[] hash = {0};
@@ -325,7 +330,7 @@ public final class PersistentLongMap<V> {
     return hash[0];
   }
 
-  /** {@code {7=value, ...}}, ascending. */
+  /** Formats as {@code {7=value, ...}}, ascending. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder("{");

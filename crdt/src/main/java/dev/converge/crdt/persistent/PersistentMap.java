@@ -41,7 +41,7 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
     this.root = root;
   }
 
-  /** What {@link #forEachDifference} calls for each key that differs. */
+  /** The callback of {@link #forEachDifference}, called for each key that differs. */
   @FunctionalInterface
   public interface Difference<K, V> {
     /**
@@ -54,19 +54,19 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
     void accept(K key, @Nullable V mine, @Nullable V theirs);
   }
 
-  /** The map without entries. */
+  /** Returns the map without entries. */
   @SuppressWarnings("unchecked") // It holds neither a key nor a value.
   public static <K, V> PersistentMap<K, V> empty() {
     return (PersistentMap<K, V>) EMPTY;
   }
 
-  /** The map of one entry. */
+  /** Returns the map of one entry. */
   public static <K, V> PersistentMap<K, V> of(K key, V value) {
     Object[] entry = {Objects.requireNonNull(key, "key"), Objects.requireNonNull(value, "value")};
     return new PersistentMap<>(entry);
   }
 
-  /** The entries of {@code map}; O(n). */
+  /** Returns the entries of {@code map}; O(n). */
   public static <K, V> PersistentMap<K, V> copyOf(Map<? extends K, ? extends V> map) {
     Builder<K, V> builder = builder();
     map.forEach(builder::put);
@@ -74,7 +74,8 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
   }
 
   /**
-   * The entries of two lists: each key with the value at its place. O(n), with little garbage.
+   * Returns the entries of two lists: each key with the value at its place. O(n), with little
+   * garbage.
    *
    * @param keys of several that are equal, the last counts
    * @param values as many
@@ -88,9 +89,7 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
         : new PersistentMap<>(new BulkBuild(WIDTH, Entries.ofLists(keys, values)).build(0));
   }
 
-  /**
-   * What collects entries for a map: O(n) with little garbage, where puts one by one copy paths.
-   */
+  /** Returns a builder: O(n) with little garbage, whereas individual puts copy paths. */
   public static <K, V> Builder<K, V> builder() {
     return new Builder<>();
   }
@@ -108,7 +107,7 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
     }
 
     /**
-     * The map of the entries put. O(n).
+     * Returns the map of the entries put. O(n).
      *
      * @throws IllegalStateException if it was built before
      */
@@ -122,67 +121,69 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
     return changed == root ? this : new PersistentMap<>(changed);
   }
 
-  /** How many entries. O(1). */
+  /** Returns the number of entries. O(1). */
   public int size() {
     return Trie.size(root, WIDTH);
   }
 
-  /** Whether there are no entries. */
+  /** Returns whether there are no entries. */
   public boolean isEmpty() {
     return root == Trie.EMPTY;
   }
 
-  /** The value of {@code key}, null if there is none. */
+  /** Returns the value of {@code key}, null if there is none. */
   @SuppressWarnings("unchecked") // All values are V.
   public @Nullable V get(K key) {
     return (V) Trie.get(root, WIDTH, key);
   }
 
-  /** Whether there is a value for {@code key}. */
+  /** Returns whether there is a value for {@code key}. */
   public boolean containsKey(K key) {
     return Trie.get(root, WIDTH, key) != null;
   }
 
-  /** The very object that is the key here and equals {@code key}; null if there is none. */
+  /** Returns the stored key instance that equals {@code key}; null if there is none. */
   @SuppressWarnings("unchecked") // All keys are K.
   public @Nullable K presentKey(K key) {
     return (K) Trie.presentKey(root, WIDTH, key);
   }
 
-  /** The key if there is just one, else null. O(1). */
+  /** Returns the key if there is just one, else null. O(1). */
   @SuppressWarnings("unchecked") // All keys are K.
   public @Nullable K onlyKey() {
     return root instanceof Object[] bucket && bucket.length == WIDTH ? (K) bucket[0] : null;
   }
 
-  /** A key whose entry satisfies {@code condition}, null if there is none. O(n). */
+  /** Returns a key whose entry satisfies {@code condition}, null if there is none. O(n). */
   @SuppressWarnings("unchecked") // All keys are K, all values V.
   public @Nullable K findKey(BiPredicate<? super K, ? super V> condition) {
     return (K) Trie.findKey(root, WIDTH, (BiPredicate<Object, Object>) condition);
   }
 
-  /** The map with {@code key} at {@code value}; this map if that very value is there already. */
+  /**
+   * Returns the map with {@code key} at {@code value}; this map if the same value instance is there
+   * already.
+   */
   public PersistentMap<K, V> put(K key, V value) {
     Objects.requireNonNull(key, "key");
     return with(Trie.put(root, WIDTH, key, Objects.requireNonNull(value, "value")));
   }
 
-  /** What a put has replaced. Not thread-safe; for one put. */
+  /** A holder for the value that a put replaced. Not thread-safe; for one put. */
   public static final class Previous<V> {
-    /** For a put that replaces nothing. */
+    /** A marker for a put that must not replace a value. */
     static final Previous<Object> KEPT = new Previous<>();
 
     private @Nullable V value;
 
-    /** For one put. */
     public Previous() {}
 
-    /** The value that was there; null if none was. */
+    /** Returns the value that was there; null if none was. */
     public @Nullable V value() {
       return value;
     }
 
-    /** Whether {@code was}, which is there, stays. */
+    /** Returns whether the existing value {@code was} is to be kept; otherwise records it. */
     @SuppressWarnings("unchecked") // All values are V.
     boolean keeps(Object was) {
       if (this == KEPT) {
@@ -193,7 +194,7 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
     }
   }
 
-  /** As the other; what was there is found in {@code previous}, without another walk. */
+  /** Puts an entry and records the replaced value in {@code previous}, without a second look-up. */
   public PersistentMap<K, V> put(K key, V value, Previous<V> previous) {
     Objects.requireNonNull(key, "key");
     Objects.requireNonNull(value, "value");
@@ -201,7 +202,8 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
   }
 
   /**
-   * The map with {@code key} at {@code value}; this map if the key is there, whatever its value.
+   * Returns the map with {@code key} at {@code value}; this map if the key is there, whatever its
+   * value.
    */
   public PersistentMap<K, V> putIfAbsent(K key, V value) {
     Objects.requireNonNull(key, "key");
@@ -209,18 +211,18 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
     return with(Trie.put(root, WIDTH, key, value, Previous.KEPT));
   }
 
-  /** The map without {@code key}; this map if it is not there. */
+  /** Returns the map without {@code key}; this map if it is not there. */
   public PersistentMap<K, V> remove(K key) {
     Object changed = Trie.remove(root, WIDTH, key, Trie.hash(key), 0);
     return changed == Trie.EMPTY ? empty() : with(changed);
   }
 
   /**
-   * Both maps in one; where both have a value, {@code combine} makes it of this map's and the
-   * other's. Looks at no part that both share; costs O(n) for strangers, O(d · log n) for maps that
-   * differ in d entries and share the rest, and for a small map and a large one. What is equal to
-   * this map, or else to the other, is that very map. {@code combine} must give equal values for
-   * equal arguments: it is not called for one and the same object.
+   * Merges two maps, calling {@code combine} with this map's value and the other's where both have
+   * a key. Shared structure is skipped: the cost is O(n) for unrelated maps, and O(d · log n) for
+   * maps that differ in d entries and share the rest, or for a small map and a large one. If the
+   * result equals this map, or else the other, that instance is returned. {@code combine} must give
+   * equal values for equal arguments: it is not called when both are the same object.
    */
   @SuppressWarnings("unchecked") // All values are V.
   public PersistentMap<K, V> merge(PersistentMap<K, V> other, BinaryOperator<V> combine) {
@@ -249,7 +251,7 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
     Trie.forEach(root, WIDTH, (BiConsumer<Object, Object>) action);
   }
 
-  /** The entries. The iterator does not remove. */
+  /** Returns the entries. The iterator does not remove. */
   @Override
   public Iterator<Map.Entry<K, V>> iterator() {
     return new TrieIterator<>(root, WIDTH) {
@@ -261,13 +263,13 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
     };
   }
 
-  /** Same entries. O(n), less what both share. */
+  /** Compares the entries. O(n), less what both share. */
   @Override
   public boolean equals(@Nullable Object o) {
     return o instanceof PersistentMap<?, ?> other && Trie.equal(root, other.root, WIDTH);
   }
 
-  /** As {@link Map#hashCode}. O(n). */
+  /** Computes the hash as specified by {@link Map#hashCode}. O(n). */
   @Override
   public int hashCode() {
     int[] hash = {0};
@@ -275,7 +277,7 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
     return hash[0];
   }
 
-  /** {@code {key=value, ...}}, in no order that a caller can rely on. */
+  /** Formats as {@code {key=value, ...}}, in unspecified order. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder("{");

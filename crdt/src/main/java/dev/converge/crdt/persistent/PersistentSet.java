@@ -32,25 +32,25 @@ public final class PersistentSet<E> implements Iterable<E> {
     this.root = root;
   }
 
-  /** The set without elements. */
+  /** Returns the set without elements. */
   @SuppressWarnings("unchecked") // It holds no element.
   public static <E> PersistentSet<E> empty() {
     return (PersistentSet<E>) EMPTY;
   }
 
-  /** The set of one element. */
+  /** Returns the set of one element. */
   public static <E> PersistentSet<E> of(E element) {
     return new PersistentSet<>(new Object[] {Objects.requireNonNull(element, "element")});
   }
 
-  /** The elements given; O(n). */
+  /** Returns the elements given; O(n). */
   public static <E> PersistentSet<E> copyOf(Iterable<? extends E> elements) {
     Builder<E> builder = builder();
     elements.forEach(builder::add);
     return builder.build();
   }
 
-  /** What collects elements for a set: O(n) with little garbage. */
+  /** Returns a builder: O(n) with little garbage. */
   public static <E> Builder<E> builder() {
     return new Builder<>();
   }
@@ -68,7 +68,7 @@ public final class PersistentSet<E> implements Iterable<E> {
     }
 
     /**
-     * The set of the elements added. O(n).
+     * Returns the set of the elements added. O(n).
      *
      * @throws IllegalStateException if it was built before
      */
@@ -82,33 +82,35 @@ public final class PersistentSet<E> implements Iterable<E> {
     return changed == root ? this : new PersistentSet<>(changed);
   }
 
-  /** How many elements. O(1). */
+  /** Returns the number of elements. O(1). */
   public int size() {
     return Trie.size(root, WIDTH);
   }
 
-  /** Whether there are no elements. */
+  /** Returns whether there are no elements. */
   public boolean isEmpty() {
     return root == Trie.EMPTY;
   }
 
-  /** Whether {@code element} is in the set. */
+  /** Returns whether {@code element} is in the set. */
   public boolean contains(E element) {
     return Trie.get(root, WIDTH, element) != null;
   }
 
-  /** The set with {@code element}; this set if it is there already. */
+  /** Returns the set with {@code element}; this set if it is there already. */
   public PersistentSet<E> add(E element) {
     return with(Trie.put(root, WIDTH, Objects.requireNonNull(element, "element"), element));
   }
 
-  /** The set without {@code element}; this set if it is not there. */
+  /** Returns the set without {@code element}; this set if it is not there. */
   public PersistentSet<E> remove(E element) {
     Object changed = Trie.remove(root, WIDTH, element, Trie.hash(element), 0);
     return changed == Trie.EMPTY ? empty() : with(changed);
   }
 
-  /** The union; costs as {@link PersistentMap#merge}. This set if it has all of the other's. */
+  /**
+   * Returns the union; costs as {@link PersistentMap#merge}. This set if it has all of the other's.
+   */
   public PersistentSet<E> union(PersistentSet<E> other) {
     if (other.isEmpty()) {
       return this;
@@ -139,7 +141,7 @@ public final class PersistentSet<E> implements Iterable<E> {
     Trie.forEach(root, WIDTH, (element, same) -> action.accept((E) element));
   }
 
-  /** The elements. The iterator does not remove. */
+  /** Returns the elements. The iterator does not remove. */
   @Override
   public Iterator<E> iterator() {
     return new TrieIterator<>(root, WIDTH) {
@@ -151,7 +153,6 @@ public final class PersistentSet<E> implements Iterable<E> {
     };
   }
 
-  /** The elements. */
   public Stream<E> stream() {
     int traits = Spliterator.DISTINCT | Spliterator.IMMUTABLE | Spliterator.NONNULL;
     return StreamSupport.stream(Spliterators.spliterator(iterator(), size(), traits), false);
@@ -162,7 +163,7 @@ public final class PersistentSet<E> implements Iterable<E> {
     return o instanceof PersistentSet<?> other && Trie.equal(root, other.root, WIDTH);
   }
 
-  /** As {@link java.util.Set#hashCode}. O(n). */
+  /** Computes the hash as specified by {@link java.util.Set#hashCode}. O(n). */
   @Override
   public int hashCode() {
     int[] hash = {0};
@@ -170,7 +171,7 @@ public final class PersistentSet<E> implements Iterable<E> {
     return hash[0];
   }
 
-  /** {@code [a, b]}, in no order that a caller can rely on. */
+  /** Formats as {@code [a, b]}, in unspecified order. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder("[");

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Trie {
   static final int BITS = 5;
 
-  /** From this shift on, the hash has no bits left. */
+  /** The shift at which the hash has no bits left. */
   static final int END = 35;
 
   /** The most entries that are searched one by one. */
@@ -31,8 +31,8 @@ final class Trie {
   private Trie() {}
 
   /**
-   * All 32 bits of the hash, spread over the lower ones, which choose first. Reversible, so no two
-   * hashes become one. (The hashes of like strings differ in few of their low bits.)
+   * Returns all 32 bits of the hash, spread over the lower ones, which choose first. Reversible, so
+   * no two hashes become one. (The hashes of like strings differ in few of their low bits.)
    */
   static int hash(Object key) {
     int mixed = key.hashCode() * 0x9E3779B9;
@@ -51,7 +51,7 @@ final class Trie {
     return node instanceof Branch branch ? branch.size : ((Object[]) node).length / width;
   }
 
-  /** The slot of {@code key} in a bucket, below 0 if it is not there. */
+  /** Returns the slot of {@code key} in a bucket, below 0 if it is not there. */
   static int find(Object[] bucket, int width, Object key) {
     for (int i = 0; i < bucket.length; i += width) {
       if (same(key, bucket[i])) {
@@ -111,12 +111,15 @@ final class Trie {
     return i < 0 ? null : bucket[i];
   }
 
-  /** The very node if the very value is there; in a set, if an equal key is there. */
+  /**
+   * Puts an entry; returns the same node if the same value instance (in a set, an equal key) is
+   * present.
+   */
   static Object put(Object root, int width, Object key, Object value) {
     return put(root, width, key, value, null);
   }
 
-  /** The very node also if there is another value and {@code previous} keeps it. */
+  /** Puts an entry; also returns the same node if {@code previous} keeps an existing value. */
   static Object put(
       Object root, int width, Object key, Object value, @Nullable Previous<?> previous) {
     return root instanceof Branch branch
@@ -157,7 +160,7 @@ final class Trie {
         : new BulkBuild(width, new EntryList(width, copy)).build(shift);
   }
 
-  /** The very node if the key is not there. */
+  /** Removes a key; returns the same node if the key is absent. */
   static Object remove(Object node, int width, Object key, int hash, int shift) {
     if (node instanceof Branch branch) {
       return branch.remove(width, key, hash, shift);
@@ -235,7 +238,7 @@ final class Trie {
     return next;
   }
 
-  /** Whether both, at the same place of two trees, have equal entries. */
+  /** Returns whether both, at the same place of two trees, have equal entries. */
   static boolean equal(Object a, Object b, int width) {
     if (a == b) {
       return true;

@@ -10,7 +10,7 @@ abstract class TrieIterator<T> implements Iterator<T> {
   /** None if the root is a bucket, as that of every small map is. */
   private final Branch[] path;
 
-  /** For each branch of the path, the slot of the child that was entered last. */
+  /** The slot of the child last entered, for each branch on the path. */
   private final int[] entered;
 
   private int depth;
@@ -28,7 +28,7 @@ abstract class TrieIterator<T> implements Iterator<T> {
     enter(root);
   }
 
-  /** What is handed out for an entry. */
+  /** Converts an entry to the item that the iterator returns. */
   abstract T item(Object key, Object value);
 
   private void enter(Object node) {

@@ -40,7 +40,10 @@ final class Union {
         : ofBuckets((Object[]) a, (Object[]) b, shift);
   }
 
-  /** {@code entriesAreMine}: the entry is of the first tree, the node of the second. */
+  /**
+   * Merges an entry into a node. If {@code entryIsMine}, the entry is from the first tree and the
+   * node from the second.
+   */
   private Object with(Object node, Object key, Object value, int shift, boolean entryIsMine) {
     int hash = Trie.hash(key);
     Object present = Trie.get(node, width, key, hash, shift);

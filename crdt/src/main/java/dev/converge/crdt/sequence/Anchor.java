@@ -32,23 +32,26 @@ public record Anchor(Optional<Dot> element, Side side) {
 
   /** A side of an element. */
   public enum Side {
-    /** Between the element and what is before it. */
+    /** The gap between the element and its predecessor. */
     BEFORE,
-    /** Between the element and what is after it. */
+    /** The gap between the element and its successor. */
     AFTER
   }
 
-  /** The anchor before the element with this id. */
+  /** Returns the anchor before the element with this id. */
   public static Anchor before(Dot element) {
     return new Anchor(Optional.of(element), Side.BEFORE);
   }
 
-  /** The anchor after the element with this id. */
+  /** Returns the anchor after the element with this id. */
   public static Anchor after(Dot element) {
     return new Anchor(Optional.of(element), Side.AFTER);
   }
 
-  /** {@code <node-1:7} before that element, {@code >node-1:7} after it, {@code <} and {@code >}. */
+  /**
+   * Formats as {@code <node-1:7} before that element, {@code >node-1:7} after it, {@code <} and
+   * {@code >}.
+   */
   @Override
   public String toString() {
     return (side == Side.BEFORE ? "<" : ">") + element.map(Dot::toString).orElse("");

@@ -89,7 +89,7 @@ final class Arena {
     return size++;
   }
 
-  /** The leaves here that are not the very same in {@code other}. */
+  /** Visits the leaves that are not shared with {@code other}. */
   void forEachLeafNotIn(Arena other, Consumer<Node.Leaf> action) {
     @Nullable Object[] theirs = other.root;
     int level = other.shift;

@@ -47,13 +47,13 @@ final class Block {
     this.content = content;
   }
 
-  /** Whether two ids, or two absences of one, are the same. */
+  /** Returns whether two ids are equal or both absent. */
   static boolean same(
       @Nullable ReplicaId r1, long sequence1, @Nullable ReplicaId r2, long sequence2) {
     return sequence1 == sequence2 && (r1 == r2 || (r1 != null && r1.equals(r2)));
   }
 
-  /** One beyond the last sequence number. */
+  /** Returns one beyond the last sequence number. */
   long end() {
     return start + length;
   }
@@ -70,12 +70,12 @@ final class Block {
     return sequence >= start && sequence - start < length && of.equals(replica);
   }
 
-  /** The replica of the left origin of the element at {@code offset}. */
+  /** Returns the replica of the left origin of the element at {@code offset}. */
   @Nullable ReplicaId leftReplicaAt(int offset) {
     return offset == 0 ? leftReplica : replica;
   }
 
-  /** The sequence number of the left origin of the element at {@code offset}. */
+  /** Returns the sequence number of the left origin of the element at {@code offset}. */
   long leftAt(int offset) {
     return offset == 0 ? left : start + offset - 1;
   }
@@ -99,12 +99,12 @@ final class Block {
     return part(from, to, content == null ? null : contents.slice(content, length, from, to));
   }
 
-  /** The elements from {@code from} to {@code to}, deleted. */
+  /** Returns the elements from {@code from} to {@code to}, deleted. */
   Block tombstone(int from, int to) {
     return content == null && from == 0 && to == length ? this : part(from, to, null);
   }
 
-  /** Whether the chain of {@code before} goes on here; says nothing about deletion. */
+  /** Returns whether the chain of {@code before} goes on here; says nothing about deletion. */
   boolean continues(Block before) {
     return start == before.end()
         && left == start - 1
@@ -114,7 +114,7 @@ final class Block {
         && same(rightReplica, right, before.rightReplica, before.right);
   }
 
-  /** This and {@code next}, which continues it; both deleted, or neither. */
+  /** Joins this block with {@code next}, which continues it; both must be deleted, or neither. */
   Block join(Contents contents, Block next) {
     Object both =
         content == null || next.content == null ? null : contents.join(content, next.content);

@@ -46,9 +46,7 @@ final class BlockIterator implements Iterator<Block> {
     }
   }
 
-  /**
-   * If both are at the start of one and the same leaf, passes it in both; as often as that is so.
-   */
+  /** Advances both iterators for as long as they are at the start of a shared leaf. */
   void skipShared(BlockIterator other) {
     while (leaf != null && leaf == other.leaf && at == 0 && other.at == 0) {
       at = leaf.count;

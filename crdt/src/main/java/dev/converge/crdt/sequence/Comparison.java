@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether two states are the same set of elements and deletions, however their runs are cut. The
- * order needs no look: it follows from the set.
+ * Equality of states as sets of elements and deletions, however their runs are split. The order
+ * follows from the set and is not compared.
  */
 final class Comparison {
   private Comparison() {}
@@ -124,7 +124,7 @@ final class Comparison {
             contents.slice(y.content, y.length, j, j + length));
   }
 
-  /** By the visible content and how far each writer has come. */
+  /** Hashes the visible content and each writer's progress. */
   static int hash(State state) {
     int hash = 0;
     for (Iterator<Block> blocks = new BlockIterator(state); blocks.hasNext(); ) {

@@ -2,7 +2,7 @@ package dev.converge.crdt.sequence;
 
 import java.util.Arrays;
 
-/** How the content of a run is held: as one object, of whatever is best for the element type. */
+/** The representation of a run's content: one object, of whichever class suits the element type. */
 abstract class Contents {
   /** Content is a {@code String} of whole code points; an element is a code point. */
   static final Contents TEXT = new OfText();
@@ -17,7 +17,10 @@ abstract class Contents {
 
   abstract boolean same(Object first, Object second);
 
-  /** The hash of what came before, and of {@code content}; the same wherever it is cut. */
+  /**
+   * Extends the hash {@code before} with {@code content}; the result does not depend on how runs
+   * are split.
+   */
   abstract int hash(int before, Object content);
 
   private static final class OfText extends Contents {

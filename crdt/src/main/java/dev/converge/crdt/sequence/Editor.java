@@ -30,7 +30,7 @@ final class Editor {
     this.order = new FugueMax(this);
   }
 
-  /** The present state. The editor can go on. */
+  /** Returns the present state. The editor can go on. */
   State state() {
     tree.release();
     owner = new Object();
@@ -64,7 +64,7 @@ final class Editor {
     return -low - 1;
   }
 
-  /** What is known of {@code replica}, to read. */
+  /** Returns the record of {@code replica}, for reading only. */
   @Nullable Writer writer(ReplicaId replica) {
     int slot = slotOf(replica);
     return slot < 0 ? null : writers[slot];
@@ -74,7 +74,7 @@ final class Editor {
     return writers;
   }
 
-  /** What is known of {@code replica}, to change. */
+  /** Returns the record of {@code replica}, for modification. */
   Writer ownWriter(ReplicaId replica) {
     int slot = slotOf(replica);
     if (slot >= 0 && writers[slot].owner == owner) {
@@ -104,7 +104,7 @@ final class Editor {
 
   // Finding.
 
-  /** Whether the element, or the beginning or end for number 0, is in the list. */
+  /** Returns whether the element, or the beginning or end for number 0, is in the list. */
   boolean has(@Nullable ReplicaId replica, long sequence) {
     if (replica == null) {
       return true;
@@ -113,7 +113,7 @@ final class Editor {
     return writer != null && writer.has(sequence);
   }
 
-  /** Whether the element is in the list or waits. */
+  /** Returns whether the element is in the list or waits. */
   boolean knows(ReplicaId replica, long sequence) {
     Writer writer = writer(replica);
     if (writer == null) {
@@ -163,7 +163,7 @@ final class Editor {
     return block.start;
   }
 
-  /** The run that would be put there; leaves {@link #at} at its place. */
+  /** Returns the run that would be put there; leaves {@link #at} at its place. */
   Block runAt(ReplicaId me, int index, int length, Object content) {
     checkIndex(index, tree.visible());
     Writer writer = writer(me);
@@ -335,7 +335,7 @@ final class Editor {
     return new Integration(this).integrate(other);
   }
 
-  /** Told a range of ids. */
+  /** A callback for a range of ids. */
   @FunctionalInterface
   interface RangeConsumer {
     void accept(ReplicaId replica, long from, long to);

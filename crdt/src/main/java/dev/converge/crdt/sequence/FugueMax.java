@@ -7,8 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a new run belongs: the order of FugueMax (Weidner, Kleppmann, <em>The Art of the Fugue:
- * Minimizing Interleaving in Collaborative Text Editing</em>, 2023/2025).
+ * The placement of a new run, in the order of FugueMax (Weidner, Kleppmann, <em>The Art of the
+ * Fugue: Minimizing Interleaving in Collaborative Text Editing</em>, 2023/2025).
  *
  * <p>The paper's list is the walk of a tree: the left children of an element by id, the element,
  * its right children by their right origins, the furthest first, then by id. Here the tree is not
@@ -62,7 +62,10 @@ final class FugueMax {
     }
   }
 
-  /** Whether an element with the left origin of {@code run} and this right origin is left of it. */
+  /**
+   * Returns whether an element with the left origin of {@code run} and this right origin is left of
+   * it.
+   */
   private boolean isLeftChild(@Nullable ReplicaId right, long sequence, Block run) {
     if (right == null) {
       return false;
@@ -101,7 +104,7 @@ final class FugueMax {
     }
   }
 
-  /** Whether a right child of p comes before {@code run}, another. */
+  /** Returns whether a right child of p comes before {@code run}, another. */
   private boolean isBefore(Block sibling, long sequence, Block run) {
     if (!Block.same(sibling.rightReplica, sibling.right, run.rightReplica, run.right)) {
       if (sibling.rightReplica == null) {
@@ -118,7 +121,7 @@ final class FugueMax {
     return order != 0 ? order < 0 : sequence < run.start;
   }
 
-  /** Whether the first element, or the beginning, is before the second in the list. */
+  /** Returns whether the first element, or the beginning, is before the second in the list. */
   private boolean isBeforeElement(
       @Nullable ReplicaId r1, long sequence1, @Nullable ReplicaId r2, long sequence2) {
     if (r2 == null) {

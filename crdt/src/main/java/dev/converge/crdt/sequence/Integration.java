@@ -77,7 +77,7 @@ final class Integration {
     }
   }
 
-  /** The block in the list, or waiting, that has the element. */
+  /** Returns the block in the list, or waiting, that has the element. */
   private @Nullable Block known(@Nullable Writer writer, ReplicaId replica, long sequence) {
     if (writer == null) {
       return null;
@@ -98,7 +98,7 @@ final class Integration {
     return waiting == null ? present : Math.min(present, waiting.key);
   }
 
-  /** Whether anything is known of an element in the range, but that it is deleted. */
+  /** Returns whether anything is known of an element in the range, but that it is deleted. */
   boolean knowsAny(ReplicaId replica, long from, long to) {
     Writer writer = editor.writer(replica);
     return known(writer, replica, from) != null || nextKnown(writer, from) < to;

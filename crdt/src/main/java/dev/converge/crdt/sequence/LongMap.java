@@ -31,7 +31,7 @@ final class LongMap<V> {
     return map == null ? 0 : map.size;
   }
 
-  /** The entry with the greatest key that is at most {@code key}. */
+  /** Returns the entry with the greatest key that is at most {@code key}. */
   static <V> @Nullable LongMap<V> floor(@Nullable LongMap<V> map, long key) {
     LongMap<V> best = null;
     LongMap<V> at = map;
@@ -46,7 +46,7 @@ final class LongMap<V> {
     return best;
   }
 
-  /** The entry with the least key that is at least {@code key}. */
+  /** Returns the entry with the least key that is at least {@code key}. */
   static <V> @Nullable LongMap<V> ceiling(@Nullable LongMap<V> map, long key) {
     LongMap<V> best = null;
     LongMap<V> at = map;
@@ -74,7 +74,7 @@ final class LongMap<V> {
     return new LongMap<>(key, value, map.left, map.right);
   }
 
-  /** The map without {@code key}, which need not be there. */
+  /** Returns the map without {@code key}, which need not be there. */
   static <V> @Nullable LongMap<V> remove(@Nullable LongMap<V> map, long key) {
     if (map == null) {
       return null;
@@ -98,13 +98,13 @@ final class LongMap<V> {
     return balance(next.key, next.value, map.left, remove(map.right, next.key));
   }
 
-  /** Told an entry. */
+  /** A callback for an entry. */
   @FunctionalInterface
   interface EntryConsumer<V> {
     void accept(long key, V value);
   }
 
-  /** In the order of the keys. */
+  /** Visits the entries in key order. */
   static <V> void forEach(@Nullable LongMap<V> map, EntryConsumer<V> action) {
     if (map != null) {
       forEach(map.left, action);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * always number 0.
  */
 final class OrderTree {
-  /** Who wants to know that blocks have moved to another leaf. */
+  /** A listener for blocks that move to another leaf. */
   interface Moves {
     void moved(Block block, int leaf);
   }
@@ -30,7 +30,8 @@ final class OrderTree {
   private int nearStart;
 
   /**
-   * What the ancestors of {@link #near} have not been told yet. Costs nothing where typing stays.
+   * The size change not yet propagated to the ancestors of {@link #near}. Deferring it makes typing
+   * in one place cheap.
    */
   private int untold;
 
@@ -45,13 +46,13 @@ final class OrderTree {
     return visible;
   }
 
-  /** The number of the root, once everything is told. */
+  /** Returns the number of the root, after propagating pending size changes. */
   int root() {
     tell();
     return root;
   }
 
-  /** The nodes, once everything is told. */
+  /** Returns the nodes, after propagating pending size changes. */
   Arena arena() {
     tell();
     return arena;
@@ -125,7 +126,7 @@ final class OrderTree {
     out.set(near, at, rest);
   }
 
-  /** How many visible elements are before {@code p}. */
+  /** Returns the number of visible elements before {@code p}. */
   int indexOf(Position p) {
     Leaf leaf = leaf(p.leaf);
     int sum = 0;
@@ -175,7 +176,7 @@ final class OrderTree {
     return true;
   }
 
-  /** The leaf after ({@code step} 1) or before (-1) leaf {@code number}. */
+  /** Returns the leaf after ({@code step} 1) or before (-1) leaf {@code number}. */
   private int neighbour(int number, int step) {
     int child = number;
     int up = leaf(number).parent;
@@ -195,7 +196,7 @@ final class OrderTree {
     return Node.NONE;
   }
 
-  /** The order of two elements in the list. */
+  /** Compares two elements by list position. */
   int compare(Position a, Position b) {
     if (a.leaf == b.leaf) {
       return a.at != b.at ? Integer.compare(a.at, b.at) : Integer.compare(a.offset, b.offset);

@@ -27,10 +27,10 @@ abstract class PartsOf<C> {
     this.empty = empty;
   }
 
-  /** All pieces as one, in the form of the caller. */
+  /** Concatenates the pieces in the caller's representation. */
   abstract C shown(List<Object> pieces);
 
-  /** In the form that a block has; checked. */
+  /** Validates content and converts it to a block's representation. */
   abstract Object held(C content, int length);
 
   // Apart.

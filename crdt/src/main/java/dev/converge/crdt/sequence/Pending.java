@@ -6,8 +6,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What a state has that does not show yet, because other deltas have not come: elements whose
- * neighbours at insertion are missing, and deletions of elements that are missing.
+ * The part of a state that stays invisible until other deltas arrive: elements whose neighbours at
+ * insertion are missing, and deletions of elements that are missing.
  *
  * <p>A delta alone is mostly pending. In a replica's state, something pending that stays says that
  * a delta was lost: ask for it, or for a whole state.
@@ -29,12 +29,12 @@ public record Pending(long elements, long deletions, SortedSet<Dot> missing) {
     missing = Collections.unmodifiableSortedSet(new TreeSet<>(missing));
   }
 
-  /** Whether everything shows. */
+  /** Returns whether nothing is pending. */
   public boolean isEmpty() {
     return elements == 0 && deletions == 0;
   }
 
-  /** O(pending · log n). */
+  /** Collects the pending part of {@code state}. O(pending · log n). */
   static Pending of(State state) {
     long[] counts = new long[2];
     TreeSet<Dot> missing = new TreeSet<>();

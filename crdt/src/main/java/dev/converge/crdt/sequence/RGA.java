@@ -64,13 +64,16 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
     this.state = state;
   }
 
-  /** The list to which nothing has happened. */
+  /** Returns the empty list, without history. */
   @SuppressWarnings("unchecked") // It holds no element.
   public static <E> RGA<E> empty() {
     return (RGA<E>) EMPTY;
   }
 
-  /** The binary form, with elements as {@code elements} has them; equal lists have equal bytes. */
+  /**
+   * Returns the binary codec, using {@code elements} for the elements; equal lists have equal
+   * bytes.
+   */
   public static <E> CrdtCodec<RGA<E>> codec(ElementCodec<E> elements) {
     return new RGACodec<>(elements);
   }
@@ -86,7 +89,7 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
   }
 
   /**
-   * The delta that inserts {@code element} before the one at {@code index}. O(log n).
+   * Returns the delta that inserts {@code element} before the one at {@code index}. O(log n).
    *
    * @throws IndexOutOfBoundsException if {@code index} is not within 0 and {@link #size}
    */
@@ -95,8 +98,8 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
   }
 
   /**
-   * The delta that inserts {@code elements}, in a row, before the one at {@code index}. O(log n +
-   * m) for {@code m} elements.
+   * Returns the delta that inserts {@code elements}, in a row, before the one at {@code index}.
+   * O(log n + m) for {@code m} elements.
    *
    * @throws IndexOutOfBoundsException if {@code index} is not within 0 and {@link #size}
    */
@@ -116,8 +119,8 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
   }
 
   /**
-   * The delta that deletes {@code count} elements from {@code index} on: those that stand there
-   * now, and no others that come between. O(log n + runs deleted).
+   * Returns the delta that deletes {@code count} elements from {@code index} on: those that stand
+   * there now, and no others that come between. O(log n + runs deleted).
    *
    * @throws IndexOutOfBoundsException if there are not so many
    */
@@ -125,13 +128,13 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
     return new RGA<>(Sequences.delete(state, State.EMPTY_LIST, index, count));
   }
 
-  /** A session that edits in the name of {@code replica}, beginning with this list. O(1). */
+  /** Returns a session that edits on behalf of {@code replica}, beginning with this list. O(1). */
   public RGASession<E> edit(ReplicaId replica) {
     return new RGASession<>(state, replica);
   }
 
   /**
-   * The element at {@code index}. O(log n).
+   * Returns the element at {@code index}. O(log n).
    *
    * @throws IndexOutOfBoundsException if there is none
    */
@@ -140,17 +143,17 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
     return (E) ((Object[]) Sequences.contentAt(state, index))[0];
   }
 
-  /** How many elements. O(1). */
+  /** Returns the number of elements. O(1). */
   public int size() {
     return state.visible;
   }
 
-  /** Whether there are no elements. O(1). */
+  /** Returns whether there are no elements. O(1). */
   public boolean isEmpty() {
     return state.visible == 0;
   }
 
-  /** The elements in order: an unmodifiable view, O(1); its {@code get} is O(log n). */
+  /** Returns the elements in order: an unmodifiable view, O(1); its {@code get} is O(log n). */
   public List<E> elements() {
     return new AbstractList<>() {
       @Override
@@ -170,7 +173,9 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
     };
   }
 
-  /** The elements from {@code from} to {@code to}, without the last. O(log n + blocks between). */
+  /**
+   * Returns the elements from {@code from} to {@code to} (exclusive). O(log n + blocks between).
+   */
   public List<E> subList(int from, int to) {
     return subList(new Editor(state), from, to);
   }
@@ -183,7 +188,7 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
     return elements;
   }
 
-  /** The elements in order. */
+  /** Returns the elements in order. */
   @Override
   public Iterator<E> iterator() {
     BlockIterator blocks = new BlockIterator(state);
@@ -213,14 +218,14 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
     };
   }
 
-  /** The elements in order. */
+  /** Returns the elements in order. */
   public Stream<E> stream() {
     return StreamSupport.stream(spliterator(), false);
   }
 
   /**
-   * An anchor at {@code index} that sticks to the element before ({@link Anchor.Side#BEFORE}) or
-   * after it. O(log n).
+   * Returns an anchor at {@code index} that sticks to the element before ({@link
+   * Anchor.Side#BEFORE}) or after it. O(log n).
    *
    * @throws IndexOutOfBoundsException if {@code index} is not within 0 and {@link #size}
    */
@@ -228,17 +233,20 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
     return Sequences.anchor(new Editor(state), index, stickTo);
   }
 
-  /** Where {@code anchor} is now; empty if what it sticks to has not come. O(log n). */
+  /**
+   * Returns the current index of {@code anchor}; empty if its element is not in the list yet. O(log
+   * n).
+   */
   public OptionalInt indexOf(Anchor anchor) {
     return Sequences.indexOf(new Editor(state), anchor);
   }
 
-  /** All that there is to this list, for encodings of one's own. O(n). */
+  /** Returns the complete state, for custom encodings. O(n). */
   public SequenceParts<List<E>> parts() {
     return PartsOf.<E>list().of(state);
   }
 
-  /** What is here and does not show, as it waits for other deltas. O(pending · log n). */
+  /** Returns the changes that stay invisible until other deltas arrive. O(pending · log n). */
   public Pending pending() {
     return Pending.of(state);
   }
@@ -257,7 +265,7 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
     return merged == state ? this : merged == other.state ? other : new RGA<>(merged);
   }
 
-  /** Same elements, deletions and pending deltas; so the same list, too. O(n). */
+  /** Compares elements, deletions and pending deltas, which determine the visible content. O(n). */
   @Override
   public boolean equals(@Nullable Object o) {
     return o instanceof RGA<?> other && Comparison.equal(state, other.state);
@@ -268,7 +276,7 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
     return Comparison.hash(state);
   }
 
-  /** The elements, {@code [a, b]}. O(n). */
+  /** Returns the elements, {@code [a, b]}. O(n). */
   @Override
   public String toString() {
     return elements().toString();

@@ -69,40 +69,40 @@ public final class RGASession<E> {
     session.editor.integrate(other.state);
   }
 
-  /** How many elements. O(1). */
+  /** Returns the number of elements. O(1). */
   public int size() {
     return session.editor.tree.visible();
   }
 
-  /** As {@link RGA#subList}. */
+  /** Works like {@link RGA#subList}. */
   public List<E> subList(int from, int to) {
     return RGA.subList(session.editor, from, to);
   }
 
-  /** As {@link RGA#anchor}. */
+  /** Works like {@link RGA#anchor}. */
   public Anchor anchor(int index, Anchor.Side stickTo) {
     return Sequences.anchor(session.editor, index, stickTo);
   }
 
-  /** As {@link RGA#indexOf}. */
+  /** Works like {@link RGA#indexOf}. */
   public OptionalInt indexOf(Anchor anchor) {
     return Sequences.indexOf(session.editor, anchor);
   }
 
-  /** The list as it is now. The session can go on. O(1). */
+  /** Returns the list as it is now. The session can go on. O(1). */
   public RGA<E> value() {
     return new RGA<>(session.editor.state());
   }
 
   /**
-   * One delta for all local edits since the session began, or since the last call. O(edits · log n)
-   * at most: what was inserted in a row is one run.
+   * Returns one delta for all local edits since the session began, or since the last call. O(edits
+   * · log n) at most: what was inserted in a row is one run.
    */
   public RGA<E> takeDelta() {
     return new RGA<>(session.takeDelta());
   }
 
-  /** The elements, {@code [a, b]}. O(n). */
+  /** Returns the elements, {@code [a, b]}. O(n). */
   @Override
   public String toString() {
     return subList(0, size()).toString();

@@ -131,7 +131,7 @@ abstract class SequenceCodec {
       this.used = new boolean[table.size()];
     }
 
-    /** 0 for no origin, else the index of its replica and 1. */
+    /** Returns the replica's index plus 1, or 0 for no origin. */
     long indexOf(@Nullable ReplicaId replica) {
       return replica == null ? 0 : Collections.binarySearch(table, replica) + 1;
     }

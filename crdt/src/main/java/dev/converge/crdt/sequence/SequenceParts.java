@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the content of a run: {@code String}, or {@code List<E>}
  */
 public record SequenceParts<C>(List<Run<C>> runs, List<Deletion> deletions) {
-  /** Copies the lists. */
   public SequenceParts {
     runs = List.copyOf(runs);
     deletions = List.copyOf(deletions);

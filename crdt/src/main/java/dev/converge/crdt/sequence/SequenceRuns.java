@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What one replica has made, on its way to bytes and back: maximal runs, and what is deleted. */
+/** One replica's elements in the form that is encoded: maximal runs and deletions. */
 final class SequenceRuns {
   final ReplicaId replica;
 
@@ -41,7 +41,7 @@ final class SequenceRuns {
     return result;
   }
 
-  /** All blocks of a writer, in the list or waiting, in the order of ids. */
+  /** Visits all blocks of a writer, in the list or waiting, in the order of ids. */
   static void forEachBlock(Editor editor, Writer writer, Consumer<Block> action) {
     Position at = new Position();
     LongMap<Block> waiting = LongMap.ceiling(writer.pending, 0);

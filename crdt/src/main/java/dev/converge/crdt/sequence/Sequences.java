@@ -4,11 +4,11 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import java.util.OptionalInt;
 
-/** What {@link Text} and {@link RGA} have in common. */
+/** Operations shared by {@link Text} and {@link RGA}. */
 final class Sequences {
   private Sequences() {}
 
-  /** The delta that inserts before the visible element at {@code index}. */
+  /** Returns the delta that inserts before the visible element at {@code index}. */
   static State insert(
       State state, State empty, ReplicaId replica, int index, int length, Object content) {
     if (length == 0) {
@@ -21,7 +21,7 @@ final class Sequences {
     return small.state();
   }
 
-  /** The delta that deletes {@code count} visible elements from {@code index} on. */
+  /** Returns the delta that deletes {@code count} visible elements from {@code index} on. */
   static State delete(State state, State empty, int index, int count) {
     Editor small = new Editor(empty);
     Integration integration = new Integration(small);
@@ -29,7 +29,9 @@ final class Sequences {
     return small.state();
   }
 
-  /** The content of the visible block that has the element at {@code index}, from there on. */
+  /**
+   * Returns the content of the visible block that has the element at {@code index}, from there on.
+   */
   static Object contentAt(State state, int index) {
     if (index < 0 || index >= state.visible) {
       throw new IndexOutOfBoundsException(
@@ -45,7 +47,7 @@ final class Sequences {
     return state.contents.slice(block.content, block.length, at.offset, at.offset + 1);
   }
 
-  /** The anchor at {@code index} that sticks to the element on the {@code side} of it. */
+  /** Returns the anchor at {@code index} that sticks to the element on the {@code side} of it. */
   static Anchor anchor(Editor editor, int index, Anchor.Side stickTo) {
     Editor.checkIndex(index, editor.tree.visible());
     boolean before = stickTo == Anchor.Side.BEFORE;
@@ -59,7 +61,7 @@ final class Sequences {
     return before ? Anchor.after(dot) : Anchor.before(dot);
   }
 
-  /** Where the anchor is; empty if its element is not in the list yet. */
+  /** Returns the current index of {@code anchor}; empty if its element is not in the list yet. */
   static OptionalInt indexOf(Editor editor, Anchor anchor) {
     boolean after = anchor.side() == Anchor.Side.AFTER;
     if (anchor.element().isEmpty()) {

@@ -4,7 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the two public sessions share: an editor, and a note of what was edited here. */
+/** The shared part of the two public sessions: an editor and a record of local edits. */
 final class Session {
   private record Range(ReplicaId replica, long from, long to) {}
 

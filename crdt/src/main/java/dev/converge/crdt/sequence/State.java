@@ -53,7 +53,7 @@ final class State {
     return writers.length == 0;
   }
 
-  /** The join: the smaller is folded into the larger. */
+  /** Returns the join: the smaller is folded into the larger. */
   State merge(State other) {
     if (this == other || other.isEmpty()) {
       return this;

@@ -40,12 +40,12 @@ public final class Text implements Crdt<Text> {
     this.state = state;
   }
 
-  /** The text to which nothing has happened. */
+  /** Returns the empty text, without history. */
   public static Text empty() {
     return EMPTY;
   }
 
-  /** The binary form; equal texts have equal bytes. */
+  /** Returns the binary form; equal texts have equal bytes. */
   public static CrdtCodec<Text> codec() {
     return TextCodec.INSTANCE;
   }
@@ -61,8 +61,8 @@ public final class Text implements Crdt<Text> {
   }
 
   /**
-   * The delta that inserts {@code inserted} before the code point at {@code index}. O(log n + m)
-   * for {@code m} code points.
+   * Returns the delta that inserts {@code inserted} before the code point at {@code index}. O(log n
+   * + m) for {@code m} code points.
    *
    * @throws IndexOutOfBoundsException if {@code index} is not within 0 and {@link #length}
    * @throws IllegalArgumentException if there is a lone surrogate in {@code inserted}
@@ -74,8 +74,8 @@ public final class Text implements Crdt<Text> {
   }
 
   /**
-   * The delta that deletes {@code count} code points from {@code index} on: those that stand there
-   * now, and no others that come between. O(log n + runs deleted).
+   * Returns the delta that deletes {@code count} code points from {@code index} on: those that
+   * stand there now, and no others that come between. O(log n + runs deleted).
    *
    * @throws IndexOutOfBoundsException if there are not so many
    */
@@ -83,23 +83,23 @@ public final class Text implements Crdt<Text> {
     return new Text(Sequences.delete(state, State.EMPTY_TEXT, index, count));
   }
 
-  /** A session that edits in the name of {@code replica}, beginning with this text. O(1). */
+  /** Returns a session that edits on behalf of {@code replica}, beginning with this text. O(1). */
   public TextSession edit(ReplicaId replica) {
     return new TextSession(state, replica);
   }
 
-  /** How many code points. O(1). */
+  /** Returns the number of code points. O(1). */
   public int length() {
     return state.visible;
   }
 
-  /** Whether there is nothing to read. O(1). */
+  /** Returns whether the text is empty. O(1). */
   public boolean isEmpty() {
     return state.visible == 0;
   }
 
   /**
-   * The code point at {@code index}. O(log n).
+   * Returns the code point at {@code index}. O(log n).
    *
    * @throws IndexOutOfBoundsException if there is none
    */
@@ -108,7 +108,7 @@ public final class Text implements Crdt<Text> {
   }
 
   /**
-   * The code points from {@code from} to {@code to}, without the last. O(log n + blocks between).
+   * Returns the code points from {@code from} to {@code to} (exclusive). O(log n + blocks between).
    *
    * @throws IndexOutOfBoundsException if there are not so many
    */
@@ -122,14 +122,14 @@ public final class Text implements Crdt<Text> {
     return text.toString();
   }
 
-  /** The code points, in order. O(n). */
+  /** Returns the code points, in order. O(n). */
   public IntStream codePoints() {
     return toString().codePoints();
   }
 
   /**
-   * An anchor at {@code index} that sticks to the code point before ({@link Anchor.Side#BEFORE}) or
-   * after it. O(log n).
+   * Returns an anchor at {@code index} that sticks to the code point before ({@link
+   * Anchor.Side#BEFORE}) or after it. O(log n).
    *
    * @throws IndexOutOfBoundsException if {@code index} is not within 0 and {@link #length}
    */
@@ -137,17 +137,20 @@ public final class Text implements Crdt<Text> {
     return Sequences.anchor(new Editor(state), index, stickTo);
   }
 
-  /** Where {@code anchor} is now; empty if what it sticks to has not come. O(log n). */
+  /**
+   * Returns the current index of {@code anchor}; empty if its element is not in the text yet. O(log
+   * n).
+   */
   public OptionalInt indexOf(Anchor anchor) {
     return Sequences.indexOf(new Editor(state), anchor);
   }
 
-  /** All that there is to this text, for encodings of one's own. O(n). */
+  /** Returns the complete state, for custom encodings. O(n). */
   public SequenceParts<String> parts() {
     return PartsOf.TEXT.of(state);
   }
 
-  /** What is here and does not show, as it waits for other deltas. O(pending · log n). */
+  /** Returns the changes that stay invisible until other deltas arrive. O(pending · log n). */
   public Pending pending() {
     return Pending.of(state);
   }
@@ -166,7 +169,7 @@ public final class Text implements Crdt<Text> {
     return merged == state ? this : merged == other.state ? other : new Text(merged);
   }
 
-  /** Same elements, deletions and pending deltas; so the same text, too. O(n). */
+  /** Compares elements, deletions and pending deltas, which determine the visible content. O(n). */
   @Override
   public boolean equals(@Nullable Object o) {
     return o instanceof Text other && Comparison.equal(state, other.state);
@@ -177,13 +180,13 @@ public final class Text implements Crdt<Text> {
     return Comparison.hash(state);
   }
 
-  /** The text. O(n). */
+  /** Returns the text. O(n). */
   @Override
   public String toString() {
     return substring(0, length());
   }
 
-  /** The length in code points of what is well-formed. */
+  /** Checks that the text is well-formed and returns its length in code points. */
   static int checkedLength(String text) {
     int length = 0;
     for (int i = 0; i < text.length(); i++, length++) {

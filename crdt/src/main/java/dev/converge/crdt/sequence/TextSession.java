@@ -56,40 +56,40 @@ public final class TextSession {
     session.editor.integrate(other.state);
   }
 
-  /** How many code points. O(1). */
+  /** Returns the number of code points. O(1). */
   public int length() {
     return session.editor.tree.visible();
   }
 
-  /** As {@link Text#substring}. */
+  /** Works like {@link Text#substring}. */
   public String substring(int from, int to) {
     return Text.substring(session.editor, from, to);
   }
 
-  /** As {@link Text#anchor}. */
+  /** Works like {@link Text#anchor}. */
   public Anchor anchor(int index, Anchor.Side stickTo) {
     return Sequences.anchor(session.editor, index, stickTo);
   }
 
-  /** As {@link Text#indexOf}. */
+  /** Works like {@link Text#indexOf}. */
   public OptionalInt indexOf(Anchor anchor) {
     return Sequences.indexOf(session.editor, anchor);
   }
 
-  /** The text as it is now. The session can go on. O(1). */
+  /** Returns the text as it is now. The session can go on. O(1). */
   public Text value() {
     return new Text(session.editor.state());
   }
 
   /**
-   * One delta for all local edits since the session began, or since the last call. O(edits · log n)
-   * at most: what was typed in a row is one run.
+   * Returns one delta for all local edits since the session began, or since the last call. O(edits
+   * · log n) at most: what was typed in a row is one run.
    */
   public Text takeDelta() {
     return new Text(session.takeDelta());
   }
 
-  /** The text. O(n). */
+  /** Returns the text. O(n). */
   @Override
   public String toString() {
     return substring(0, length());

@@ -4,14 +4,14 @@ import dev.converge.crdt.clock.ReplicaId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of the elements of one replica, by sequence number: in which leaf those in the list
- * are, which wait for an origin, and which were deleted before they came. May be changed in place
- * only by the editor whose token it carries.
+ * An index of one replica's elements by sequence number: the leaf of each element in the list,
+ * those waiting for an origin, and those deleted before they arrived. May be changed in place only
+ * by the editor whose token it carries.
  */
 final class Writer {
   private static final int HOLE = -1;
 
-  /** Who waits for an element: a list of waiting blocks by their first ids. */
+  /** A linked list of the blocks waiting for an element, identified by their first ids. */
   record Waiter(ReplicaId replica, long start, @Nullable Waiter next) {}
 
   final @Nullable Object owner;
@@ -23,13 +23,13 @@ final class Writer {
   /** The leaf of the last element. */
   private int lastLeaf = HOLE;
 
-  /** From which sequence number on elements are in which leaf, {@link #HOLE} for none. */
+  /** The leaf of each range of sequence numbers, keyed by its start; {@link #HOLE} for none. */
   private @Nullable LongMap<Integer> leaves;
 
   /** The blocks that wait for an origin, by start. No two overlap. */
   @Nullable LongMap<Block> pending;
 
-  /** By an element that is not in the list: who waits for it. Not part of the value. */
+  /** The blocks waiting for each element that is not in the list. Not part of the value. */
   @Nullable LongMap<Waiter> waiting;
 
   /** Deletions of elements that have not come: from start to end, apart from each other. */
@@ -51,12 +51,12 @@ final class Writer {
     return copy;
   }
 
-  /** Whether nothing is known but that somebody waits. */
+  /** Returns whether this record holds nothing but waiters. */
   boolean isVoid() {
     return next == 1 && pending == null && orphans == null;
   }
 
-  /** The highest sequence number known, 0 if none. */
+  /** Returns the highest sequence number known, 0 if none. */
   long highest() {
     long highest = next - 1;
     LongMap<Block> block = LongMap.floor(pending, Long.MAX_VALUE);
@@ -67,7 +67,7 @@ final class Writer {
     return orphan == null ? highest : Math.max(highest, orphan.value - 1);
   }
 
-  /** The leaf that has the element, -1 if it is not in the list. */
+  /** Returns the leaf that has the element, -1 if it is not in the list. */
   int leafOf(long sequence) {
     if (sequence >= next) {
       return HOLE;
@@ -76,12 +76,14 @@ final class Writer {
     return entry == null ? HOLE : entry.value;
   }
 
-  /** Whether the element is in the list. */
+  /** Returns whether the element is in the list. */
   boolean has(long sequence) {
     return leafOf(sequence) != HOLE;
   }
 
-  /** The least sequence number from {@code sequence} on that is in the list, else MAX_VALUE. */
+  /**
+   * Returns the least sequence number from {@code sequence} on that is in the list, else MAX_VALUE.
+   */
   long nextPresent(long sequence) {
     if (has(sequence)) {
       return sequence;
