@@ -7,6 +7,7 @@ import dev.converge.node.backup.NodeBackup;
 import dev.converge.node.cluster.ClusterListener;
 import dev.converge.node.cluster.ClusterRuntime;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.entity.CrdtTypes;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.Plugins;
 import dev.converge.node.entity.ReadyMadeTypes;
@@ -122,7 +123,11 @@ final class NodeWiring {
           StartedParts.await(system.getWhenTerminated());
         });
 
-    hosted = ReadyMadeTypes.with(config.documents(), Plugins.in(config.entities().plugins()));
+    hosted =
+        CrdtTypes.addedTo(
+            ReadyMadeTypes.with(config.documents(), Plugins.in(config.entities().plugins())),
+            ownTypes,
+            config.entities());
     List<EntityType<?, ?, ?>> types = new ArrayList<>(ownTypes);
     hosted.forEach(type -> types.add(type.type()));
     NodeClock clock = new NodeClock(wallMillis);

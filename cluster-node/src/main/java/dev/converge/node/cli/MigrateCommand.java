@@ -4,6 +4,7 @@ import dev.converge.node.OfflineMigration;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.entity.CrdtTypes;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.JsonMigration;
 import dev.converge.node.entity.Plugins;
@@ -110,7 +111,10 @@ final class MigrateCommand implements Callable<Integer> {
 
   private HostedType<?, ?, ?> hosted(NodeConfig node) throws CommandFailedException {
     List<HostedType<?, ?, ?>> types =
-        ReadyMadeTypes.with(node.documents(), Plugins.in(node.entities().plugins()));
+        CrdtTypes.addedTo(
+            ReadyMadeTypes.with(node.documents(), Plugins.in(node.entities().plugins())),
+            List.of(),
+            node.entities());
     for (HostedType<?, ?, ?> hosted : types) {
       if (hosted.type().name().equals(type)) {
         return hosted;

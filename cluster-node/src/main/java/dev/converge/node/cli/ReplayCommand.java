@@ -2,8 +2,10 @@ package dev.converge.node.cli;
 
 import dev.converge.engine.fold.FoldException;
 import dev.converge.node.config.ConfigLoader;
+import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
+import dev.converge.node.entity.CrdtTypes;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.node.history.HistoryFile;
@@ -15,6 +17,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +69,8 @@ final class ReplayCommand implements Callable<Integer> {
   private Replay replay(Map<String, DocumentTypeConfig> documents) throws CommandFailedException {
     try (BufferedReader in = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
       HistoryFile history = HistoryFile.read(in);
-      for (HostedType<?, ?, ?> type : ReadyMadeTypes.with(documents)) {
+      for (HostedType<?, ?, ?> type :
+          CrdtTypes.addedTo(ReadyMadeTypes.with(documents), List.of(), EntitiesConfig.DEFAULT)) {
         if (type.type().name().equals(history.type())) {
           return Replay.of(history, type);
         }

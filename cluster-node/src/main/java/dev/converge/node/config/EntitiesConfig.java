@@ -2,6 +2,7 @@ package dev.converge.node.config;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param archive the folder that rows go to before they leave the journal; empty: they are dropped
  * @param plugins the folder of jars with entity types of the user's own; need not be there
  * @param levels by type, what a request over HTTP asks for that says nothing itself
+ * @param crdtTypes those of {@code value}, {@code text} and {@code list} that the node serves
  */
 public record EntitiesConfig(
     Duration idleTime,
@@ -29,10 +31,36 @@ public record EntitiesConfig(
     Duration retention,
     Optional<Path> archive,
     Path plugins,
-    Map<String, Levels> levels) {
-  /** Copies the levels. */
+    Map<String, Levels> levels,
+    List<String> crdtTypes) {
+  static final List<String> CRDT_TYPES = List.of("value", "text", "list");
+
+  /** Copies the collections. */
   public EntitiesConfig {
     levels = Map.copyOf(levels);
+    crdtTypes = List.copyOf(crdtTypes);
+  }
+
+  /** With all CRDT types. */
+  public EntitiesConfig(
+      Duration idleTime,
+      int maxLive,
+      Duration askTimeout,
+      Duration promiseInterval,
+      Duration retention,
+      Optional<Path> archive,
+      Path plugins,
+      Map<String, Levels> levels) {
+    this(
+        idleTime,
+        maxLive,
+        askTimeout,
+        promiseInterval,
+        retention,
+        archive,
+        plugins,
+        levels,
+        CRDT_TYPES);
   }
 
   /**
@@ -61,6 +89,14 @@ public record EntitiesConfig(
   /** The same with plug-ins elsewhere. */
   public EntitiesConfig withPlugins(Path folder) {
     return new EntitiesConfig(
-        idleTime, maxLive, askTimeout, promiseInterval, retention, archive, folder, levels);
+        idleTime,
+        maxLive,
+        askTimeout,
+        promiseInterval,
+        retention,
+        archive,
+        folder,
+        levels,
+        crdtTypes);
   }
 }

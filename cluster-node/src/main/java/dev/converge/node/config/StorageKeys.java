@@ -52,9 +52,22 @@ final class StorageKeys {
         section.has("archive") ? Optional.of(section.folder("archive")) : Optional.empty();
     Path plugins = section.folder("plugins");
     Map<String, EntitiesConfig.Levels> levels = levels(section.section("levels"));
+    List<String> crdtTypes =
+        section.texts(
+            "crdt-types",
+            EntitiesConfig.CRDT_TYPES::contains,
+            "must be a list of value, text, list");
     section.finish();
     return new EntitiesConfig(
-        idleTime, maxLive, askTimeout, promiseInterval, retention, archive, plugins, levels);
+        idleTime,
+        maxLive,
+        askTimeout,
+        promiseInterval,
+        retention,
+        archive,
+        plugins,
+        levels,
+        crdtTypes);
   }
 
   /** Which types there are is known later, with the plug-ins. */

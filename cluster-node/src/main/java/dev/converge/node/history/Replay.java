@@ -77,7 +77,7 @@ public record Replay(long events, String version, JsonNode state, long decided, 
 
   private static <E> ReplicatedEvent<E> event(
       EventRecord record, EntityType<?, E, ?> type, int schemaVersion) {
-    if (record.schemaVersion() > schemaVersion) {
+    if (record.schemaVersion() > Math.max(schemaVersion, type.events().newestVersion())) {
       throw new BadInputException(
           "event "
               + record.dot()

@@ -73,7 +73,8 @@ class PlugInTest {
       assertThatThrownBy(() -> node.get("/v1/entities/hall/h").join())
           .cause()
           .isInstanceOfSatisfying(NodeException.class, no -> assertThat(no.status()).isEqualTo(404))
-          .hasMessageContaining("no entity type 'hall'; this node has [cart, counter]");
+          .hasMessageContaining(
+              "no entity type 'hall'; this node has [cart, counter, list, text, value]");
       node.post("/v1/entities/counter/c", Map.of("command", "increment")).join();
       assertThat(
               Await.until(

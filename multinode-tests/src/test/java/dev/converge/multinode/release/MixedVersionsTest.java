@@ -33,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node of the last release and one of today in one cluster, until the old one is replaced. */
 class MixedVersionsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final String PROFILE = "/v1/entities/profile/p";
+  private static final String TEXT = "/v1/entities/text/t";
   private static final String HISTORY = "/v1/entities/counter/c/history";
 
   /** Today's classes stand beside jars of other versions of Pekko's modules in this module. */
@@ -62,7 +64,12 @@ class MixedVersionsTest {
         List.of(new Peer("node-" + other, remote(other), http(other))),
         1 << 20,
         false,
-        Map.of(),
+        Map.of(
+            "profile",
+            new NodeConfig.DocumentTypeConfig(
+                NodeConfig.Resolver.FIELD_MERGE,
+                NodeConfig.OnDeleteUpdate.UPDATE_WINS,
+                NodeConfig.OnCreateCreate.MERGE)),
         EntitiesConfig.DEFAULT,
         DatabaseConfig.H2_FILE, // the old version comes back to it
         true,
@@ -91,6 +98,15 @@ class MixedVersionsTest {
     }
   }
 
+  private void writeWhatTheOldOneDoesNotKnow() {
+    first.post(TEXT, Map.of("command", "splice", "index", 0, "text", "hello")).expectSuccess();
+    first.post(PROFILE, Map.of("command", "patch", "fields", Map.of("visits", 1))).expectSuccess();
+    Map<String, Object> edit = Map.of("op", "increment", "path", "visits", "value", 2);
+    first.post(PROFILE, Map.of("command", "edit", "edits", List.of(edit))).expectSuccess();
+    await(() -> second.get(PROFILE).body().toString(), "\"parked\":1");
+    assertThat(second.get(PROFILE).body().toString()).contains("\"visits\":1");
+  }
+
   private static String forms(JsonHttp node) {
     return node.get("/v1/replicas").expectSuccess().body().path("forms").toString();
   }
@@ -108,12 +124,15 @@ class MixedVersionsTest {
         awaitBoth("/v1/data/visits", "\"value\":11");
         assertThat(forms(first))
             .isEqualTo("{\"written\":1,\"held\":false,\"read\":{\"node-1\":2,\"node-2\":1}}");
+        writeWhatTheOldOneDoesNotKnow();
       } finally {
         old.close();
       }
       ConvergeNode replaced = ConvergeNode.start(config(2), RAW);
       try {
         awaitBoth("/v1/replicas", "\"written\":2");
+        awaitBoth(PROFILE, "\"visits\":3");
+        awaitBoth(TEXT, "\"text\":\"hello\"");
         write(first, "c", 100);
         write(second, "c", 1_000);
         awaitBoth("/v1/entities/counter/c", "\"value\":1111");

@@ -22,6 +22,20 @@ public interface EventCodec<E> {
   E decode(byte[] bytes);
 
   /**
+   * Returns the lowest schema version that can read {@code event}. A type that only gains kinds of
+   * events can say so here and leave {@link ReplicatedEntity#schemaVersion} as it is: older nodes
+   * then park just the new kinds.
+   */
+  default int versionOf(E event) {
+    return 1;
+  }
+
+  /** Returns the highest version that {@link #versionOf} gives. */
+  default int newestVersion() {
+    return 1;
+  }
+
+  /**
    * CBOR by Jackson. {@code type} is a class or a sealed interface whose subtypes are told apart by
    * {@link JsonTypeInfo} with {@code use = NAME}: only the subtypes named there can ever be read.
    *

@@ -5,10 +5,13 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.node.entity.DocumentEvent.Dated;
 import dev.converge.node.entity.DocumentEvent.Decided;
 import dev.converge.node.entity.DocumentEvent.Deleted;
+import dev.converge.node.entity.DocumentEvent.Edited;
 import dev.converge.node.entity.DocumentEvent.Patched;
 import dev.converge.node.entity.DocumentEvent.Replaced;
+import dev.converge.node.entity.DocumentEvent.Update;
 import dev.converge.node.entity.DocumentEvent.Write;
 import dev.converge.node.entity.DocumentEvent.Written;
 import dev.converge.node.entity.DocumentPolicy.Resolver;
@@ -17,7 +20,9 @@ import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReplicatedEntity;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -59,6 +64,21 @@ public final class Document
      * @param fields maybe none
      */
     record Replace(Map<String, JsonNode> fields) implements Command {}
+
+    /**
+     * Change values by path.
+     *
+     * @param edits at least one
+     */
+    record Edit(List<PathEdit> edits) implements Command {}
+
+    /**
+     * A command that was given earlier, on a device.
+     *
+     * @param millis since 1970
+     * @param command any other command
+     */
+    record MadeAt(long millis, Command command) implements Command {}
 
     /** Delete the document. */
     record Delete() implements Command {}
@@ -122,6 +142,13 @@ public final class Document
   @Override
   public Effect<DocumentEvent> onCommand(
       State state, Command command, CommandAuthor<State> author) {
+    if (command instanceof Command.MadeAt made) {
+      Effect<DocumentEvent> effect = onCommand(state, made.command(), author);
+      return effect instanceof Effect.Persist<DocumentEvent> persist
+              && policy.resolver() == Resolver.LAST_EDIT_WINS
+          ? Effect.persist(new Dated(made.millis(), persist.events().get(0)))
+          : effect;
+    }
     State seen = author.state();
     boolean creates = seen.status() != Status.LIVE;
     boolean isWhole = policy.resolver() == Resolver.LAST_WRITER_WINS;
@@ -141,14 +168,45 @@ public final class Document
       return Effect.persist(
           isWhole ? new Written(whole, creates) : new Patched(patch.fields(), creates));
     }
+    if (command instanceof Command.Edit edit) {
+      PathEdits.check(seen.values(), edit.edits());
+      requireRoom(PathEdits.apply((isWhole ? seen : state).values(), edit.edits()));
+      return Effect.persist(edited(seen, edit.edits(), creates));
+    }
     if (command instanceof Command.Replace replace) {
       requireRoom(replace.fields());
+      if (policy.resolver() == Resolver.LAST_EDIT_WINS) {
+        // Removals are named, as each of them may lose against a later edit, or win.
+        Set<String> names = new TreeSet<>(seen.values().keySet());
+        names.addAll(replace.fields().keySet());
+        return Effect.persist(assigned(names, replace.fields(), creates));
+      }
       return Effect.persist(
           isWhole
               ? new Written(replace.fields(), creates)
               : new Replaced(replace.fields(), creates));
     }
     return creates ? Effect.none() : Effect.persist(new Deleted());
+  }
+
+  private DocumentEvent edited(State seen, List<PathEdit> edits, boolean creates) {
+    return switch (policy.resolver()) {
+      case FIELD_MERGE, LAST_EDIT_WINS -> new Edited(edits, creates);
+      case LAST_WRITER_WINS -> new Written(PathEdits.apply(seen.values(), edits), creates);
+      // A chosen side is written once more, which must not repeat an increment.
+      case MANUAL ->
+          assigned(
+              edits.stream().map(PathEdit::field).distinct().toList(),
+              PathEdits.apply(seen.values(), edits),
+              creates);
+    };
+  }
+
+  private static Edited assigned(
+      Collection<String> names, Map<String, JsonNode> values, boolean creates) {
+    return new Edited(
+        names.stream().map(name -> PathEdit.assign(List.of(name), values.get(name))).toList(),
+        creates);
   }
 
   /** Concurrent writes of fields that do not meet may still add up to more. */
@@ -200,7 +258,10 @@ public final class Document
    */
   private static State after(
       State state, DocumentEvent event, EventContext context, Set<Dot> sides) {
-    if (!(event instanceof Write write)) {
+    if (event instanceof Dated dated) {
+      return after(state, dated.change(), context, sides);
+    }
+    if (!(event instanceof Update write)) {
       SortedSet<Dot> deletions = new TreeSet<>(state.deletions());
       deletions.add(context.dot());
       return new State(
@@ -215,6 +276,24 @@ public final class Document
     } else if (write instanceof Replaced) {
       fields.values().removeIf(field -> context.dependencies().contains(field.dot()));
     }
+    if (write instanceof Write values) {
+      put(values, context.dot(), fields);
+    } else {
+      write.edits().forEach(edit -> put(edit, context.dot(), fields));
+    }
+    return new State(
+        Status.LIVE, Collections.unmodifiableSortedMap(fields), Collections.emptySortedSet());
+  }
+
+  private static void put(PathEdit edit, Dot dot, Map<String, Field> fields) {
+    Field old = fields.remove(edit.field());
+    JsonNode value = PathEdits.edited(old == null ? null : old.value(), edit, 1);
+    if (value != null) {
+      fields.put(edit.field(), new Field(value, dot));
+    }
+  }
+
+  private static void put(Write write, Dot dot, Map<String, Field> fields) {
     write
         .fields()
         .forEach(
@@ -222,11 +301,9 @@ public final class Document
               if (value.isNull() && write instanceof Patched) {
                 fields.remove(name);
               } else {
-                fields.put(name, new Field(value, context.dot()));
+                fields.put(name, new Field(value, dot));
               }
             });
-    return new State(
-        Status.LIVE, Collections.unmodifiableSortedMap(fields), Collections.emptySortedSet());
   }
 
   /**
@@ -234,7 +311,7 @@ public final class Document
    * So does an update that a person has chosen over a deletion.
    */
   private static boolean startsAfresh(
-      State state, Write write, CausalContext seen, Set<Dot> sides) {
+      State state, Update write, CausalContext seen, Set<Dot> sides) {
     return state.deletions().stream()
         .filter(deletion -> write.creates() || !sides.contains(deletion))
         .anyMatch(seen::contains);

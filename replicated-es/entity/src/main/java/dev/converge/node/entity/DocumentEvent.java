@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -19,17 +20,38 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = DocumentEvent.Patched.class, name = "patched"),
   @JsonSubTypes.Type(value = DocumentEvent.Replaced.class, name = "replaced"),
   @JsonSubTypes.Type(value = DocumentEvent.Written.class, name = "written"),
+  @JsonSubTypes.Type(value = DocumentEvent.Edited.class, name = "edited"),
+  @JsonSubTypes.Type(value = DocumentEvent.Dated.class, name = "dated"),
   @JsonSubTypes.Type(value = DocumentEvent.Deleted.class, name = "deleted"),
   @JsonSubTypes.Type(value = DocumentEvent.Decided.class, name = "decided")
 })
 public sealed interface DocumentEvent {
+  /** An event after which there is a document. */
+  sealed interface Update extends DocumentEvent {
+    /** Returns the changes that the event names. */
+    List<PathEdit> edits();
+
+    /** Tells whether its author saw no document, or a deleted one. */
+    boolean creates();
+  }
+
   /** An event that gives fields values. */
-  sealed interface Write extends DocumentEvent {
+  sealed interface Write extends Update {
     /** Fields and their values, sorted by name. */
     Map<String, JsonNode> fields();
 
-    /** Whether its author saw no document, or a deleted one. */
-    boolean creates();
+    @Override
+    default List<PathEdit> edits() {
+      List<PathEdit> edits = new ArrayList<>();
+      fields()
+          .forEach(
+              (name, value) ->
+                  edits.add(
+                      PathEdit.assign(
+                          List.of(name),
+                          value.isNull() && this instanceof Patched ? null : value)));
+      return edits;
+    }
   }
 
   /**
@@ -78,6 +100,37 @@ public sealed interface DocumentEvent {
     /** Sorts the fields, so that equal events give equal bytes. */
     public Written {
       fields = sorted(fields);
+    }
+  }
+
+  /**
+   * Values were changed by path.
+   *
+   * @param edits in their order
+   * @param creates whether its author saw no document, or a deleted one
+   */
+  record Edited(
+      @JsonProperty("edits") List<PathEdit> edits, @JsonProperty("creates") boolean creates)
+      implements Update {
+    /** Copies the edits. */
+    public Edited {
+      edits = List.copyOf(edits);
+    }
+  }
+
+  /**
+   * A change with the time at which it was made on a device, for {@code last-edit-wins}.
+   *
+   * @param at milliseconds since 1970
+   * @param change an update or a deletion
+   */
+  record Dated(@JsonProperty("at") long at, @JsonProperty("change") DocumentEvent change)
+      implements DocumentEvent {
+    /** Checks the kind of the change. */
+    public Dated {
+      if (!(change instanceof Update || change instanceof Deleted)) {
+        throw new IllegalArgumentException("only an update or a deletion has a time of its own");
+      }
     }
   }
 

@@ -16,7 +16,9 @@ public record DocumentPolicy(
     /** Field by field; of one field the last writer's value stands. */
     FIELD_MERGE,
     /** Escalated to a person. */
-    MANUAL
+    MANUAL,
+    /** Field by field; the change that was made last stands, however late a device sends it. */
+    LAST_EDIT_WINS
   }
 
   /** Who wins between a delete and a concurrent update. */

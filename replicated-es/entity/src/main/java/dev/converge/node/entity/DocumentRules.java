@@ -6,13 +6,17 @@ import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Resolution;
 import dev.converge.engine.conflict.Rival;
+import dev.converge.node.entity.DocumentEvent.Dated;
 import dev.converge.node.entity.DocumentEvent.Decided;
+import dev.converge.node.entity.DocumentEvent.Edited;
+import dev.converge.node.entity.DocumentEvent.Update;
 import dev.converge.node.entity.DocumentEvent.Write;
 import dev.converge.node.entity.DocumentEvent.Written;
 import dev.converge.node.entity.DocumentPolicy.OnCreateCreate;
 import dev.converge.node.entity.DocumentPolicy.OnDeleteUpdate;
 import dev.converge.node.entity.DocumentPolicy.Resolver;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class DocumentRules implements ConflictResolver<Document.State, DocumentEvent> {
   private static final Set<String> WHOLE = Set.of("document");
-  private static final String DELETE = "delete";
-  private static final String WRITE = "write";
+  static final String DELETE = "delete";
+  static final String WRITE = "write";
   private static final String CREATE = "create";
-  private static final String FIELD = "field ";
+  static final String FIELD = "field ";
 
   private final DocumentPolicy policy;
 
@@ -42,22 +46,30 @@ final class DocumentRules implements ConflictResolver<Document.State, DocumentEv
     return effect(event) == null ? Set.of() : WHOLE;
   }
 
-  private static @Nullable DocumentEvent effect(DocumentEvent event) {
-    return event instanceof Decided decided ? decided.outcome() : event;
+  /** Returns the update or the deletion in an event; null for a decision that changes nothing. */
+  static @Nullable DocumentEvent effect(DocumentEvent event) {
+    DocumentEvent change = event instanceof Decided decided ? decided.outcome() : event;
+    return change instanceof Dated dated ? dated.change() : change;
+  }
+
+  private static Collection<String> fields(Update update) {
+    return update instanceof Write write
+        ? write.fields().keySet()
+        : update.edits().stream().map(PathEdit::field).distinct().toList();
   }
 
   /** Deletions, writes, creations among these, and the fields that a write sets. */
   @Override
   public Set<String> kinds(DocumentEvent event) {
-    if (!(effect(event) instanceof Write write)) {
+    if (!(effect(event) instanceof Update write)) {
       return Set.of(DELETE);
     }
     Set<String> kinds = new HashSet<>(Set.of(WRITE));
     if (write.creates()) {
       kinds.add(CREATE);
     }
-    if (policy.resolver() == Resolver.FIELD_MERGE) {
-      write.fields().keySet().forEach(field -> kinds.add(FIELD + field));
+    if (policy.resolver() == Resolver.FIELD_MERGE || policy.resolver() == Resolver.LAST_EDIT_WINS) {
+      fields(write).forEach(field -> kinds.add(FIELD + field));
     }
     return kinds;
   }
@@ -69,10 +81,11 @@ final class DocumentRules implements ConflictResolver<Document.State, DocumentEv
         : Optional.empty();
   }
 
-  /** Only a merge of two creations makes a new event of what is there. */
+  /** Only a merge of two creations and {@link LastEditWins} look at what is there. */
   @Override
   public boolean readsState() {
-    return policy.onCreateCreate() == OnCreateCreate.MERGE;
+    return policy.onCreateCreate() == OnCreateCreate.MERGE
+        || policy.resolver() == Resolver.LAST_EDIT_WINS;
   }
 
   @Override
@@ -83,9 +96,22 @@ final class DocumentRules implements ConflictResolver<Document.State, DocumentEv
               + conflict.latestRival().dot()
               + "; a person decides which one stands");
     }
-    return conflict.event().payload() instanceof Write write
+    DocumentEvent payload = conflict.event().payload();
+    DocumentEvent change = payload instanceof Dated dated ? dated.change() : payload;
+    if (policy.resolver() == Resolver.LAST_EDIT_WINS && !isSecondCreation(change, conflict)) {
+      return new LastEditWins(conflict).decide();
+    }
+    return change instanceof Update write
         ? decideWrite(write, conflict)
         : decideDelete(conflict.among().ofKind(WRITE).latest());
+  }
+
+  private boolean isSecondCreation(
+      DocumentEvent change, Conflict<Document.State, DocumentEvent> conflict) {
+    return policy.onCreateCreate() == OnCreateCreate.FIRST_WINS
+        && change instanceof Update update
+        && update.creates()
+        && !conflict.among().ofKind(CREATE).isEmpty();
   }
 
   private Decision<DocumentEvent> decideDelete(Optional<Rival<DocumentEvent>> update) {
@@ -98,7 +124,7 @@ final class DocumentRules implements ConflictResolver<Document.State, DocumentEv
   }
 
   private Decision<DocumentEvent> decideWrite(
-      Write write, Conflict<Document.State, DocumentEvent> conflict) {
+      Update write, Conflict<Document.State, DocumentEvent> conflict) {
     Optional<Rival<DocumentEvent>> delete = conflict.among().ofKind(DELETE).latest();
     if (delete.isPresent() && policy.onDeleteUpdate() == OnDeleteUpdate.DELETE_WINS) {
       return Decision.discard("delete-wins: deleted at the same time by " + delete.get().dot());
@@ -126,15 +152,19 @@ final class DocumentRules implements ConflictResolver<Document.State, DocumentEv
   }
 
   private static String fieldByField(
-      Write write, Conflict<Document.State, DocumentEvent> conflict, Rival<DocumentEvent> latest) {
+      Update write, Conflict<Document.State, DocumentEvent> conflict, Rival<DocumentEvent> latest) {
     List<String> overlaps = new ArrayList<>();
-    for (String field : write.fields().keySet()) {
+    for (String field : fields(write)) {
       conflict
           .among()
           .ofKind(FIELD + field)
           .latest()
           .ifPresent(
-              same -> overlaps.add("the later value of '" + field + "' stands over " + same.dot()));
+              same ->
+                  overlaps.add(
+                      write instanceof Edited
+                          ? "'" + field + "' is edited on top of " + same.dot()
+                          : "the later value of '" + field + "' stands over " + same.dot()));
     }
     return "field-merge: "
         + (overlaps.isEmpty() ? "other fields than " + latest.dot() : String.join("; ", overlaps));

@@ -3,12 +3,15 @@ package dev.converge.node.entity;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.Dot;
+import dev.converge.node.entity.DocumentEvent.Dated;
+import dev.converge.node.entity.DocumentEvent.Edited;
 import dev.converge.node.entity.DocumentPolicy.Resolver;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EventCodec;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -18,15 +21,42 @@ import java.util.TreeMap;
 /** A document type under a policy of its own: see {@link Document}. */
 public final class DocumentType
     implements HostedType<Document.Command, DocumentEvent, Document.State> {
+  private static final int MAX_EDITS = 10_000;
+
   private final EntityType<Document.Command, DocumentEvent, Document.State> type;
 
   /** The type of that name under these rules. */
   public DocumentType(String name, DocumentPolicy policy) {
     EntityType<Document.Command, DocumentEvent, Document.State> plain =
-        EntityType.of(name, DocumentEvent.class, id -> new Document(policy));
+        new EntityType<>(name, new Events(), id -> new Document(policy));
     EntityType<Document.Command, DocumentEvent, Document.State> stored =
         plain.withStates(new States(name));
     this.type = policy.resolver() == Resolver.MANUAL ? stored.withEscalation() : stored;
+  }
+
+  /** CBOR. Edits and times are of version 2, so that nodes that do not know them park them. */
+  private static final class Events implements EventCodec<DocumentEvent> {
+    private final EventCodec<DocumentEvent> cbor = EventCodec.cbor(DocumentEvent.class);
+
+    @Override
+    public byte[] encode(DocumentEvent event) {
+      return cbor.encode(event);
+    }
+
+    @Override
+    public DocumentEvent decode(byte[] bytes) {
+      return cbor.decode(bytes);
+    }
+
+    @Override
+    public int versionOf(DocumentEvent event) {
+      return event instanceof Dated || DocumentRules.effect(event) instanceof Edited ? 2 : 1;
+    }
+
+    @Override
+    public int newestVersion() {
+      return 2;
+    }
   }
 
   /** {@code {"status":S,"deletions":[DOT,...],"fields":{NAME:[DOT,VALUE],...}}}. */
@@ -86,14 +116,30 @@ public final class DocumentType
         yield new Document.Command.Patch(changed);
       }
       case "replace" -> new Document.Command.Replace(fields.object("fields"));
+      case "edit" -> {
+        List<PathEdit> edits = edits(fields);
+        if (edits.isEmpty() || edits.size() > MAX_EDITS) {
+          throw new BadInputException("'edits' has 1 to " + MAX_EDITS + " edits", "edits");
+        }
+        yield new Document.Command.Edit(edits);
+      }
       case "delete" -> new Document.Command.Delete();
       default -> throw HostedType.unknownCommand(type.name(), name, String.join(", ", commands()));
     };
   }
 
+  private static List<PathEdit> edits(Fields fields) {
+    return fields.array("edits").stream().map(PathEdit::read).toList();
+  }
+
+  @Override
+  public Document.Command madeAt(Document.Command command, long millis) {
+    return new Document.Command.MadeAt(millis, command);
+  }
+
   @Override
   public List<String> commands() {
-    return List.of("patch", "replace", "delete");
+    return List.of("patch", "replace", "delete", "edit");
   }
 
   @Override
@@ -112,11 +158,18 @@ public final class DocumentType
 
   @Override
   public JsonNode event(DocumentEvent event) {
-    return Json.tree(event);
+    return event instanceof Dated dated
+        ? ((ObjectNode) Json.tree(dated.change())).put("at", dated.at())
+        : Json.tree(event);
   }
 
   @Override
   public DocumentEvent event(Fields fields) {
+    DocumentEvent change = change(fields);
+    return fields.has("at") ? new Dated(fields.integer("at").longValue(), change) : change;
+  }
+
+  private static DocumentEvent change(Fields fields) {
     String event = fields.text("event");
     return switch (event) {
       case "patched" ->
@@ -125,12 +178,13 @@ public final class DocumentType
           new DocumentEvent.Replaced(fields.object("fields"), fields.flag("creates", false));
       case "written" ->
           new DocumentEvent.Written(fields.object("fields"), fields.flag("creates", false));
+      case "edited" -> new Edited(edits(fields), fields.flag("creates", false));
       case "deleted" -> new DocumentEvent.Deleted();
       default ->
           throw new BadInputException(
               "a document has no event '"
                   + event
-                  + "' to be taken over; it has patched, replaced, written, deleted");
+                  + "' to be taken over; it has patched, replaced, written, deleted, edited");
     };
   }
 }

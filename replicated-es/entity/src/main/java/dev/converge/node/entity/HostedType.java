@@ -32,6 +32,15 @@ public interface HostedType<C, E, S> {
   C command(String name, Fields fields);
 
   /**
+   * Tells a command when a device's user gave it, for types whose rules depend on that.
+   *
+   * @param millis since 1970, by the device's corrected clock
+   */
+  default C madeAt(C command, long millis) {
+    return command;
+  }
+
+  /**
    * The names of its commands, for descriptions; none if the type does not tell. What each takes is
    * what {@link #command} asks for.
    */

@@ -111,6 +111,23 @@ public final class Fields {
     return object.has(field);
   }
 
+  /** As {@link #has}, and descriptions list the field as an optional one of that schema. */
+  public boolean offers(String field, Supplier<ObjectNode> schema) {
+    if (asked != null) {
+      asked.asks(field, schema.get(), false);
+    }
+    return has(field);
+  }
+
+  /** An array that must be there, as its elements. */
+  public List<JsonNode> array(String field) {
+    JsonNode value = required(field, () -> Schemas.array(Schemas.any()), Json.array());
+    if (!value.isArray()) {
+      throw wrong(field, value, "an array");
+    }
+    return value.valueStream().toList();
+  }
+
   /** The names of all fields, in their order. */
   public List<String> names() {
     List<String> names = new ArrayList<>();

@@ -5,6 +5,7 @@ import static dev.converge.node.entity.DocumentPolicy.OnCreateCreate.MERGE;
 import static dev.converge.node.entity.DocumentPolicy.OnDeleteUpdate.DELETE_WINS;
 import static dev.converge.node.entity.DocumentPolicy.OnDeleteUpdate.UPDATE_WINS;
 import static dev.converge.node.entity.DocumentPolicy.Resolver.FIELD_MERGE;
+import static dev.converge.node.entity.DocumentPolicy.Resolver.LAST_EDIT_WINS;
 import static dev.converge.node.entity.DocumentPolicy.Resolver.LAST_WRITER_WINS;
 import static dev.converge.node.entity.DocumentPolicy.Resolver.MANUAL;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,8 +15,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.converge.crdt.algebra.Crdt;
 import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.sequence.RGA;
+import dev.converge.crdt.sequence.Text;
 import dev.converge.engine.conflict.Escalation;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EntityModel;
@@ -24,18 +29,23 @@ import dev.converge.engine.testkit.Author;
 import dev.converge.engine.testkit.EntityLaws;
 import dev.converge.engine.testkit.EventGenerator;
 import dev.converge.engine.testkit.RandomHistories;
+import dev.converge.node.json.Fields;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.Effect;
 import dev.converge.pekko.EventCodec;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.wire.WireException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +59,8 @@ class ReadyMadeLawsTest {
           new DocumentPolicy(MANUAL, DELETE_WINS, MERGE),
           new DocumentPolicy(LAST_WRITER_WINS, DELETE_WINS, MERGE),
           new DocumentPolicy(LAST_WRITER_WINS, UPDATE_WINS, FIRST_WINS),
+          new DocumentPolicy(LAST_EDIT_WINS, DELETE_WINS, MERGE),
+          new DocumentPolicy(LAST_EDIT_WINS, UPDATE_WINS, FIRST_WINS),
           new DocumentPolicy(FIELD_MERGE, UPDATE_WINS, MERGE),
           new DocumentPolicy(FIELD_MERGE, DELETE_WINS, FIRST_WINS));
 
@@ -84,7 +96,7 @@ class ReadyMadeLawsTest {
     boolean creates = random.nextInt(4) == 0;
     Map<String, JsonNode> fields =
         Map.of("f" + random.nextInt(2), any(values(), random), "g", TextNode.valueOf("x"));
-    int kind = random.nextInt(9);
+    int kind = random.nextInt(13);
     if (kind < 3 && !author.openConflicts().isEmpty()) {
       Escalation conflict = any(author.openConflicts(), random);
       @Nullable DocumentEvent outcome =
@@ -99,8 +111,83 @@ class ReadyMadeLawsTest {
       case 3 -> new DocumentEvent.Deleted();
       case 4 -> new DocumentEvent.Replaced(fields, creates);
       case 5 -> new DocumentEvent.Written(fields, creates);
+      case 9, 10 -> edited(random, creates);
+      case 11 -> new DocumentEvent.Dated(random.nextInt(20), edited(random, creates));
+      case 12 -> new DocumentEvent.Dated(random.nextInt(20), new DocumentEvent.Deleted());
       default -> new DocumentEvent.Patched(fields, creates);
     };
+  }
+
+  private static DocumentEvent edited(Random random, boolean creates) {
+    List<PathEdit> edits = new ArrayList<>();
+    for (int i = random.nextInt(3); i >= 0; i--) {
+      PathEdit.Op op = any(List.of(PathEdit.Op.values()), random);
+      JsonNode value =
+          op == PathEdit.Op.UNSET ? NullNode.instance : any(values().subList(2, 5), random);
+      edits.add(
+          new PathEdit(
+              op,
+              List.of("f" + random.nextInt(2), "x.y").subList(0, 1 + random.nextInt(2)),
+              value));
+    }
+    return new DocumentEvent.Edited(edits, creates);
+  }
+
+  /** Draws from two authors, so that concurrent splices sometimes reuse an id. */
+  private static <S extends Crdt<S>> EventGenerator<S, SequenceDelta> splices(
+      SequenceType<S, ?> type, JsonNode content, ToIntFunction<S> size) {
+    return (author, random) -> {
+      int length = size.applyAsInt(author.state());
+      int index = random.nextInt(length + 1);
+      SequenceCommand splice =
+          new SequenceCommand.Splice(
+              index,
+              random.nextInt(length - index + 1) / 2,
+              content,
+              random.nextBoolean() ? null : "a" + random.nextInt(2));
+      Effect<SequenceDelta> effect =
+          type.type().factory().apply("x").onCommand(author.state(), splice);
+      return effect instanceof Effect.Persist<SequenceDelta> persist
+          ? persist.events().get(0)
+          : new SequenceDelta(Json.object(), Json.object());
+    };
+  }
+
+  @Test
+  void texts_and_lists_keep_the_laws() {
+    checkAll(new TextType(), splices(new TextType(), TextNode.valueOf("a😀c"), Text::length));
+    checkAll(new ListType(), splices(new ListType(), Json.array().addAll(values()), RGA::size));
+  }
+
+  @Test
+  void values_keep_the_laws_also_where_writers_disagree_on_the_type() {
+    for (String operations :
+        List.of(
+            "pncounter increment,pncounter decrement",
+            "orset add,orset remove,gset add",
+            "rwset add,rwset remove",
+            "lwwregister set,mvregister set",
+            "ewflag enable,ewflag disable,dwflag enable,dwflag disable",
+            "lwwmap put,lwwmap remove")) {
+      checkAll(
+          new ValueType(),
+          (author, random) -> {
+            String[] words = any(List.of(operations.split(",", -1)), random).split(" ", -1);
+            ObjectNode json =
+                Json.object()
+                    .put("type", words[0])
+                    .put("op", words[1])
+                    .put("field", "f")
+                    .put("element", 10 * random.nextInt(2));
+            return ValueOperation.read(Fields.of("it", json.set("value", any(values(), random))));
+          });
+    }
+  }
+
+  private static <E, S> void checkAll(HostedType<?, E, S> type, EventGenerator<S, E> events) {
+    EntityModel<S, E> model = type.type().factory().apply("x").model();
+    EntityLaws.of(model).events(events).histories(60).check();
+    checkStates(model, events, type.type().events(), states(type));
   }
 
   private static List<JsonNode> values() {

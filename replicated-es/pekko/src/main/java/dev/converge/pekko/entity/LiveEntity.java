@@ -190,7 +190,7 @@ final class LiveEntity<C, E, S> {
   }
 
   private E decoded(EventRecord former) {
-    if (former.schemaVersion() > kind.schema().schemaVersion()) {
+    if (!kind.schema().reads(former.schemaVersion())) {
       throw new EntityUnavailableException(
           "event " + former.dot() + " was written by newer code than runs here; upgrade the node",
           null);
@@ -313,7 +313,7 @@ final class LiveEntity<C, E, S> {
                     events.get(i),
                     payloads.get(i),
                     time,
-                    kind.schema().schemaVersion(),
+                    kind.schema().versionOf(events.get(i)),
                     name == null ? null : name.event(i + 1, events.size(), first),
                     fields,
                     context);

@@ -41,6 +41,15 @@ final class Schema<E> implements CheckpointForm.Payloads<E> {
     return version;
   }
 
+  /** Returns the version under which an event is written. */
+  int versionOf(E event) {
+    return Math.max(version, type.events().versionOf(event));
+  }
+
+  boolean reads(int written) {
+    return written <= Math.max(version, type.events().newestVersion());
+  }
+
   @Override
   public byte[] encode(E payload) {
     return type.events().encode(payload);
@@ -70,7 +79,7 @@ final class Schema<E> implements CheckpointForm.Payloads<E> {
       if (!row.matchesHash() && !record.hasItsHash()) {
         throw new WireException("event " + record.dot() + " does not match its hash", null);
       }
-      if (record.schemaVersion() > version || record.fields().rules() > FoldRules.NEWEST) {
+      if (!reads(record.schemaVersion()) || record.fields().rules() > FoldRules.NEWEST) {
         return new Read<>(record, null, row);
       }
       ReplicatedEvent<E> event = record.event(decode(record.payload(), record.schemaVersion()));

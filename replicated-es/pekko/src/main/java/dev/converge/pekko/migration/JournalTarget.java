@@ -98,7 +98,9 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
       if (isMigrated && stored.dot().replica().equals(database.self())) {
         sequence = stored.dot().sequence();
         latest = latest.max(stored.time());
-        if (foreign == null && stored.schemaVersion() == code.schemaVersion()) {
+        int version = stored.schemaVersion();
+        int newest = Math.max(code.schemaVersion(), type.events().newestVersion());
+        if (foreign == null && version >= code.schemaVersion() && version <= newest) {
           E event = type.events().decode(stored.payload());
           apply(event(stored, event));
         }
@@ -132,7 +134,7 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
           sequence == 0
               ? CausalContext.empty()
               : CausalContext.of(VersionVector.empty().with(database.self(), sequence));
-      int version = code.schemaVersion();
+      int version = Math.max(code.schemaVersion(), type.events().versionOf(migrated.event()));
       try {
         byte[] payload = type.events().encode(migrated.event());
         ContentHash hash = ContentHash.of(dot, time, context, version, migrated.request(), payload);

@@ -1,0 +1,37 @@
+package dev.converge.node.entity;
+
+import dev.converge.node.config.EntitiesConfig;
+import dev.converge.pekko.EntityType;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The types {@code value}, {@code text} and {@code list}, which yield their names to users' types.
+ */
+public final class CrdtTypes {
+  private CrdtTypes() {}
+
+  /**
+   * Adds the CRDT types that are configured and whose names are free.
+   *
+   * @param unserved types that the node runs without serving them over HTTP
+   */
+  public static List<HostedType<?, ?, ?>> addedTo(
+      List<HostedType<?, ?, ?>> hosted,
+      Collection<? extends EntityType<?, ?, ?>> unserved,
+      EntitiesConfig config) {
+    Set<String> free = new TreeSet<>(config.crdtTypes());
+    hosted.forEach(type -> free.remove(type.type().name()));
+    unserved.forEach(type -> free.remove(type.name()));
+    List<HostedType<?, ?, ?>> all = new ArrayList<>(hosted);
+    for (HostedType<?, ?, ?> type : List.of(new ValueType(), new TextType(), new ListType())) {
+      if (free.contains(type.type().name())) {
+        all.add(type);
+      }
+    }
+    return List.copyOf(all);
+  }
+}

@@ -1,0 +1,24 @@
+package dev.converge.node.entity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.node.config.EntitiesConfig;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class CrdtTypesTest {
+  @Test
+  void types_of_users_keep_their_names() {
+    DocumentPolicy policy =
+        new DocumentPolicy(
+            DocumentPolicy.Resolver.MANUAL,
+            DocumentPolicy.OnDeleteUpdate.DELETE_WINS,
+            DocumentPolicy.OnCreateCreate.MERGE);
+    assertThat(
+            CrdtTypes.addedTo(
+                List.of(new DocumentType("list", policy)),
+                List.of(new DocumentType("text", policy).type()),
+                EntitiesConfig.DEFAULT))
+        .hasExactlyElementsOfTypes(DocumentType.class, ValueType.class);
+  }
+}

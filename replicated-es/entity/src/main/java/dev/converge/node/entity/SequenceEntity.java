@@ -1,0 +1,138 @@
+package dev.converge.node.entity;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.crdt.algebra.Crdt;
+import dev.converge.crdt.causal.DotConflictException;
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.sequence.Pending;
+import dev.converge.engine.conflict.Conflict;
+import dev.converge.engine.conflict.ConflictResolver;
+import dev.converge.engine.conflict.Decision;
+import dev.converge.engine.fold.EventContext;
+import dev.converge.node.json.Fields;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.CommandAuthor;
+import dev.converge.pekko.Effect;
+import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.wire.Sha256;
+import java.nio.ByteBuffer;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** A text or a list as an entity: events are deltas of the CRDT, and the state is their merge. */
+final class SequenceEntity<S extends Crdt<S>, C>
+    extends ReplicatedEntity<SequenceCommand, SequenceDelta, S> {
+  private static final ReplicaId UNNAMED = ReplicaId.of("_");
+
+  private final SequenceKind<S, C> kind;
+
+  SequenceEntity(SequenceKind<S, C> kind) {
+    this.kind = kind;
+  }
+
+  @Override
+  public S emptyState() {
+    return kind.ofRuns(Json.object());
+  }
+
+  @Override
+  public Effect<SequenceDelta> onCommand(S state, SequenceCommand command) {
+    return onCommand(state, command, () -> state);
+  }
+
+  @Override
+  public Effect<SequenceDelta> onCommand(
+      S state, SequenceCommand command, CommandAuthor<S> author) {
+    SequenceDelta delta = delta(command, author);
+    if (delta.runs().isEmpty() && delta.deletions().isEmpty()) {
+      return Effect.none();
+    }
+    S after;
+    try {
+      after = kind.merge(state, delta);
+    } catch (DotConflictException e) {
+      return Effect.refuse(reused(e));
+    }
+    Pending before = kind.pending(state);
+    Pending pending = kind.pending(after);
+    if (pending.elements() > before.elements() || pending.deletions() > before.deletions()) {
+      return Effect.refuse(
+          "the change names elements that are not here; send earlier changes first");
+    }
+    if (!delta.runs().isEmpty() && kind.characters(after) > Document.MAX_CHARACTERS) {
+      return Effect.refuse(
+          "a text or a list has at most " + Document.MAX_CHARACTERS + " characters");
+    }
+    return Effect.persist(delta);
+  }
+
+  /** Turns positions into ids. */
+  SequenceDelta delta(SequenceCommand command, CommandAuthor<S> author) {
+    if (!(command instanceof SequenceCommand.Splice splice)) {
+      return ((SequenceCommand.Merge) command).delta();
+    }
+    S seen = author.state();
+    int length = kind.length(kind.visible(seen));
+    if (splice.index() < 0 || splice.delete() < 0 || splice.delete() > length - splice.index()) {
+      throw new IllegalArgumentException(
+          "index "
+              + splice.index()
+              + " and delete "
+              + splice.delete()
+              + " do not fit the length of "
+              + length);
+    }
+    C content =
+        kind.read(Fields.of("the command", Json.object().set(kind.field, splice.content())));
+    String name = splice.author();
+    if (name == null) {
+      JsonNode run = kind.delta(kind.insert(seen, UNNAMED, splice.index(), content)).runs();
+      name =
+          "_"
+              + Long.toUnsignedString(
+                  ByteBuffer.wrap(Sha256.of(Json.canonical(run))).getLong(), 36);
+    }
+    S inserted = kind.insert(seen, ReplicaId.of(name), splice.index(), content);
+    return kind.delta(inserted.merge(kind.delete(seen, splice.index(), splice.delete())));
+  }
+
+  @Override
+  public S onEvent(S state, SequenceDelta event, EventContext context) {
+    try {
+      return kind.merge(state, event);
+    } catch (DotConflictException e) {
+      // The resolver is not asked where the other use of the id is too old to be a rival.
+      return state;
+    }
+  }
+
+  /** Discards, with a reason, the later of two changes that gave one id to different elements. */
+  @Override
+  public ConflictResolver<S, SequenceDelta> conflicts() {
+    return new ConflictResolver<>() {
+      @Override
+      public Set<String> conflictKeys(SequenceDelta event) {
+        return event
+            .runs()
+            .propertyStream()
+            .map(run -> Dot.parse(run.getKey()).replica().name())
+            .collect(Collectors.toSet());
+      }
+
+      @Override
+      public Decision<SequenceDelta> decide(Conflict<S, SequenceDelta> conflict) {
+        try {
+          kind.merge(conflict.state(), conflict.event().payload());
+          return Decision.apply("merged");
+        } catch (DotConflictException e) {
+          return Decision.discard("author-reused: " + reused(e));
+        }
+      }
+    };
+  }
+
+  private static String reused(DotConflictException e) {
+    return "the id " + e.dot() + " stands for another element; give each writer its own 'author'";
+  }
+}
