@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one command of a batch has come to: one of both.
+ * The result of one command in a batch: either an entity or a problem.
  *
  * @param entity the entity after it
  * @param problem why it was not done; or, where that {@link ProblemException#stands}, was done and

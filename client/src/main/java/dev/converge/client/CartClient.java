@@ -11,13 +11,12 @@ public final class CartClient {
   private final String id;
 
   /**
-   * What is in a cart.
+   * The contents of a cart.
    *
    * @param items {item → quantity}
    * @param checkedOut whether it is closed
    */
   public record Cart(Map<String, BigInteger> items, boolean checkedOut) {
-    /** Copies the items. */
     public Cart {
       items = Map.copyOf(items);
     }
@@ -42,7 +41,7 @@ public final class CartClient {
     return Later.map(entities.run(id, command), CartClient::cart);
   }
 
-  /** The cart, with all that this session has seen. */
+  /** Returns the cart, reflecting everything that this session has seen. */
   public CompletionStage<Cart> get() {
     return Later.map(entities.get(id), CartClient::cart);
   }

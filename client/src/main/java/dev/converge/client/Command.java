@@ -11,13 +11,13 @@ public final class Command {
     this.body = body;
   }
 
-  /** A command without fields. */
+  /** Returns a command without fields. */
   public static Command of(String name) {
     return new Command(Transport.JSON.createObjectNode().put("command", name));
   }
 
   /**
-   * With one field more.
+   * Returns a copy with one more field.
    *
    * @param value anything that Jackson writes as JSON
    */

@@ -110,7 +110,9 @@ final class Connection implements Flow.Subscriber<String> {
         });
   }
 
-  /** The node is to stop, and asks its clients one after the other to go: so at once. */
+  /**
+   * Reconnects elsewhere without a pause: a stopping node already staggers its requests to leave.
+   */
   private void moves() {
     over(
         () -> {
@@ -123,7 +125,7 @@ final class Connection implements Flow.Subscriber<String> {
     over(() -> reader.refused(problem));
   }
 
-  /** Of several ends the first counts. */
+  /** Closes the connection and runs {@code then}; only the first call has an effect. */
   private void over(Runnable then) {
     if (over.compareAndSet(false, true)) {
       close();

@@ -39,23 +39,22 @@ public final class ConvergeClient implements AutoCloseable {
     this.session = session;
   }
 
-  /** A client of these nodes, with everything else as it is by default. */
+  /** Creates a client for these nodes with default settings. */
   public static ConvergeClient of(URI... nodes) {
     return builder().nodes(List.of(nodes)).build();
   }
 
-  /** A builder. */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** The same nodes and connections, for another user: it has seen nothing yet. */
+  /** Returns a client with a fresh session, for another user, that shares nodes and connections. */
   public ConvergeClient newSession() {
     return new ConvergeClient(transport, new Session());
   }
 
   /**
-   * The same client and session, with another limit for each call.
+   * Returns a view of this client and session with another time limit for each call.
    *
    * @param limit how long a call may take, with all its attempts
    */
@@ -63,27 +62,27 @@ public final class ConvergeClient implements AutoCloseable {
     return new ConvergeClient(transport.with(transport.limits().withCall(limit)), session);
   }
 
-  /** The store of CRDTs. */
+  /** Returns a client for the store of CRDTs. */
   public StoreClient store() {
     return new StoreClient(transport, session);
   }
 
-  /** The entities of a type. */
+  /** Returns a client for the entities of a type. */
   public EntityClient entities(String type) {
     return new EntityClient(transport, session, type);
   }
 
-  /** A counter of the ready-made type. */
+  /** Returns a client for a counter of the ready-made type. */
   public CounterClient counter(String id) {
     return new CounterClient(entities("counter"), id);
   }
 
-  /** A cart of the ready-made type. */
+  /** Returns a client for a cart of the ready-made type. */
   public CartClient cart(String id) {
     return new CartClient(entities("cart"), id);
   }
 
-  /** A document of a type that the nodes' configuration declares. */
+  /** Returns a client for a document of a type that the nodes' configuration declares. */
   public DocumentClient document(String type, String id) {
     return new DocumentClient(entities(type), id);
   }
@@ -104,13 +103,13 @@ public final class ConvergeClient implements AutoCloseable {
         Follower.of(node -> listener.accept(FeedEvent.of(node))));
   }
 
-  /** What waits for a person's decision: the answer of {@code GET /v1/conflicts}. */
+  /** Fetches the conflicts that await a human decision, from {@code GET /v1/conflicts}. */
   public CompletionStage<JsonNode> conflicts() {
     return transport.get("/v1/conflicts");
   }
 
   /**
-   * The conflicts after those of a page.
+   * Fetches the next page of conflicts.
    *
    * @param next as that page has it
    */
@@ -130,7 +129,7 @@ public final class ConvergeClient implements AutoCloseable {
     return choose(conflict, TextNode.valueOf(side));
   }
 
-  /** The same, with a command that is to stand in the place of all sides. */
+  /** Decides a conflict with a command that replaces all sides. */
   public CompletionStage<Entity> decide(JsonNode conflict, Command instead) {
     return choose(conflict, instead.body());
   }
@@ -147,7 +146,7 @@ public final class ConvergeClient implements AutoCloseable {
         Entity::of);
   }
 
-  /** The cluster as one node sees it: the answer of {@code GET /v1/cluster}. */
+  /** Returns the cluster as one node sees it: the answer of {@code GET /v1/cluster}. */
   public CompletionStage<JsonNode> cluster() {
     return transport.get("/v1/cluster");
   }
@@ -172,22 +171,22 @@ public final class ConvergeClient implements AutoCloseable {
 
     private Builder() {}
 
-    /** The nodes to ask, the one that is asked first in front: one nearby. */
+    /** Sets the nodes to contact. The first is preferred, so it should be nearby. */
     public Builder nodes(List<URI> urls) {
       nodes.addAll(urls);
       return this;
     }
 
-    /** How long a call may take, with all its attempts. 30 s by default. */
+    /** Sets the time limit of a call, including all attempts. 30 s by default. */
     public Builder timeout(Duration limit) {
       limits = limits.withCall(limit);
       return this;
     }
 
     /**
-     * How long one node may take, before the call is sent again: to another node, or to the same
-     * one if only that knows whether it counts already. 3 s by default, and 10 s more where a node
-     * has to hear others; each further attempt has twice the time.
+     * Sets the time limit of one attempt. The call is then retried at another node, or at the same
+     * one if only that node can detect a duplicate. 3 s by default, plus 10 s if the node has to
+     * wait for others; the limit doubles with each attempt.
      */
     public Builder attemptTimeout(Duration limit) {
       limits = limits.withAttempt(limit);
@@ -195,8 +194,8 @@ public final class ConvergeClient implements AutoCloseable {
     }
 
     /**
-     * How long a subscription waits for a sign of life of its node, before it goes on at another.
-     * Nodes give one every 10 s at least. 25 s by default.
+     * Sets how long a subscription waits for a heartbeat before it moves to another node. Nodes
+     * send one at least every 10 s. 25 s by default.
      */
     public Builder silence(Duration limit) {
       limits = limits.withSilence(limit);
@@ -204,7 +203,7 @@ public final class ConvergeClient implements AutoCloseable {
     }
 
     /**
-     * Another HTTP client, for proxies, executors or a TLS of its own; not together with {@link
+     * Sets a custom HTTP client, for proxies, executors or TLS; cannot be combined with {@link
      * #trust}.
      */
     public Builder http(HttpClient client) {
@@ -218,8 +217,7 @@ public final class ConvergeClient implements AutoCloseable {
     }
 
     /**
-     * The same with a token that changes, such as one of an identity provider that ends after
-     * minutes.
+     * Sets a supplier of changing tokens, such as the short-lived ones of an identity provider.
      *
      * @param present called for each request; does not wait. What it throws, the call fails with
      */
@@ -239,14 +237,14 @@ public final class ConvergeClient implements AutoCloseable {
       return this;
     }
 
-    /** Where the names of requests come from; each has to be new. Random UUIDs by default. */
+    /** Sets the source of idempotency keys, which must be unique. Random UUIDs by default. */
     public Builder idempotencyKeys(Supplier<String> names) {
       keys = names;
       return this;
     }
 
     /**
-     * The client.
+     * Builds the client.
      *
      * @throws IllegalStateException if there are no nodes, or there is both a client and whom it is
      *     to trust

@@ -17,7 +17,7 @@ public final class CounterClient {
     return entity.state().path("value").bigIntegerValue();
   }
 
-  /** The value, with all that this session has seen. */
+  /** Returns the value, reflecting everything that this session has seen. */
   public CompletionStage<BigInteger> get() {
     return Later.map(entities.get(id), CounterClient::value);
   }

@@ -5,9 +5,9 @@ package dev.converge.client;
  * what it remembers; for one thread at a time.
  */
 final class Course {
-  /** Who knows a request again that comes once more. */
+  /** The scope in which a retried request is recognized as a duplicate. */
   enum Kind {
-    /** Nobody needs to: it changes nothing. */
+    /** A read, which changes nothing and needs no deduplication. */
     READ,
     /** All nodes. */
     KNOWN_EVERYWHERE,
@@ -15,7 +15,7 @@ final class Course {
     KNOWN_AT_ONE_NODE
   }
 
-  /** What to do next. */
+  /** The next step after an attempt. */
   enum Next {
     /** Hand out the answer. */
     ANSWER,
@@ -38,23 +38,23 @@ final class Course {
     this.kind = kind;
   }
 
-  /** Whether each attempt is for one run of a node. */
+  /** Returns whether each attempt is bound to one run of a node. */
   boolean isForOneRun() {
     return kind == Kind.KNOWN_AT_ONE_NODE;
   }
 
-  /** Whether it is a write. */
+  /** Returns whether the request is a write. */
   boolean changes() {
     return kind != Kind.READ;
   }
 
-  /** Whether an attempt may have arrived that nobody has answered. */
+  /** Returns whether an unanswered attempt may have reached a node. */
   boolean mayCount() {
     return mayCount;
   }
 
   /**
-   * After an attempt.
+   * Records an attempt's outcome and returns the next step.
    *
    * @param knowsRun whether it was for one run of the node
    */

@@ -11,13 +11,12 @@ public final class DocumentClient {
   private final String id;
 
   /**
-   * What a document says.
+   * The contents of a document.
    *
    * @param fields by name
    * @param deleted whether it is deleted
    */
   public record Document(Map<String, JsonNode> fields, boolean deleted) {
-    /** Copies the fields. */
     public Document {
       fields = Map.copyOf(fields);
     }
@@ -34,7 +33,7 @@ public final class DocumentClient {
     return new Document(fields, entity.state().path("deleted").asBoolean());
   }
 
-  /** The document, with all that this session has seen. */
+  /** Returns the document, reflecting everything that this session has seen. */
   public CompletionStage<Document> get() {
     return Later.map(entities.get(id), DocumentClient::document);
   }

@@ -21,18 +21,17 @@ public record Entity(
     Map<String, Long> version,
     boolean isFinal,
     String context) {
-  /** Copies the version. */
   public Entity {
     version = Map.copyOf(version);
   }
 
-  /** An entity that no node has shown. */
+  /** Creates an entity that did not come from a node. */
   public Entity(
       String type, String id, JsonNode state, Map<String, Long> version, boolean isFinal) {
     this(type, id, state, version, isFinal, "");
   }
 
-  /** As an event has it. */
+  /** Parses an entity from a subscription event. */
   static Entity of(JsonNode node) {
     return of(node, node.path("context").asText(""));
   }

@@ -28,7 +28,7 @@ public final class EntityClient {
     return path() + "/" + Transport.id(id);
   }
 
-  /** {@link #run(String, Command, Write)} at the node that answers first. */
+  /** Calls {@link #run(String, Command, Write)} at the node that answers first. */
   public CompletionStage<Entity> run(String id, Command command) {
     return run(id, command, Write.LOCAL);
   }
@@ -68,7 +68,7 @@ public final class EntityClient {
             .key(write.key().orElseGet(transport::newKey)));
   }
 
-  /** {@link #batch(List, Write)} at the node that answers first. */
+  /** Calls {@link #batch(List, Write)} at the node that answers first. */
   public CompletionStage<List<BatchResult>> batch(List<Queued> commands) {
     return batch(commands, Write.LOCAL);
   }
@@ -106,12 +106,12 @@ public final class EntityClient {
         answer -> BatchResult.of(answer.body().path("results")));
   }
 
-  /** All that this session has seen. */
+  /** Reads the entity, reflecting everything that this session has seen. */
   public CompletionStage<Entity> get(String id) {
     return get(id, session.tokens().isEmpty() ? Read.LOCAL : Read.SESSION);
   }
 
-  /** The entity; without events its empty state. */
+  /** Reads the entity; one without events has its empty state. */
   public CompletionStage<Entity> get(String id, Read read) {
     Read level = read == Read.SESSION && session.tokens().isEmpty() ? Read.LOCAL : read;
     return seen(
@@ -125,7 +125,7 @@ public final class EntityClient {
     return Later.map(request.send(), Entity::of);
   }
 
-  /** A page of the history: the answer of {@code GET .../history}. */
+  /** Returns a page of the history: the answer of {@code GET .../history}. */
   public CompletionStage<JsonNode> history(String id, int from, int limit) {
     return Later.map(
         transport.request("GET", path(id) + "/history", "from=" + from + "&limit=" + limit).send(),

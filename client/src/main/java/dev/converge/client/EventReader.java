@@ -15,7 +15,9 @@ import org.slf4j.LoggerFactory;
 final class EventReader implements Subscription {
   private static final Logger LOG = LoggerFactory.getLogger(EventReader.class);
 
-  /** In doublings: an answer that ends at once is no reason to ask without end. */
+  /**
+   * The minimum back-off, in doublings, so that a response that ends at once causes no busy loop.
+   */
   private static final int LEAST_PAUSE = 3;
 
   private final Transport transport;
@@ -99,7 +101,7 @@ final class EventReader implements Subscription {
   }
 
   /**
-   * An event came.
+   * Handles a received event.
    *
    * @throws RuntimeException of the listener: the event is to come again
    */
@@ -107,13 +109,13 @@ final class EventReader implements Subscription {
     follower.take(event.name(), Transport.json(event.data()));
   }
 
-  /** All up to here was taken. */
+  /** Records that all events up to {@code id} have been handled. */
   void isAt(String id) {
     lastId = id;
     failures = 0;
   }
 
-  /** The node says no; what will not be another time is the end. */
+  /** Handles an error response; a permanent error ends the subscription. */
   void refused(ProblemException problem) {
     if (problem.status() >= 400 && problem.status() < 500 && problem.status() != 429) {
       transport.underWay().ended(closing);
@@ -123,7 +125,7 @@ final class EventReader implements Subscription {
     }
   }
 
-  /** A connection is over, the subscription is not. */
+  /** Schedules a reconnect after the connection was lost. */
   void broke(Throwable why) {
     if (!end.isDone()) {
       LOG.debug("{} is followed again: {}", path, why.toString());

@@ -15,7 +15,7 @@ final class Events {
    */
   record Event(String id, String name, String data) {}
 
-  /** The event that ends with this line, if one does. */
+  /** Returns the event that ends with this line, if one does. */
   Optional<Event> take(String line) {
     if (line.isEmpty()) {
       Event event = new Event(id, name, data.toString());
@@ -37,7 +37,7 @@ final class Events {
     return Optional.empty();
   }
 
-  /** Where to go on after all that was taken, events without data included. */
+  /** Returns the id to resume from, counting events without data too. */
   String id() {
     return id;
   }

@@ -33,7 +33,7 @@ public record FeedEvent(
     boolean isDuplicate,
     boolean hasEffect,
     @Nullable String by) {
-  /** An event of nobody. */
+  /** Creates an event without an author. */
   public FeedEvent(
       String cursor,
       String type,
@@ -67,7 +67,7 @@ public record FeedEvent(
         node.path("by").textValue());
   }
 
-  /** The event, if it has an effect on the entity's state. */
+  /** Returns the event, if it has an effect on the entity's state. */
   public Optional<JsonNode> effect() {
     return hasEffect ? Optional.of(event) : Optional.empty();
   }

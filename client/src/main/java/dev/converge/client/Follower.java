@@ -3,19 +3,19 @@ package dev.converge.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.function.Consumer;
 
-/** Who is told what a subscription brings. Called by one thread at a time. */
+/** The receiver of a subscription's events. Called by one thread at a time. */
 interface Follower {
-  /** A new connection begins. */
+  /** Signals the start of a new connection. */
   default void connects() {}
 
   /**
-   * An event.
+   * Handles a received event.
    *
    * @param name empty for what the subscription is about
    */
   void take(String name, JsonNode data);
 
-  /** Of what the subscription is about, and nothing else. */
+  /** Returns a follower that passes on only data events, which have no name. */
   static Follower of(Consumer<JsonNode> listener) {
     return (name, data) -> {
       if (name.isEmpty()) {

@@ -6,11 +6,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** What the JDK's stages lack: to be cancelled as a whole, and alarms. */
+/** Helpers for what the JDK's stages lack: cancellation of a whole chain, and timers. */
 final class Later {
   private Later() {}
 
-  /** {@code then} of what comes; whoever ends the result from outside ends {@code first} too. */
+  /**
+   * Maps the result with {@code then}; completing the returned stage from outside also ends {@code
+   * first}.
+   */
   static <T, U> CompletionStage<U> map(CompletionStage<T> first, Function<T, U> then) {
     CompletableFuture<T> from = first.toCompletableFuture();
     CompletableFuture<U> result = from.thenApply(then);

@@ -3,7 +3,7 @@ package dev.converge.client;
 import java.time.Duration;
 
 /**
- * How long things may take.
+ * The client's time limits.
  *
  * @param call with all its attempts
  * @param attempt the first one of a call; each further one has twice the time of the last
@@ -13,7 +13,7 @@ record Limits(Duration call, Duration attempt, Duration silence) {
   static final Limits DEFAULT =
       new Limits(Duration.ofSeconds(30), Duration.ofSeconds(3), Duration.ofSeconds(25));
 
-  /** For an attempt after so many that were in vain. */
+  /** Returns the time limit of an attempt after {@code lost} unanswered ones. */
   Duration attempt(int lost) {
     return attempt.multipliedBy(1L << Math.min(lost, 8));
   }

@@ -9,7 +9,7 @@ import java.util.List;
  * is down. Times are those of {@link System#nanoTime}. Thread-safe.
  */
 final class Nodes {
-  /** How long a node that gave no answer comes last. */
+  /** The time for which an unresponsive node is tried last. */
   private static final long AVOIDED = Duration.ofSeconds(10).toNanos();
 
   private final List<Node> nodes;
@@ -28,7 +28,7 @@ final class Nodes {
     private volatile String run = "";
     private long avoidedUntil;
 
-    /** Whether it was silent, not just unable. */
+    /** True if the node did not answer at all, as opposed to answering with an error. */
     private boolean isSilent;
 
     private long busyUntil;
@@ -43,7 +43,7 @@ final class Nodes {
       return url;
     }
 
-    /** The name of its present run, as far as that is known; else empty. */
+    /** Returns the id of the node's current run; empty if unknown. */
     String run() {
       return run;
     }
@@ -52,9 +52,7 @@ final class Nodes {
       return Math.max(0, Math.max(avoidedUntil - now, busyUntil - now));
     }
 
-    /**
-     * Of nodes that are all to be avoided, one that answers is better than one that may be down.
-     */
+    /** Ranks avoided nodes: one that answers is better than one that may be down. */
     private long badness(long now) {
       long left = untilGood(now);
       return left > 0 && isSilent ? left + AVOIDED : left;
@@ -66,7 +64,7 @@ final class Nodes {
     }
   }
 
-  /** Whom to ask: the preferred node, unless another has been better of late. */
+  /** Chooses the preferred node, unless another has recently done better. */
   synchronized Node choose(long now) {
     Node best = preferred;
     int first = nodes.indexOf(preferred);
@@ -86,29 +84,29 @@ final class Nodes {
     }
   }
 
-  /** It gave no answer. */
+  /** Records that the node did not answer. */
   synchronized void failed(Node node, long now) {
     node.avoidedUntil = now + AVOIDED;
     node.isSilent = true;
   }
 
-  /** It said that it could not do it, and another may. */
+  /** Records that the node could not serve a request that another might. */
   synchronized void unable(Node node, long now) {
     node.avoidedUntil = now + AVOIDED;
     node.isSilent = false;
   }
 
-  /** It wants to be left alone for a while. */
+  /** Records that the node asked for a pause. */
   synchronized void busy(Node node, long now, Duration pause) {
     node.busyUntil = now + pause.toNanos();
   }
 
-  /** How long it still wants to be left alone. */
+  /** Returns the remainder of the pause that the node asked for. */
   synchronized Duration busyFor(Node node, long now) {
     return Duration.ofNanos(Math.max(0, node.busyUntil - now));
   }
 
-  /** An answer of it named its run. */
+  /** Records the run id from a response of the node. */
   void runs(Node node, String run) {
     node.run = run;
   }

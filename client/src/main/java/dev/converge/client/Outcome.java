@@ -3,11 +3,11 @@ package dev.converge.client;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
 
-/** What came of one attempt to have a request answered. */
+/** The outcome of one attempt at a request. */
 enum Outcome {
   /** An answer that is no problem. */
   ANSWERED,
-  /** There was no connection, or the node takes no requests: it did nothing. */
+  /** The request was not executed: there was no connection, or the node accepts no requests. */
   NOT_DONE,
   /** No answer; the request may have arrived. */
   LOST,
@@ -20,7 +20,7 @@ enum Outcome {
   /** No node would take such a request. */
   INVALID;
 
-  /** Whether another node may do better. */
+  /** Returns whether another node may do better. */
   boolean isOfTheNode() {
     return this == NOT_DONE || this == LOST || this == UNAVAILABLE;
   }
@@ -31,7 +31,7 @@ enum Outcome {
         : LOST;
   }
 
-  /** Of an answer that is no success. */
+  /** Classifies an error response. */
   static Outcome of(ProblemException problem) {
     return switch (problem.type()) {
       case "/problems/other-run" -> OTHER_RUN;

@@ -1,8 +1,8 @@
 package dev.converge.client;
 
 /**
- * It is not known whether a write counts: a node may have got it, and cannot be asked any more. A
- * write that fails in any other way without an answer has not been done.
+ * A failure that leaves it unknown whether a write took effect: a node may have received it and can
+ * no longer be asked. A write that fails without an answer in any other way was not executed.
  *
  * <p>An entity's command can be run again with {@link #idempotencyKey}, at any node, and counts
  * once. An operation of the store cannot: read the key first.
@@ -17,7 +17,7 @@ public final class OutcomeUnknownException extends NoAnswerException {
     this.idempotencyKey = idempotencyKey;
   }
 
-  /** The name of the request, for {@link Write#key}; empty if it had none. */
+  /** Returns the request's idempotency key, for {@link Write#key}; empty if it had none. */
   public String idempotencyKey() {
     return idempotencyKey;
   }

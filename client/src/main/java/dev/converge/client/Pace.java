@@ -3,10 +3,9 @@ package dev.converge.client;
 import java.time.Duration;
 
 /**
- * How soon requests are sent again: after pauses that grow and that differ from call to call, and
- * all calls of a client together not without bound. Each answer pays for a repetition, so a cluster
- * that answers is asked as often as need be, and one that does not is left to recover. Times are
- * those of {@link System#nanoTime}. Thread-safe.
+ * Retry pacing: growing back-off with jitter, and a retry budget shared by all calls of a client.
+ * Each answer earns one retry, so a responsive cluster is retried as often as needed and an
+ * unresponsive one is left to recover. Times are from {@link System#nanoTime}. Thread-safe.
  */
 final class Pace {
   private static final int MOST_SAVED = 1_000;
@@ -22,7 +21,7 @@ final class Pace {
   }
 
   /**
-   * How long to wait.
+   * Returns the pause before the next retry.
    *
    * @param repetitions how often the request was sent again already
    * @param random from 0 to 1
@@ -36,7 +35,7 @@ final class Pace {
     left = Math.min(MOST_SAVED, left + 1);
   }
 
-  /** Whether one more repetition is all right; takes it, then. */
+  /** Takes one retry from the budget; returns false if none is left. */
   synchronized boolean mayRepeat(long now) {
     left = Math.min(MOST_SAVED, left + (now - counted) / 1e9 * PER_SECOND);
     counted = now;

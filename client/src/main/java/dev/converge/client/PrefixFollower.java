@@ -14,12 +14,12 @@ import java.util.function.Consumer;
  * is not among those that a node tells of at the beginning, and the listener hears that it is gone.
  */
 final class PrefixFollower implements Follower {
-  /** After the values that are there as a connection begins. */
+  /** The event that follows the initial values of a connection. */
   static final String END_OF_FIRST_ROUND = "present";
 
   private final Consumer<Value> listener;
 
-  /** Those that are there, as far as the listener knows. */
+  /** The keys that the listener believes to exist. */
   private final Set<String> known = new TreeSet<>();
 
   private final Set<String> toldSinceConnecting = new HashSet<>();

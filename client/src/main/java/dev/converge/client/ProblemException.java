@@ -31,50 +31,53 @@ public final class ProblemException extends RuntimeException {
     this.document = problem;
   }
 
-  /** The HTTP status: 400 bad input, 404 unknown, 409 another type, 422 refused by the rules ... */
+  /**
+   * Returns the HTTP status: 400 bad input, 404 unknown, 409 another type, 422 refused by the rules
+   * ...
+   */
   public int status() {
     return status;
   }
 
-  /** The kind of problem in few words. */
+  /** Returns the kind of problem in few words. */
   public String title() {
     return title;
   }
 
   /**
-   * The kind of problem for programs, such as {@code /problems/key-reused}; {@code about:blank} if
-   * it is no more than the status says.
+   * Returns the kind of problem for programs, such as {@code /problems/key-reused}; {@code
+   * about:blank} if it is no more than the status says.
    */
   public String type() {
     return document().path("type").asText("about:blank");
   }
 
-  /** The field or parameter that is wrong, if it is one. */
+  /** Returns the invalid field or parameter, if any. */
   public Optional<String> field() {
     return Optional.ofNullable(field);
   }
 
   /**
-   * Whether the write was done and will spread, though fewer nodes than asked for have it: so it is
-   * not to be repeated.
+   * Returns whether the write took effect and will replicate, although fewer nodes than requested
+   * have it. If so, it must not be repeated.
    */
   public boolean stands() {
     return document().path("stands").asBoolean();
   }
 
-  /** The rows of a damaged entity that no peer has, where a repair found some. */
+  /** Returns the rows of a damaged entity that no peer has, where a repair found some. */
   public List<String> lost() {
     List<String> lost = new ArrayList<>();
     document().path("lost").forEach(row -> lost.add(row.asText()));
     return lost;
   }
 
-  /** When, by whom and why the entity was erased, if it was. */
+  /** Returns when, by whom and why the entity was erased, if it was. */
   public Optional<JsonNode> erased() {
     return Optional.ofNullable(document().get("erased"));
   }
 
-  /** Whether a node has said it, not somebody in between. */
+  /** Returns whether the response came from a node rather than an intermediary. */
   boolean isOfNode() {
     return document().has("status");
   }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *     sent, in whichever batch; null: a new name. 1 to 256 characters
  */
 public record Queued(String id, Command command, @Nullable String idempotencyKey) {
-  /** A command that is sent once. */
+  /** Creates a command that is sent once. */
   public Queued(String id, Command command) {
     this(id, command, null);
   }

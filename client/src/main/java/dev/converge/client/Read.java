@@ -1,8 +1,8 @@
 package dev.converge.client;
 
-/** What a read shows. */
+/** The consistency level of a read. */
 public enum Read {
-  /** What the node that answers has. */
+  /** The local state of the answering node. */
   LOCAL("local"),
   /** All that this session has seen or written, at whichever node. */
   SESSION("session"),

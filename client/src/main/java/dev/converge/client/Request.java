@@ -22,10 +22,13 @@ import org.jspecify.annotations.Nullable;
 final class Request {
   static final String RUN = "Converge-Run";
 
-  /** How long a node may wait for others, where it is not said. */
+  /** The default time for which a node may wait for others. */
   private static final Duration WAIT_FOR_OTHERS = Duration.ofSeconds(10);
 
-  /** Behind an address with several nodes, a run that is met once may not be met again. */
+  /**
+   * The limit on meeting another run: behind an address with several nodes, a run may never be
+   * reached again.
+   */
   private static final int MOST_OTHER_RUNS = 3;
 
   private final Transport transport;
@@ -75,51 +78,54 @@ final class Request {
     return this;
   }
 
-  /** All nodes know it by this name. */
+  /** Sets an idempotency key that all nodes recognize. */
   Request key(String name) {
     key = name;
     course = new Course(Course.Kind.KNOWN_EVERYWHERE);
     return this;
   }
 
-  /** It changes something, and may be done twice. */
+  /** Marks the request as a write that is safe to repeat. */
   Request repeatable() {
     course = new Course(Course.Kind.KNOWN_EVERYWHERE);
     return this;
   }
 
-  /** One node knows it by this name. */
+  /** Sets an idempotency key that only the receiving node recognizes. */
   Request keyAtOneNode(String name) {
     key = name;
     course = new Course(Course.Kind.KNOWN_AT_ONE_NODE);
     return this;
   }
 
-  /** Its answer belongs to what that has seen. */
+  /** Records the response in the given session. */
   Request session(Session of) {
     session = of;
     return this;
   }
 
-  /** The same, and the node is to have all that the session has seen. */
+  /**
+   * Records the response in the session, and requires the node to have all that the session has
+   * seen.
+   */
   Request after(Session all) {
     isAfterSession = true;
     return session(all);
   }
 
-  /** In the place of what the session has seen. */
+  /** Sets a context token to send instead of the session's. */
   Request context(String token) {
     context = token;
     return this;
   }
 
-  /** 404 is an answer too. */
+  /** Accepts 404 as a normal response. */
   Request orMissing() {
     orMissing = true;
     return this;
   }
 
-  /** The node may have to hear others before it answers. */
+  /** Sets the consistency level, for which the node may have to wait for others. */
   Request level(String name) {
     wait = name.equals("local") ? Duration.ZERO : WAIT_FOR_OTHERS;
     return this;
@@ -242,8 +248,8 @@ final class Request {
   }
 
   /**
-   * The question mark and what follows. A node waits for what the session has seen; where only one
-   * that is down has that, it is to say so before the attempt counts as lost.
+   * Builds the query string, including the question mark. A node waits for the session's writes; if
+   * only a node that is down has them, it must report that before the attempt times out.
    */
   private String query(List<String> tokens, Duration limit) {
     boolean mayWait = isAfterSession && !tokens.isEmpty() && course.changes() && wait.isZero();
@@ -356,7 +362,7 @@ final class Request {
     }
   }
 
-  /** No more attempts. */
+  /** Fails the call without further attempts. */
   private void over(Throwable why) {
     ProblemException done = standing;
     if (done != null) {

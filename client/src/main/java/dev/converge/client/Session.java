@@ -9,12 +9,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * What one user has seen, as tokens that nodes have handed out and that are opaque here. A node
- * merges those that it is sent; answers that overtake each other leave some each, so there are
- * never many more than requests under way. Thread-safe.
+ * The history that one user has observed, as opaque tokens issued by nodes. A node merges the
+ * tokens that it receives; overlapping responses each leave some, so there are never many more than
+ * requests in flight. Thread-safe.
  */
 final class Session {
-  /** As many as a node reads. */
+  /** The most tokens that a node accepts. */
   private static final int MAX_TOKENS = 256;
 
   /** Half of what nodes, and most proxies, take as a line of a header. */
@@ -25,7 +25,7 @@ final class Session {
   private final Set<String> tokens = new TreeSet<>();
   private CompletableFuture<?> merging = CompletableFuture.completedFuture(null);
 
-  /** What to send: all, if {@link #isSaidAtOnce}. */
+  /** Returns the tokens to send, which are all of them if {@link #isSaidAtOnce}. */
   synchronized List<String> tokens() {
     List<String> said = new ArrayList<>();
     int lines = 1;
@@ -44,12 +44,12 @@ final class Session {
     return said;
   }
 
-  /** Whether one request can say all of it. */
+  /** Returns whether all tokens fit in one request. */
   synchronized boolean isSaidAtOnce() {
     return tokens().size() == tokens.size();
   }
 
-  /** The tokens as lines of a header. */
+  /** Returns the tokens as lines of a header. */
   static List<String> lines(List<String> tokens) {
     List<String> lines = new ArrayList<>();
     StringBuilder line = new StringBuilder();
@@ -67,7 +67,7 @@ final class Session {
   }
 
   /**
-   * An answer came.
+   * Replaces the tokens sent with the merged ones from the response.
    *
    * @param sent what was sent with its request
    * @param merged what that and the answer come to: one token, or some with commas between them

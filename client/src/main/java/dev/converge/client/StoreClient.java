@@ -22,7 +22,7 @@ public final class StoreClient {
   private final Session session;
 
   /**
-   * What stands under a key.
+   * The value stored under a key.
    *
    * @param key the key
    * @param type the name of its type; empty if the key is not there (any more)
@@ -42,7 +42,6 @@ public final class StoreClient {
    * @param next what to ask for the page after this one with; empty if this is the last
    */
   public record Page(List<Value> values, String next) {
-    /** Copies the values. */
     public Page {
       values = List.copyOf(values);
     }
@@ -56,12 +55,14 @@ public final class StoreClient {
       this.body = body;
     }
 
-    /** Such as {@code Operation.of("orset", "add").with("element", "ada")}. */
+    /** Creates an operation, as in {@code Operation.of("orset", "add").with("element", "ada")}. */
     public static Operation of(String type, String op) {
       return new Operation(Transport.JSON.createObjectNode().put("type", type).put("op", op));
     }
 
-    /** With one field more, of whatever Jackson writes as JSON. */
+    /**
+     * Returns a copy with one more field, whose value is anything that Jackson can write as JSON.
+     */
     public Operation with(String field, Object value) {
       ObjectNode more = body.deepCopy();
       more.set(field, Transport.JSON.valueToTree(value));
@@ -78,7 +79,7 @@ public final class StoreClient {
     return "/v1/data/" + Transport.id(key);
   }
 
-  /** {@link #update(String, Operation, Write)} at the node that is asked. */
+  /** Calls {@link #update(String, Operation, Write)} at the node that is asked. */
   public CompletionStage<Value> update(String key, Operation operation) {
     return update(key, operation, Write.LOCAL);
   }
@@ -123,13 +124,13 @@ public final class StoreClient {
     return update(key, Operation.of("lwwregister", "set").with("value", value));
   }
 
-  /** What the node that answers has under the key; empty if it is not there. */
+  /** Reads the answering node's local value; empty if the key is absent. */
   public CompletionStage<Optional<Value>> get(String key) {
     return get(key, Read.LOCAL);
   }
 
   /**
-   * What stands under the key; empty if it is not there.
+   * Reads the value of a key; empty if it is absent.
    *
    * @param read with {@link Read#SESSION} all that this session has read or written of the key is
    *     in it, at whichever node; the nodes where that was have to be up, and are asked
@@ -185,7 +186,7 @@ public final class StoreClient {
   }
 
   /**
-   * A page of the keys that start with {@code prefix}, as a node has them.
+   * Returns a page of the keys that start with {@code prefix}, as a node has them.
    *
    * @param after {@link Page#next} of the page before; empty for the first page
    * @param limit the most keys, up to 10,000; where values are large there are fewer

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
-/** What all calls and subscriptions of a client share. Thread-safe. */
+/** The state shared by all calls and subscriptions of a client. Thread-safe. */
 final class Transport {
   static final ObjectMapper JSON = new ObjectMapper();
 
@@ -72,13 +72,13 @@ final class Transport {
     this.underWay = underWay;
   }
 
-  /** What ends when the client is closed. */
+  /** The operations in progress, which end when the client is closed. */
   static final class UnderWay {
     private final Set<Runnable> ends = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
     /**
-     * Something begins.
+     * Registers an operation.
      *
      * @param end ends it; called once the client is closed, at once if it is
      */
@@ -103,7 +103,7 @@ final class Transport {
     }
   }
 
-  /** The same, with other limits. */
+  /** Returns a copy with other limits. */
   Transport with(Limits other) {
     return new Transport(http, keys, token, other, nodes, pace, underWay);
   }
@@ -113,7 +113,7 @@ final class Transport {
   }
 
   /**
-   * The beginning of each request: where to, and who asks.
+   * Starts a request with its URL and credentials.
    *
    * @throws RuntimeException if there is no token to be had, or it is none
    */
@@ -150,18 +150,18 @@ final class Transport {
     return underWay;
   }
 
-  /** The query for a page of a sorted list. */
+  /** Returns the query for a page of a sorted list. */
   static String page(String prefix, String after, int limit) {
     return "prefix=" + segment(prefix) + "&after=" + segment(after) + "&limit=" + limit;
   }
 
-  /** One part of a path, or of a query. */
+  /** URL-encodes a path segment or query value. */
   static String segment(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
   /**
-   * A key or id in a path.
+   * Encodes a key or id for a path.
    *
    * @throws IllegalArgumentException if it has another meaning there
    */
@@ -176,8 +176,8 @@ final class Transport {
   }
 
   /**
-   * Whom to ask for the changes of something: a node that has all that the session has seen of it,
-   * or any if none is found at once.
+   * Chooses the node to subscribe to: one that has all that the session has seen of the resource,
+   * or any if none is found quickly.
    *
    * @param level the parameter that asks for it
    */
@@ -223,7 +223,7 @@ final class Transport {
     }
   }
 
-  /** Whatever stands in the way may answer with something else. */
+  /** Parses an error response, which need not be JSON if it comes from an intermediary. */
   static ProblemException problem(int status, String body) {
     JsonNode document;
     try {
@@ -234,13 +234,13 @@ final class Transport {
     return new ProblemException(status, document);
   }
 
-  /** Of a document that says its status itself. */
+  /** Parses a problem document that contains its own status. */
   static ProblemException problem(String body) {
     JsonNode document = json(body);
     return new ProblemException(document.path("status").asInt(), document);
   }
 
-  /** Between repetitions, of calls and of subscriptions. */
+  /** Returns the pause before retrying a call or a subscription. */
   static Duration pause(int repetitions) {
     return Pace.pause(repetitions, ThreadLocalRandom.current().nextDouble());
   }

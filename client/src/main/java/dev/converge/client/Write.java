@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a write is to be done. Immutable.
+ * The options of a write. Immutable.
  *
  * @param level who has it before the answer
  * @param idempotencyKey names the request; null: a new name
@@ -19,14 +19,14 @@ public record Write(String level, @Nullable String idempotencyKey) {
   /** All replicas; of the store only. */
   public static final Write ALL = new Write("all", null);
 
-  /** So many replicas; of entities only. */
+  /** Requires acknowledgement by {@code count} replicas; for entities only. */
   public static Write replicas(int count) {
     return new Write(Integer.toString(count), null);
   }
 
   /**
-   * As the request of that name: however often, and to whichever nodes, it is sent, an entity
-   * counts it once. By default each call is a request of its own.
+   * Sets the idempotency key: an entity applies the request once, however often and to whichever
+   * nodes it is sent. By default each call is a request of its own.
    *
    * @param name 1 to 256 characters
    */
