@@ -94,7 +94,7 @@ final class Child {
     return child;
   }
 
-  /** So that a failure can show them. */
+  /** Waits for the child's final output, so that a failure can show it. */
   private static void awaitLastWords(Thread words) {
     try {
       words.join(LAST_WORDS_MILLIS);
@@ -161,7 +161,7 @@ final class Child {
     return started;
   }
 
-  /** The answer comes unless the child ends before. */
+  /** Sends a task; the answer arrives unless the child exits first. */
   CompletableFuture<FromChild.Answer> call(long id, byte[] task) {
     CompletableFuture<FromChild.Answer> answer = new CompletableFuture<>();
     open.put(id, answer);
@@ -177,14 +177,14 @@ final class Child {
     Lines.write(toChild, message);
   }
 
-  /** As {@code kill -9}. Returns when it has ended. */
+  /** Kills the process like {@code kill -9}, and waits for it to exit. */
   void kill() {
     endExpected = true;
     process.destroyForcibly();
     awaitEnd();
   }
 
-  /** As SIGTERM. Returns when it has ended; kills it if that takes too long. */
+  /** Sends SIGTERM and waits for the process to exit; kills it if that takes too long. */
   void terminate() {
     endExpected = true;
     process.destroy();
@@ -218,7 +218,7 @@ final class Child {
     }
   }
 
-  /** What was thrown, if this failure says. */
+  /** Returns the failure's exception, or null if it has none that can be deserialized. */
   static @Nullable Throwable thrown(FromChild.Answer failure) {
     try {
       byte[] bytes = failure.thrown();

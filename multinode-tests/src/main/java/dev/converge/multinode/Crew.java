@@ -50,7 +50,7 @@ final class Crew {
       this.crew = Set.copyOf(crew);
     }
 
-    /** Whether this is the first one of the crew to come to this barrier. */
+    /** Returns whether this is the first one of the crew to come to this barrier. */
     synchronized boolean isFirst(int ordinal) {
       boolean first = ordinal > barriers;
       barriers = Math.max(barriers, ordinal);
@@ -107,7 +107,7 @@ final class Crew {
   }
 
   /**
-   * A child that runs.
+   * Returns a running child.
    *
    * @throws IllegalStateException if it does not
    */
@@ -211,7 +211,7 @@ final class Crew {
     }
   }
 
-  /** Whoever has nothing to do goes to the barrier, too. */
+  /** Sends idle children to the barrier too. */
   private void atBarrier(FromChild.AtBarrier told) {
     Run run = runs.get(told.id());
     if (run != null && run.isFirst(told.ordinal())) {
@@ -302,7 +302,7 @@ final class Crew {
         + String.join("\n", log.tail(name, TAIL));
   }
 
-  /** If an archive of classes is wanted, the first of these that can leaves one behind. */
+  /** Has the first suitable child write a class-data archive, if one is wanted. */
   private void archiveClasses() {
     Optional<NodeTask> archiving = classes.archiving();
     Optional<Child> one =

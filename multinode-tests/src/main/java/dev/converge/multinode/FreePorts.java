@@ -19,7 +19,10 @@ final class FreePorts {
 
   private FreePorts() {}
 
-  /** So many, all different. Nothing holds them: another program may take one before it is used. */
+  /**
+   * Finds {@code count} distinct free ports. They are not reserved: another program may take one
+   * before it is used.
+   */
   static List<Integer> take(int count) {
     List<ServerSocket> held = new ArrayList<>();
     List<Integer> ports = new ArrayList<>();

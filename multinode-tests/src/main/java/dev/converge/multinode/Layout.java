@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Which nodes there are, and how they run.
+ * The nodes of a test and their settings.
  *
  * @param name of the group, for folders and messages
  * @param nodes their names
@@ -33,7 +33,7 @@ public record Layout(
   static final String CONDUCTOR = "conductor";
 
   /**
-   * Checks and copies.
+   * Validates the layout.
    *
    * @throws IllegalArgumentException if a name is used twice, or is the conductor's
    */
@@ -58,8 +58,8 @@ public record Layout(
   }
 
   /**
-   * The folder for the output of all groups: as {@code -Dmultinode.output} says, else below the
-   * folder for what Maven or Gradle makes.
+   * Returns the folder for the output of all groups: as {@code -Dmultinode.output} says, else below
+   * the folder for what Maven or Gradle makes.
    */
   public static Path outputRoot() {
     String said = System.getProperty("multinode.output");
@@ -75,18 +75,20 @@ public record Layout(
         name, nodes, Set.of(), node, "", List.of(), false, Duration.ofSeconds(60), output);
   }
 
-  /** The same with other settings. */
+  /** Returns a copy with other settings. */
   public Layout withConfig(String hocon) {
     return new Layout(name, nodes, startedLater, node, hocon, jvmFlags, proxies, limit, output);
   }
 
-  /** The same with flags for the nodes' JVMs, after the harness's own, which are for tests. */
+  /**
+   * Returns a copy with flags for the nodes' JVMs, after the harness's own, which are for tests.
+   */
   public Layout withJvmFlags(String... flags) {
     return new Layout(
         name, nodes, startedLater, node, config, List.of(flags), proxies, limit, output);
   }
 
-  /** The same with proxies in all links. */
+  /** Returns a copy with proxies in all links. */
   public Layout withProxies() {
     return new Layout(name, nodes, startedLater, node, config, jvmFlags, true, limit, output);
   }

@@ -44,7 +44,7 @@ final class Links {
     }
   }
 
-  /** A node that was away knows nothing of what was cut and healed meanwhile. */
+  /** Replays to a returning node the cuts and heals that it missed. */
   void cameBack(String name, boolean fresh, Iterable<String> all) {
     for (String peer : all) {
       if (!peer.equals(name)) {

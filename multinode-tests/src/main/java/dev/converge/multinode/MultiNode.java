@@ -58,33 +58,32 @@ public final class MultiNode implements AutoCloseable {
     return group;
   }
 
-  /** The names of all nodes, in order. */
+  /** Returns the names of all nodes, in order. */
   public List<String> names() {
     return layout.nodes();
   }
 
-  /** How the nodes were laid out. */
   public Layout layout() {
     return layout;
   }
 
-  /** The port for what a node serves; see {@link NodeContext#servicePort}. */
+  /** Returns the port for what a node serves; see {@link NodeContext#servicePort}. */
   public int servicePort(String node) {
     return places.of(node).service();
   }
 
-  /** The folder that outlives a node's JVMs. */
+  /** Returns the folder that outlives a node's JVMs. */
   public Path dataFolder(String node) {
     return places.dataFolder(node);
   }
 
-  /** Whether a node's JVM runs. */
+  /** Returns whether a node's JVM runs. */
   public boolean isRunning(String node) {
     places.of(node);
     return crew.isAlive(node);
   }
 
-  /** The last lines that a node has printed. */
+  /** Returns the last lines that a node has printed. */
   public List<String> output(String node, int lines) {
     return log.tail(node, lines);
   }
@@ -158,7 +157,7 @@ public final class MultiNode implements AutoCloseable {
     return (T) crew.run(Layout.CONDUCTOR, call);
   }
 
-  /** {@link #kill} and {@link #start}. */
+  /** Calls {@link #kill} and {@link #start}. */
   public void restart(String node) {
     kill(node);
     start(node);
@@ -203,7 +202,7 @@ public final class MultiNode implements AutoCloseable {
     runOn(List.of(node), task);
   }
 
-  /** As {@link #runOn(String, NodeTask)}, at several nodes at the same time. */
+  /** Works like {@link #runOn(String, NodeTask)}, at several nodes at the same time. */
   public void runOn(Collection<String> nodes, NodeTask task) {
     crew.run(
         nodes,
@@ -213,14 +212,14 @@ public final class MultiNode implements AutoCloseable {
         });
   }
 
-  /** As {@link #runOn(String, NodeTask)}, at all nodes that run. */
+  /** Works like {@link #runOn(String, NodeTask)}, at all nodes that run. */
   public void runOnAll(NodeTask task) {
     runOn(names().stream().filter(this::isRunning).toList(), task);
   }
 
   /**
-   * As {@link #runOn(String, NodeTask)}, with a result, which must be {@link java.io.Serializable}
-   * and not null.
+   * Works like {@link #runOn(String, NodeTask)}, with a result, which must be {@link
+   * java.io.Serializable} and not null.
    */
   @SuppressWarnings("unchecked") // of the call, whose result it is
   public <T> T callOn(String node, NodeCall<T> call) {
@@ -229,7 +228,7 @@ public final class MultiNode implements AutoCloseable {
 
   // ---- links ----
 
-  /** From now on nothing passes between each of some and each of others, either way. */
+  /** Cuts all links between the two groups, in both directions. */
   public void cut(Collection<String> some, Collection<String> others) {
     for (String one : some) {
       for (String other : others) {
@@ -238,13 +237,13 @@ public final class MultiNode implements AutoCloseable {
     }
   }
 
-  /** From now on nothing passes between these two, either way. */
+  /** Cuts the link between two nodes, in both directions. */
   public void cut(String one, String other) {
     links.cut(requireName(one), requireName(other));
   }
 
   /**
-   * From now on nothing that one node sends gets to the other.
+   * Drops everything that one node sends to the other.
    *
    * @throws IllegalStateException if the layout has no proxies
    */
@@ -252,7 +251,7 @@ public final class MultiNode implements AutoCloseable {
     proxies.lose(requireName(from), requireName(to), true);
   }
 
-  /** What was cut between these two is whole again. */
+  /** Restores the link between two nodes. */
   public void heal(String one, String other) {
     links.heal(requireName(one), requireName(other));
     if (layout.proxies()) {
@@ -261,14 +260,14 @@ public final class MultiNode implements AutoCloseable {
     }
   }
 
-  /** All links are whole again, and without delay. */
+  /** Restores all links and removes their delays. */
   public void heal() {
     links.healAll();
     proxies.reset();
   }
 
   /**
-   * What one node sends to another comes so much later than it was sent.
+   * Delays everything that one node sends to another.
    *
    * @param delay zero: none
    * @throws IllegalStateException if the layout has no proxies
@@ -277,7 +276,7 @@ public final class MultiNode implements AutoCloseable {
     proxies.slow(requireName(from), requireName(to), delay);
   }
 
-  /** All links to and from a node are {@linkplain #slow(String, String, Duration) slow}. */
+  /** Makes all links to and from a node {@linkplain #slow(String, String, Duration) slow}. */
   public void slow(String node, Duration delay) {
     for (String peer : names()) {
       if (!peer.equals(node)) {
@@ -309,7 +308,10 @@ public final class MultiNode implements AutoCloseable {
     }
   }
 
-  /** As at the beginning: all run that should, nothing is cut or slow, clocks are right. */
+  /**
+   * Restores the initial state: starts missing nodes, heals links, removes delays and resets
+   * clocks.
+   */
   void reset(String test) {
     log.begin(test);
     crew.requireHealthy();
@@ -332,7 +334,7 @@ public final class MultiNode implements AutoCloseable {
   }
 
   /**
-   * What the nodes have printed last, for failures.
+   * Returns the nodes' latest output, for failure messages.
    *
    * @param lines of each
    * @return a text of many lines

@@ -80,7 +80,7 @@ final class MultiNodeExtension
         Layout.outputRoot().resolve(name));
   }
 
-  /** Also on an annotation of the class, or on a class it extends. */
+  /** Finds the annotation on the class, as a meta-annotation, or on a superclass. */
   private static MultiNodeTest said(Class<?> test) {
     for (Class<?> type = test; type != null; type = type.getSuperclass()) {
       var said = AnnotationSupport.findAnnotation(type, MultiNodeTest.class);

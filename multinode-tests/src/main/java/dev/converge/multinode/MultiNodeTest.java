@@ -21,10 +21,10 @@ public @interface MultiNodeTest {
   /** The nodes' names; "conductor" is not one. */
   String[] nodes();
 
-  /** Those of them that tests start themselves. */
+  /** The nodes that the tests start themselves. */
   String[] startedLater() default {};
 
-  /** What each node runs. */
+  /** The program that each node runs. */
   Class<? extends TestNode> node() default PekkoNode.class;
 
   /** Settings of all nodes, HOCON. They win over the harness's own. */
@@ -34,9 +34,9 @@ public @interface MultiNodeTest {
   String[] jvmFlags() default {};
 
   /**
-   * Whether a proxy stands in every link: only then it can be {@linkplain MultiNode#slow slow}, or
-   * {@linkplain MultiNode#cutOneWay cut in one direction}. On Linux only, which has more than one
-   * loopback address to tell nodes apart by.
+   * Puts a proxy in every link, which is needed to {@linkplain MultiNode#slow slow} it or
+   * {@linkplain MultiNode#cutOneWay cut it in one direction}. On Linux only, which has more than
+   * one loopback address to tell nodes apart by.
    */
   boolean proxies() default false;
 
@@ -46,6 +46,6 @@ public @interface MultiNodeTest {
    */
   String group() default "";
 
-  /** How long a task or a barrier may take, in seconds; then it counts as hanging. */
+  /** The time limit of a task or barrier in seconds, after which it counts as hanging. */
   int limit() default 60;
 }

@@ -8,64 +8,67 @@ import org.apache.pekko.actor.Address;
 
 /** A node, to code that runs in its JVM. Thread-safe. */
 public interface NodeContext {
-  /** The node's name. */
+  /** Returns the node's name. */
   String name();
 
-  /** The names of all nodes, whether they run or not. */
+  /** Returns the names of all nodes, whether they run or not. */
   Set<String> names();
 
-  /** How many processes this node has had, with this one; 1 before its first restart. */
+  /** Returns how often this node has been started; 1 before its first restart. */
   int life();
 
-  /** A folder of its own, which outlives the process. */
+  /** Returns a folder of its own, which outlives the process. */
   Path dataFolder();
 
   /**
-   * The node's wall clock: the system's, off by what {@link MultiNode#setClock} says.
+   * Returns the node's wall clock: the system's, off by what {@link MultiNode#setClock} says.
    *
    * @return milliseconds since the epoch; may jump
    */
   LongSupplier clock();
 
-  /** What the test class says of the nodes' settings, HOCON; for nodes of one's own kind. */
+  /** Returns the test class's node settings as HOCON, for custom node types. */
   String config();
 
   /**
-   * The same over what remoting, test conductor and cluster need in a test, HOCON. {@link
-   * PekkoNode} makes an actor system of it, over Pekko's own.
+   * Returns {@link #config} on top of the test settings for remoting, test conductor and cluster,
+   * as HOCON. {@link PekkoNode} creates an actor system from it, with Pekko's defaults as fallback.
    */
   String pekkoConfig();
 
-  /** The port of the loopback interface that other nodes reach this node's remoting at. */
+  /** Returns the port of the loopback interface that other nodes reach this node's remoting at. */
   int remotePort(String name);
 
-  /** The port to listen on for remoting; differs from {@link #remotePort} if a proxy is between. */
+  /**
+   * Returns the port to listen on for remoting; differs from {@link #remotePort} if a proxy is
+   * between.
+   */
   int bindPort();
 
-  /** One more port of this node that its peers connect to, as {@link #remotePort} is one. */
+  /** Returns a second port that peers connect to, like {@link #remotePort}. */
   int linkPort();
 
-  /** The port to listen on for {@link #linkPort}. */
+  /** Returns the port to listen on for {@link #linkPort}. */
   int linkBindPort();
 
-  /** The local address to connect to peers from; empty: any. */
+  /** Returns the local address to connect to peers from; empty: any. */
   String clientHost();
 
-  /** One more free port of a node, for what it serves. */
+  /** Returns a further free port of a node, for its service. */
   int servicePort(String name);
 
-  /** The actor system with remoting that is connected to the conductor. */
+  /** Returns the actor system with remoting that is connected to the conductor. */
   ActorSystem system();
 
   /**
-   * The address of another node's actor system, if it has the same name as {@link #system}.
+   * Returns the address of another node's actor system, if it has the same name as {@link #system}.
    *
    * @param name of the node
    */
   Address address(String name);
 
   /**
-   * What runs here.
+   * Returns the program that runs on this node.
    *
    * @param type its class
    * @throws ClassCastException if it is something else

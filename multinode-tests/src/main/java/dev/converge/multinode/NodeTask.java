@@ -3,8 +3,8 @@ package dev.converge.multinode;
 import java.io.Serializable;
 
 /**
- * What is to be done in a node's JVM. A lambda will do; what it uses of its surroundings is copied
- * there, so it must be {@link Serializable}, and what it changes of them changes there only.
+ * A task to run in a node's JVM, usually a lambda. Captured values are copied there, so they must
+ * be {@link Serializable}, and changes to them stay there.
  */
 @FunctionalInterface
 public interface NodeTask extends Serializable {

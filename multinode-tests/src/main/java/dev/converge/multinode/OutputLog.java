@@ -16,8 +16,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the nodes of a group print: in one file a test, each line with its node's name before it,
- * and the last lines in memory for failures. Thread-safe.
+ * The output of a group's nodes: one file per test, each line prefixed with its node's name, and
+ * the last lines in memory for failure messages. Thread-safe.
  */
 final class OutputLog implements AutoCloseable {
   private static final int KEPT = 2_000;
@@ -49,7 +49,7 @@ final class OutputLog implements AutoCloseable {
     }
   }
 
-  /** The file that is written now. */
+  /** Returns the file that is written now. */
   synchronized Path present() {
     return present;
   }
@@ -70,7 +70,7 @@ final class OutputLog implements AutoCloseable {
     }
   }
 
-  /** The last lines of a node, of this test and those before. */
+  /** Returns the last lines of a node, of this test and those before. */
   synchronized List<String> tail(String node, int lines) {
     List<String> all = new ArrayList<>(last.getOrDefault(node, new ArrayDeque<>()));
     return all.subList(Math.max(0, all.size() - lines), all.size());

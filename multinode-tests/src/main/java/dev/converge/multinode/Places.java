@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Where the nodes of a group are: ports and folders, the same for each of their lives. */
+/** The ports and folders of a group's nodes, which stay the same across restarts. */
 final class Places {
   private final Layout layout;
   private final Map<String, Ports> ports;
@@ -92,7 +92,10 @@ final class Places {
     return layout.nodes();
   }
 
-  /** By peer, the port at which it finds this node's service. Without proxies all are the same. */
+  /**
+   * Returns the port at which each peer reaches this node's service. Without proxies all are the
+   * same.
+   */
   Map<String, Integer> servicePorts(String node) {
     Map<String, Integer> byPeer = new HashMap<>(servicePorts.getOrDefault(node, Map.of()));
     byPeer.remove(node);

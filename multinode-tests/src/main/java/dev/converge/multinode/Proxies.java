@@ -21,7 +21,10 @@ final class Proxies implements AutoCloseable {
     this.present = present;
   }
 
-  /** Before each port for peers one for all of them, before a node's service one for each. */
+  /**
+   * Starts one shared proxy in front of each peer port, and one per peer in front of each node's
+   * service.
+   */
   static Proxies start(Places places) {
     Proxies started = new Proxies(places.hasProxies());
     if (places.hasProxies()) {

@@ -45,7 +45,7 @@ final class SharedClasses {
   }
 
   /**
-   * For groups whose output is in the common folder; others, and changed class paths, do without.
+   * Enables class sharing for groups that use the common output folder and an unchanged class path.
    */
   static SharedClasses of(Layout layout) {
     String own =
@@ -85,7 +85,7 @@ final class SharedClasses {
     return classPath;
   }
 
-  /** What a child's JVM is told. */
+  /** Returns the flags for a child's JVM. */
   List<String> flags() {
     if (archive == null) {
       return List.of();
@@ -97,7 +97,7 @@ final class SharedClasses {
         "-Xlog:cds+dynamic=off");
   }
 
-  /** What is to be run in a node that has been at work, for an archive; empty if none is wanted. */
+  /** Returns the task that dumps an archive from a warmed-up node; empty if none is wanted. */
   Optional<NodeTask> archiving() {
     Path wanted = archive;
     if (wanted == null || Files.exists(wanted)) {
@@ -122,7 +122,7 @@ final class SharedClasses {
     }
   }
 
-  /** What older states of the code have left. */
+  /** Deletes files left by older builds. */
   private static void deleteOld(Path folder, String suffix, int kept) throws IOException {
     List<Path> files;
     try (Stream<Path> all = Files.list(folder)) {

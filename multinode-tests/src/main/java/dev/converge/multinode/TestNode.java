@@ -4,8 +4,8 @@ import java.util.Optional;
 import org.apache.pekko.actor.ActorSystem;
 
 /**
- * What runs in a node's JVM. {@link PekkoNode}, an actor system, is enough for tests of actors;
- * implement this to test a whole program. Needs a constructor without parameters.
+ * The program that runs in a node's JVM. {@link PekkoNode}, an actor system, is enough for tests of
+ * actors; implement this to test a whole program. Needs a constructor without parameters.
  */
 public interface TestNode {
   /**
@@ -17,16 +17,16 @@ public interface TestNode {
   void start(NodeContext context) throws Exception;
 
   /**
-   * An actor system with remoting over Artery TCP, {@code test-mode = on}, and the settings of
-   * {@link NodeContext#pekkoConfig}: the conductor cuts its links. Empty if there is none, or not
-   * one for the whole life of the node: then {@link #cut} cuts, and barriers go through another
+   * Returns an actor system with remoting over Artery TCP, {@code test-mode = on}, and the settings
+   * of {@link NodeContext#pekkoConfig}: the conductor cuts its links. Empty if there is none, or
+   * not one for the whole life of the node: then {@link #cut} cuts, and barriers go through another
    * system.
    */
   Optional<ActorSystem> system();
 
   /**
-   * Whether {@link #system} is always empty. Then the other system is made while this one starts,
-   * on another core.
+   * Returns whether {@link #system} is always empty. Then the other system is made while this one
+   * starts, on another core.
    */
   default boolean isWithoutSystem() {
     return false;

@@ -21,7 +21,7 @@ final class ChildContext implements NodeContext {
   private final AtBarrier atBarrier;
   private final AtomicInteger barriers = new AtomicInteger();
 
-  /** Told before the task waits at a barrier. */
+  /** A callback invoked before the task waits at a barrier. */
   interface AtBarrier {
     void at(int ordinal, String name);
   }
@@ -161,7 +161,9 @@ final class ChildContext implements NodeContext {
     enter(name);
   }
 
-  /** SUBTLE: the conductor's client drops a request that comes while one is open. */
+  /**
+   * Enters barriers one at a time: the conductor's client drops a request while another is open.
+   */
   void enter(String barrier) {
     synchronized (shared.oneAtATime) {
       TestConductor.get(system())

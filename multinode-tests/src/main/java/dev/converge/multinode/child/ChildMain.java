@@ -119,7 +119,7 @@ public final class ChildMain {
     return new FromChild.Answer(id, null, thrown.toString(), bytes);
   }
 
-  /** The tasks come last: whoever looks at the end of the log sees where they stand. */
+  /** Dumps all threads, with the tasks last so that the end of the log shows where they are. */
   private static void dump() {
     System.err.println("What all threads are doing:");
     List<Map.Entry<Thread, StackTraceElement[]>> threads =

@@ -22,7 +22,7 @@ import org.apache.pekko.remote.testconductor.TestConductor;
 import org.apache.pekko.remote.testconductor.TestConductorExt;
 import scala.jdk.javaapi.FutureConverters;
 
-/** What runs in a child, connected to the test conductor. Thread-safe. */
+/** The node in a child JVM, connected to the test conductor. Thread-safe. */
 final class ChildNode {
   private static final int CONNECT_SECONDS = 60;
 
@@ -83,7 +83,7 @@ final class ChildNode {
     return system;
   }
 
-  /** An actor system for nothing but the connection to the conductor. */
+  /** Returns an actor system for nothing but the connection to the conductor. */
   private static ActorSystem link(ChildSettings settings) {
     ClassLoader loader = ChildNode.class.getClassLoader();
     Config config =

@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 final class DelayedPipe {
   private static final int CHUNK = 64 * 1024;
 
-  /** As much as is on the line at a time; then the sender has to wait, as TCP has it. */
+  /** The most chunks in transit; beyond that the sender blocks, as with TCP. */
   private static final int CHUNKS = 1_024;
 
   private static final Chunk END = new Chunk(new byte[0], 0);
@@ -98,7 +98,7 @@ final class DelayedPipe {
     }
   }
 
-  /** In small steps: a delay that is taken away is so for what is on the line, too. */
+  /** Waits in small steps, so that removing a delay also releases chunks in transit. */
   private void awaitTime(Chunk chunk) {
     for (long left = left(chunk); left > 0; left = left(chunk)) {
       LockSupport.parkNanos(Math.min(left, LOOK_NANOS));

@@ -57,7 +57,7 @@ public final class LinkProxy implements AutoCloseable {
     }
   }
 
-  /** To be called after a way has become whole again. */
+  /** Closes broken connections; call it after a direction has been healed. */
   public void closeBroken() {
     pipes.forEach(DelayedPipe::closeIfBroken);
   }

@@ -3,23 +3,20 @@ package dev.converge.multinode.proxy;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What becomes of bytes that go from one to another, on any connection. Thread-safe. */
+/** The delay and loss applied to all connections from one node to another. Thread-safe. */
 public final class Way {
   private final AtomicLong delayNanos = new AtomicLong();
   private volatile boolean lost;
 
-  /** A way on which all passes at once. */
+  /** Creates a direction without delay or loss. */
   public Way() {}
 
-  /**
-   * From now on each byte comes as long after it was sent as this says, as on a long line. How much
-   * passes is not limited.
-   */
+  /** Delays each byte from now on, without limiting bandwidth. */
   public void delay(Duration delay) {
     delayNanos.set(delay.toNanos());
   }
 
-  /** Whether what is sent from now on is lost. */
+  /** Sets whether bytes sent from now on are dropped. */
   public void lose(boolean loses) {
     lost = loses;
   }

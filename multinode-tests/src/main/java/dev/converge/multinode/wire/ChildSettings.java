@@ -31,7 +31,7 @@ public record ChildSettings(
     implements Serializable {
 
   /**
-   * Where a node is, on the loopback interface.
+   * A node's addresses on the loopback interface.
    *
    * @param remote the port that others connect to
    * @param bind the port that it listens on: another one if a proxy is between

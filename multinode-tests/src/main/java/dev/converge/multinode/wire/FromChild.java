@@ -3,9 +3,9 @@ package dev.converge.multinode.wire;
 import java.io.Serializable;
 import org.jspecify.annotations.Nullable;
 
-/** What a child tells. */
+/** A message from a child JVM. */
 public sealed interface FromChild extends Serializable {
-  /** It runs, and is connected to the conductor. */
+  /** The child is running and connected to the conductor. */
   record Started() implements FromChild {}
 
   /**

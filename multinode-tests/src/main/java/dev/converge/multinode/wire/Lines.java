@@ -37,7 +37,7 @@ public final class Lines {
   }
 
   /**
-   * The message in a line.
+   * Returns the message in a line.
    *
    * @return empty if the line is something else
    */
@@ -65,7 +65,7 @@ public final class Lines {
   }
 
   /**
-   * The opposite of {@link #bytes}.
+   * Inverts {@link #bytes}.
    *
    * @throws IllegalArgumentException if one of its classes is not here
    */

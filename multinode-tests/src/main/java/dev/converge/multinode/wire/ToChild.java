@@ -2,7 +2,7 @@ package dev.converge.multinode.wire;
 
 import java.io.Serializable;
 
-/** What a child is told. */
+/** A message to a child JVM. */
 public sealed interface ToChild extends Serializable {
   /**
    * Run something and answer with {@link FromChild.Answer}.

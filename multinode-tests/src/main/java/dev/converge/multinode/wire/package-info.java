@@ -1,4 +1,4 @@
-/** What the test's JVM and a node's JVM say to each other, over the node's standard streams. */
+/** Messages between the test's JVM and a node's JVM, sent over the node's standard streams. */
 @NullMarked
 package dev.converge.multinode.wire;
 
