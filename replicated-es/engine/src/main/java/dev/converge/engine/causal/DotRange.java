@@ -21,7 +21,7 @@ public record DotRange(ReplicaId replica, long first, long last) {
     }
   }
 
-  /** {@code node-1:3..7}. */
+  /** Formats as {@code node-1:3..7}. */
   @Override
   public String toString() {
     return replica + ":" + first + ".." + last;

@@ -5,7 +5,7 @@ import dev.converge.engine.event.ReplicatedEvent;
 import java.util.List;
 
 /**
- * What became of an event offered to a {@link CausalBuffer}.
+ * The result of offering an event to a {@link CausalBuffer}.
  *
  * @param <E> the type of payloads
  */

@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * What a resolver sees when it judges an event. Valid only during the call to {@link
+ * A resolver's view of the event that it judges. Valid only during the call to {@link
  * ConflictResolver#decide}; what its methods return may be kept.
  *
  * @param <S> the type of states
@@ -13,49 +13,49 @@ import java.util.List;
  */
 public interface Conflict<S, E> {
   /**
-   * The state before the event: everything earlier in the total order, as it was decided.
+   * Returns the state before the event: everything earlier in the total order, as it was decided.
    *
    * @throws IllegalStateException if the resolver promised not to look: {@link
    *     ConflictResolver#readsState}
    */
   S state();
 
-  /** The event to judge. It is later in the total order than every rival. */
+  /** Returns the event to judge. It is later in the total order than every rival. */
   ReplicatedEvent<E> event();
 
   /**
-   * The earlier, concurrent events that share a conflict key with it. Never empty. Looked up when
-   * asked for.
+   * Returns the earlier, concurrent events that share a conflict key with it. Never empty. Looked
+   * up when asked for.
    */
   Rivals<E> among();
 
   /**
-   * Of the rivals, those that share one of {@code keys} with the event. Looked up when asked for.
+   * Returns the rivals that share one of {@code keys} with the event. Looked up when asked for.
    *
    * @param keys those that are no conflict keys of the event are passed over
    */
   Rivals<E> among(Collection<String> keys);
 
   /**
-   * The earlier, concurrent events that share a conflict key with it, in dot order: by replica,
-   * then sequence number. Never empty. Unmodifiable. Each call costs O(rivals): where there may be
-   * many, {@link #among} tells what is wanted for less.
+   * Returns the earlier, concurrent events that share a conflict key with it, in dot order: by
+   * replica, then sequence number. Never empty. Unmodifiable. Each call costs O(rivals): where
+   * there may be many, {@link #among} offers cheaper queries.
    */
   default List<Rival<E>> rivals() {
     return among().list();
   }
 
   /**
-   * Of the rivals, the first in the total order: the one that was there before all others. Costs
-   * O(keys · replicas · log n), however many rivals there are.
+   * Returns the first rival in the total order. Costs O(keys · replicas · log n), however many
+   * rivals there are.
    */
   default Rival<E> earliestRival() {
     return among().earliest().orElseThrow();
   }
 
   /**
-   * Of the rivals, the last in the total order: the one whose effect this event meets. Costs O(keys
-   * · replicas · log n), however many rivals there are.
+   * Returns the last rival in the total order, whose effect this event meets. Costs O(keys ·
+   * replicas · log n), however many rivals there are.
    */
   default Rival<E> latestRival() {
     return among().latest().orElseThrow();

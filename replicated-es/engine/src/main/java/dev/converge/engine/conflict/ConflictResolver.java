@@ -17,43 +17,44 @@ import java.util.Set;
  */
 public interface ConflictResolver<S, E> {
   /**
-   * The names of what the event touches; events conflict only if they share one. Usually few: the
-   * field, the item, the seat. Empty: never in conflict.
+   * Returns the names of what the event touches; events conflict only if they share one. Usually
+   * few: the field, the item, the seat. Empty: never in conflict.
    */
   Set<String> conflictKeys(E event);
 
-  /** What becomes of the event. */
+  /** Decides the outcome of the event. */
   Decision<E> decide(Conflict<S, E> conflict);
 
   /**
-   * Whether events that were discarded still count as rivals of later ones; no, unless overridden.
-   * Events discarded because their origin id had come before never do.
+   * Returns whether events that were discarded still count as rivals of later ones; no, unless
+   * overridden. Events discarded because their origin id had come before never do.
    */
   default boolean seesDiscarded() {
     return false;
   }
 
   /**
-   * What sorts of event it is, as far as that matters: "delete", "create". A resolver can ask for
-   * the rivals of a kind without a look at the others: {@link Rivals#ofKind}. Usually none or one.
+   * Returns the kinds of the event, such as "delete" or "create"; usually none or one. {@link
+   * Rivals#ofKind} selects the rivals of one kind without visiting the others.
    */
   default Set<String> kinds(E event) {
     return Set.of();
   }
 
   /**
-   * Whether {@link #decide} looks at {@link Conflict#state}. A resolver that does not is asked
-   * again only when the rivals of an event have changed, not whenever the state before it has; a
-   * look all the same throws.
+   * Returns whether {@link #decide} looks at {@link Conflict#state}. A resolver that does not is
+   * asked again only when the rivals of an event have changed, not whenever the state before it
+   * has; if it reads the state anyway, the read throws.
    */
   default boolean readsState() {
     return true;
   }
 
   /**
-   * If the event is a person's decision on a conflict that was escalated: which, and the sides that
-   * the person saw. Such an event is not handed to {@link #decide}: the fold applies or discards it
-   * by the rules of {@link Escalation}, and the handler gives it the effect that the person chose.
+   * Returns the conflict and the sides that the person saw, if the event is a human decision on an
+   * escalated conflict. Such an event is not handed to {@link #decide}: the fold applies or
+   * discards it by the rules of {@link Escalation}, and the handler gives it the effect that the
+   * person chose.
    */
   default Optional<Resolution> resolution(E event) {
     return Optional.empty();

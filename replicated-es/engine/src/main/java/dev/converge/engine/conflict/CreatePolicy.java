@@ -1,6 +1,6 @@
 package dev.converge.engine.conflict;
 
-/** What becomes of two creations of one thing that do not know of each other. */
+/** The policy for two concurrent creations of the same thing. */
 public enum CreatePolicy {
   /** Both take effect, the later one on top of the earlier: the handler adds to what is there. */
   MERGE,

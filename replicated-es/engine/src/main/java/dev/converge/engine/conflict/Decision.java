@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of one event in the fold. Compared by value: equal decisions let a re-fold stop
+ * The outcome of one event in the fold. Compared by value: equal decisions let a re-fold stop
  * early, so a payload in {@link Replace} should have {@code equals}.
  *
  * @param <E> the type of payloads
@@ -27,7 +27,7 @@ public sealed interface Decision<E> {
     return new Discard<>(reason);
   }
 
-  /** {@code event} takes effect in its place, for {@code reason}. */
+  /** Returns a decision to apply {@code event} instead, for {@code reason}. */
   static <E> Decision<E> replace(E event, String reason) {
     return new Replace<>(event, reason);
   }
@@ -42,11 +42,11 @@ public sealed interface Decision<E> {
     return new Escalate<>(reason, false);
   }
 
-  /** Why, in words that a person understands; only {@link Apply} may have none. */
+  /** Returns the human-readable reason; only {@link Apply} may have none. */
   Optional<String> why();
 
   /**
-   * What the handler is given: {@code event}, its replacement, or nothing.
+   * Returns the handler's input: {@code event}, its replacement, or nothing.
    *
    * @param event the payload that was judged
    */
@@ -77,7 +77,6 @@ public sealed interface Decision<E> {
    * @param <E> the type of payloads
    */
   record Discard<E>(String reason) implements Decision<E> {
-    /** Checks the reason. */
     public Discard {
       requireReason(reason);
     }
@@ -102,7 +101,6 @@ public sealed interface Decision<E> {
    * @param <E> the type of payloads
    */
   record Replace<E>(E event, String reason) implements Decision<E> {
-    /** Checks the parts. */
     public Replace {
       Objects.requireNonNull(event, "event");
       requireReason(reason);
@@ -127,7 +125,6 @@ public sealed interface Decision<E> {
    * @param <E> the type of payloads
    */
   record Escalate<E>(String reason, boolean applied) implements Decision<E> {
-    /** Checks the reason. */
     public Escalate {
       requireReason(reason);
     }

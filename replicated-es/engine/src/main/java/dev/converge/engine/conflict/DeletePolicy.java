@@ -1,6 +1,6 @@
 package dev.converge.engine.conflict;
 
-/** What becomes of a deletion and an update that do not know of each other. */
+/** The policy for a deletion that is concurrent with an update. */
 public enum DeletePolicy {
   /**
    * The deletion stands. The update is discarded, or, if it comes before the deletion, deleted with

@@ -45,7 +45,7 @@ public record Escalation(
   public record Standing(ReplicatedEvent<?> event, Resolution resolution) {}
 
   /**
-   * What has become of a conflict.
+   * Computes a conflict's status from its sides and the decisions on it.
    *
    * @param rivals of the escalated event
    * @param decisions that stand, in the total order
@@ -59,7 +59,7 @@ public record Escalation(
         .with(decisions);
   }
 
-  /** After further decisions that stand, in the total order. */
+  /** Applies further standing decisions, in the total order. */
   public Escalation with(List<Standing> decisions) {
     if (decisions.isEmpty()) {
       return this;
@@ -80,13 +80,13 @@ public record Escalation(
         Collections.unmodifiableList(by));
   }
 
-  /** Whether a side still waits for a person. */
+  /** Returns whether a side still waits for a person. */
   public boolean isOpen() {
     return !open.isEmpty();
   }
 
   /**
-   * What becomes of an event that is a person's decision.
+   * Judges an event that is a human decision.
    *
    * @param resolution what the event says
    * @param conflict the conflict that it names, after all events earlier in the total order; null

@@ -5,7 +5,10 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Of concurrent writes to one thing, the first stands; see {@link Resolvers#firstWriterWins}. */
+/**
+ * A resolver that keeps the first of concurrent writes to one key; see {@link
+ * Resolvers#firstWriterWins}.
+ */
 final class FirstWriterWins<S, E> implements ConflictResolver<S, E> {
   private record Said<E>(Dot winner, String key, Decision<E> decision) {}
 

@@ -15,7 +15,10 @@ final class InTurn<S, E> implements ConflictResolver<S, E> {
     resolvers.forEach(resolver -> parts.add(new Part<>(parts.size(), resolver)));
   }
 
-  /** Whether discarded events count is asked for all together, so all must say the same. */
+  /**
+   * Checks that all resolvers agree on whether discarded events count, since one answer serves them
+   * all.
+   */
   static <S, E> void requireAlike(List<ConflictResolver<S, E>> resolvers) {
     if (resolvers.stream().map(ConflictResolver::seesDiscarded).distinct().count() != 1) {
       throw new IllegalArgumentException(

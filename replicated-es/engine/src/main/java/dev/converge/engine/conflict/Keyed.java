@@ -24,7 +24,7 @@ final class Keyed<S, E> implements ConflictResolver<S, E> {
     this.readsState = readsState;
   }
 
-  /** A resolver that looks at the rivals, not at the state. */
+  /** Returns a resolver that looks at the rivals, not at the state. */
   static <S, E> ConflictResolver<S, E> of(
       String name,
       Function<? super E, Set<String>> keys,
@@ -33,7 +33,7 @@ final class Keyed<S, E> implements ConflictResolver<S, E> {
     return new Keyed<>(name, keys, kinds, judge, false);
   }
 
-  /** A resolver that may look at the state. */
+  /** Returns a resolver that may look at the state. */
   static <S, E> ConflictResolver<S, E> readingState(
       String name,
       Function<? super E, Set<String>> keys,

@@ -10,12 +10,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What somebody meant to do to a list whose entries have ids. Immutable if the entries are.
+ * An intended edit to a list whose entries have ids. Immutable if the entries are.
  *
  * @param <T> the type of entries
  */
 public sealed interface ListEdit<T> {
-  /** The entry's id. */
+  /** Returns the entry's id. */
   String id();
 
   /**
@@ -38,8 +38,8 @@ public sealed interface ListEdit<T> {
   record Remove<T>(String id) implements ListEdit<T> {}
 
   /**
-   * What turned one list into another: new and changed entries are put, missing ones removed. A
-   * change of the order alone is no edit. Costs O(n).
+   * Computes the edits that turn one list into another: new and changed entries are put, missing
+   * ones removed. A change of the order alone is no edit. Costs O(n).
    *
    * @param id the id of an entry, unique in each list
    * @throws IllegalArgumentException if two entries of one list have one id
@@ -77,8 +77,8 @@ public sealed interface ListEdit<T> {
   }
 
   /**
-   * The list after these edits, one after the other; the list given is not changed. Costs O(n ·
-   * edits).
+   * Returns the list after these edits, one after the other; the list given is not changed. Costs
+   * O(n · edits).
    *
    * @param id the id of an entry
    */

@@ -25,7 +25,7 @@ record Part<S, E>(String prefix, ConflictResolver<S, E> resolver) {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** What the resolver decides, or nothing if the event has no rival as far as it can see. */
+  /** Returns the resolver's decision; empty if the event has no rival under the resolver's keys. */
   Optional<Decision<E>> decide(Conflict<S, E> conflict) {
     Set<String> keys = resolver.conflictKeys(conflict.event().payload());
     return keys.isEmpty() || conflict.among(keys).isEmpty()

@@ -28,7 +28,7 @@ public final class PerType<S, E> {
 
   PerType() {}
 
-  /** {@code resolver} judges events of {@code type} that no type given before fits. */
+  /** Assigns {@code resolver} to events of {@code type} that match no type given before. */
   public PerType<S, E> on(Class<? extends E> type, ConflictResolver<S, E> resolver) {
     types.add(type);
     resolvers.add(resolver);
@@ -36,7 +36,7 @@ public final class PerType<S, E> {
   }
 
   /**
-   * The whole, in which {@code resolver} judges all other events.
+   * Builds the combined resolver, in which {@code resolver} judges all other events.
    *
    * @throws IllegalArgumentException if the resolvers do not agree about {@link
    *     ConflictResolver#seesDiscarded}

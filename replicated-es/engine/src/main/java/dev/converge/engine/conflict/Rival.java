@@ -16,12 +16,12 @@ import java.util.SortedSet;
 public record Rival<E>(
     ReplicatedEvent<E> event, Decision<E> decision, SortedSet<String> sharedKeys) {
 
-  /** The rival's name. */
+  /** Returns the rival's dot. */
   public Dot dot() {
     return event.dot();
   }
 
-  /** What of the rival took effect: its payload, its replacement, or nothing. */
+  /** Returns the rival's effect: its payload, its replacement, or nothing. */
   public Optional<E> effect() {
     return decision.effectOf(event.payload());
   }

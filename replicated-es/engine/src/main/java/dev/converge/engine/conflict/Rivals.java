@@ -15,25 +15,25 @@ import java.util.SortedSet;
  */
 public interface Rivals<E> {
   /**
-   * Those that are of {@code kind}. A choice has one kind at most: a second call replaces the
-   * first.
+   * Selects the rivals of {@code kind}. A selection has at most one kind: a second call replaces
+   * the first.
    *
    * @see ConflictResolver#kinds
    */
   Rivals<E> ofKind(String kind);
 
-  /** Whether there is none. Costs O(keys · replicas · log n). */
+  /** Returns whether there are no rivals. Costs O(keys · replicas · log n). */
   boolean isEmpty();
 
-  /** The first in the total order. Costs O(keys · replicas · log n). */
+  /** Returns the first rival in the total order. Costs O(keys · replicas · log n). */
   Optional<Rival<E>> earliest();
 
-  /** The last in the total order. Costs O(keys · replicas · log n). */
+  /** Returns the last rival in the total order. Costs O(keys · replicas · log n). */
   Optional<Rival<E>> latest();
 
-  /** The kinds that occur, sorted. Costs O(kinds · keys · replicas · log n). */
+  /** Returns the kinds that occur, sorted. Costs O(kinds · keys · replicas · log n). */
   SortedSet<String> kinds();
 
-  /** All, in dot order. Unmodifiable. Each call costs O(rivals). */
+  /** Returns all rivals in dot order. Unmodifiable. Each call costs O(rivals). */
   List<Rival<E>> list();
 }

@@ -45,7 +45,7 @@ public final class ContentHash {
   }
 
   /**
-   * The hash of an event without fields. Costs O(replicas + cloud + payload).
+   * Returns the hash of an event without fields. Costs O(replicas + cloud + payload).
    *
    * @param payload the payload as it is stored and sent
    */
@@ -60,7 +60,7 @@ public final class ContentHash {
   }
 
   /**
-   * The hash of an event with these parts. Costs O(replicas + cloud + fields + payload).
+   * Returns the hash of an event with these parts. Costs O(replicas + cloud + fields + payload).
    *
    * @param payload the payload as it is stored and sent
    */
@@ -95,7 +95,7 @@ public final class ContentHash {
   }
 
   /**
-   * A hash that was computed before.
+   * Wraps a previously computed hash.
    *
    * @throws IllegalArgumentException if it is not 32 bytes long
    */
@@ -116,12 +116,12 @@ public final class ContentHash {
     return ofBytes(HexFormat.of().parseHex(hex));
   }
 
-  /** The 32 bytes, in an array of the caller's own. */
+  /** Returns a copy of the 32 bytes. */
   public byte[] bytes() {
     return bytes.clone();
   }
 
-  /** 64 lower-case hexadecimal digits. */
+  /** Returns 64 lower-case hexadecimal digits. */
   public String hex() {
     return HexFormat.of().formatHex(bytes);
   }
@@ -136,13 +136,13 @@ public final class ContentHash {
     return bytes[0] << 24 | (bytes[1] & 0xFF) << 16 | (bytes[2] & 0xFF) << 8 | (bytes[3] & 0xFF);
   }
 
-  /** The first 12 digits, enough to tell hashes apart in a log. */
+  /** Returns the first 12 digits, enough to tell hashes apart in a log. */
   @Override
   public String toString() {
     return hex().substring(0, 12);
   }
 
-  /** A copy of one that is never fed: looking it up by its name takes longer than the hash. */
+  /** Clones an unused digest, since looking one up by name takes longer than hashing. */
   static MessageDigest sha256() {
     try {
       return (MessageDigest) SHA_256.clone();

@@ -11,9 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an event says beside the parts that every event has: values by number. Who does not know a
- * number keeps its value byte for byte, and the event's hash covers it, so a later version can add
- * one.
+ * Optional fields of an event, keyed by number. A reader preserves unknown fields byte for byte,
+ * and the event's hash covers them, so a later version can add one.
  *
  * <table>
  * <caption>The numbers</caption>
@@ -43,7 +42,7 @@ public final class EventFields {
   }
 
   /**
-   * The fields that this version writes.
+   * Returns the fields that this version writes.
    *
    * @param rules the newest that the author knows, 1 to 255
    * @param commandHash what {@link #hashOf} gave for the command, if it is to be known again
@@ -80,7 +79,7 @@ public final class EventFields {
   }
 
   /**
-   * With who asked for the event.
+   * Returns a copy with the name of the caller who requested the event.
    *
    * @param name 1 to {@value #MAX_AUTHOR} bytes of UTF-8
    * @throws IllegalArgumentException if it is longer, or none
@@ -91,7 +90,7 @@ public final class EventFields {
     return new EventFields(more);
   }
 
-  /** The name, if an event can bear it; errors as {@link #by}. */
+  /** Validates and returns an author name; throws like {@link #by}. */
   public static String checkAuthor(String name) {
     int length = name.getBytes(StandardCharsets.UTF_8).length;
     if (length == 0 || length > MAX_AUTHOR) {
@@ -111,36 +110,39 @@ public final class EventFields {
     return value == null || value.length == length;
   }
 
-  /** The first 8 bytes of the SHA-256 of a command, as a number. */
+  /** Returns the first 8 bytes of the SHA-256 of a command, as a number. */
   public static long hashOf(byte[] command) {
     MessageDigest digest = ContentHash.sha256();
     return ByteBuffer.wrap(digest.digest(command)).getLong();
   }
 
-  /** The number of the newest rules of the fold that the event's author knew; 0 if it has none. */
+  /**
+   * Returns the number of the newest rules of the fold that the event's author knew; 0 if it has
+   * none.
+   */
   public int rules() {
     byte[] value = values.get(RULES);
     return value == null ? 0 : Byte.toUnsignedInt(value[0]);
   }
 
-  /** A short hash of the command that the event came of, or null. */
+  /** Returns a short hash of the command that produced the event, or null. */
   public @Nullable Long commandHash() {
     byte[] value = values.get(COMMAND);
     return value == null ? null : ByteBuffer.wrap(value).getLong();
   }
 
-  /** The name of who asked for the event, as it was known then; null if it was not. */
+  /** Returns the name that the event's requester had at the time; null if unknown. */
   public @Nullable String author() {
     byte[] value = values.get(AUTHOR);
     return value == null ? null : new String(value, StandardCharsets.UTF_8);
   }
 
-  /** Whether there is none. */
+  /** Returns whether there are no fields. */
   public boolean isEmpty() {
     return values.isEmpty();
   }
 
-  /** The values by number, unmodifiable. Nobody writes into the arrays. */
+  /** Returns the values by number, unmodifiable. The arrays must not be modified. */
   public SortedMap<Integer, byte[]> values() {
     return Collections.unmodifiableSortedMap(values);
   }

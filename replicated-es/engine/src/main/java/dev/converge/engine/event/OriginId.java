@@ -30,10 +30,10 @@ public record OriginId(String value) {
   /** The longest name of a request, in characters. */
   public static final int MAX_LENGTH = 256;
 
-  /** Before the event's number, and before its execution. */
+  /** The separator before the event's number and before its execution. */
   private static final char MARK = '\u001f';
 
-  /** What names begin with that their authors have numbered. */
+  /** The prefix of request names that their authors have numbered. */
   private static final char NUMBERED = '~';
 
   private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,17}");
@@ -42,7 +42,7 @@ public record OriginId(String value) {
   private static final Pattern MARKS = Pattern.compile("[1-9][0-9]{0,8}(\u001f[!-~]{1,128})?");
 
   /**
-   * Checks the value.
+   * Validates the id.
    *
    * @throws IllegalArgumentException if the name is empty, too long, or not well-formed Unicode, or
    *     what is behind a U+001F is no mark
@@ -67,7 +67,7 @@ public record OriginId(String value) {
   }
 
   /**
-   * The id of one of the events that this request leads to, if it leads to several.
+   * Returns the id of one of the events that this request leads to, if it leads to several.
    *
    * @param number of the event, from 1
    * @param first the dot of the first of them: the name of the execution
@@ -78,7 +78,8 @@ public record OriginId(String value) {
   }
 
   /**
-   * The id of an event that this leads to: this itself if there is one event, else a {@link #part}.
+   * Returns the id of one of this request's events: this id if there is only one, else a {@link
+   * #part}.
    *
    * @param number of the event, from 1
    * @param of how many there are
@@ -88,20 +89,20 @@ public record OriginId(String value) {
     return of == 1 ? this : part(number, first);
   }
 
-  /** Whether this is one of several events of its request. */
+  /** Returns whether this is one of several events of its request. */
   public boolean isPart() {
     return value.indexOf(MARK) >= 0;
   }
 
-  /** The request's own name. */
+  /** Returns the request's own name. */
   public OriginId request() {
     int mark = value.indexOf(MARK);
     return mark < 0 ? this : new OriginId(value.substring(0, mark));
   }
 
   /**
-   * Who has numbered this request: all that stands before the number in a name of the form {@code
-   * ~author.number}; null if it has another form.
+   * Returns everything before the number in a name of the form {@code ~author.number}; null for any
+   * other form.
    */
   public @Nullable String author() {
     int dot = value.charAt(0) == NUMBERED ? value.lastIndexOf('.') : -1;
@@ -111,7 +112,7 @@ public record OriginId(String value) {
   }
 
   /**
-   * The number that its {@link #author} gave to the request.
+   * Returns the number that its {@link #author} gave to the request.
    *
    * @throws IllegalStateException if it has none
    */
@@ -122,7 +123,7 @@ public record OriginId(String value) {
     return Long.parseLong(value.substring(value.lastIndexOf('.') + 1));
   }
 
-  /** The event's number among those of its request, from 1. */
+  /** Returns the event's number among those of its request, from 1. */
   public int number() {
     int mark = value.indexOf(MARK);
     if (mark < 0) {
@@ -132,14 +133,14 @@ public record OriginId(String value) {
     return Integer.parseInt(value.substring(mark + 1, end < 0 ? value.length() : end));
   }
 
-  /** What all events of one execution have in common; empty if it has one event. */
+  /** Returns the marker shared by all events of one execution; empty if it has only one event. */
   public String execution() {
     int number = value.indexOf(MARK);
     int mark = number < 0 ? -1 : value.indexOf(MARK, number + 1);
     return mark < 0 ? "" : value.substring(mark + 1);
   }
 
-  /** The name, with the mark in words. */
+  /** Returns the name, with the mark in words. */
   @Override
   public String toString() {
     if (!isPart()) {

@@ -65,7 +65,7 @@ public record ReplicatedEvent<E>(
     }
   }
 
-  /** An event without fields. */
+  /** Creates an event without fields. */
   public ReplicatedEvent(
       Dot dot,
       HybridTimestamp time,
@@ -77,7 +77,7 @@ public record ReplicatedEvent<E>(
     this(dot, time, context, schemaVersion, originId, EventFields.NONE, hash, payload);
   }
 
-  /** An event without fields, with the hash that belongs to it. */
+  /** Creates an event without fields and computes its hash. */
   public static <E> ReplicatedEvent<E> of(
       Dot dot,
       HybridTimestamp time,
@@ -90,7 +90,7 @@ public record ReplicatedEvent<E>(
   }
 
   /**
-   * An event with the hash that belongs to it.
+   * Creates an event and computes its hash.
    *
    * @param payloadBytes the payload as it is stored and sent
    */
@@ -114,29 +114,29 @@ public record ReplicatedEvent<E>(
         payload);
   }
 
-  /** The replica that made the event. */
+  /** Returns the replica that made the event. */
   public ReplicaId replica() {
     return dot.replica();
   }
 
-  /** The name of who asked for it; null if that is not known. */
+  /** Returns the name that the event's requester had at the time; null if unknown. */
   public @Nullable String by() {
     return fields.author();
   }
 
-  /** Whether this event's author had seen {@code other}. */
+  /** Returns whether this event's author had seen {@code other}. */
   public boolean dependsOn(ReplicatedEvent<?> other) {
     return context.contains(other.dot);
   }
 
-  /** Whether neither event's author had seen the other: decided by the contexts alone. */
+  /** Returns whether neither event's author had seen the other: decided by the contexts alone. */
   public boolean concurrentWith(ReplicatedEvent<?> other) {
     return !dot.equals(other.dot) && !dependsOn(other) && !other.dependsOn(this);
   }
 
   /**
-   * Whether the hash belongs to these parts. Whoever receives an event checks this, then decodes
-   * the payload.
+   * Returns whether the hash matches the event's parts. A receiver checks this before decoding the
+   * payload.
    *
    * @param payloadBytes the payload as it came
    */

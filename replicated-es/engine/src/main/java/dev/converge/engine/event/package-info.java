@@ -1,6 +1,6 @@
 /**
- * What replicates: an event in its envelope, unique by its dot, with everything that other replicas
- * need to put it into its place, and a hash that binds the parts together.
+ * The unit of replication: an event in its envelope, identified by its dot, with everything that
+ * other replicas need to order it, and a hash that binds the parts together.
  */
 @NullMarked
 package dev.converge.engine.event;

@@ -41,7 +41,8 @@ final class Bits {
   }
 
   /**
-   * The first that is set from {@code from} to before {@code end}; {@code end} if there is none.
+   * Returns the first set bit from {@code from} to before {@code end}; {@code end} if there is
+   * none.
    */
   int next(int from, int end) {
     if (from >= end) {
@@ -58,7 +59,7 @@ final class Bits {
     return Math.min(end, (word << 6) + Long.numberOfTrailingZeros(bits));
   }
 
-  /** The last that is set from {@code least} up to {@code from}; -1 if there is none. */
+  /** Returns the last set bit from {@code least} up to {@code from}; -1 if there is none. */
   int previous(int from, int least) {
     if (from < least) {
       return -1;

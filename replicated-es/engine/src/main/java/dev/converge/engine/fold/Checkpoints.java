@@ -6,8 +6,9 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which entries keep the state after them. The spacing grows with the distance from the end, so a
- * fold of n events keeps O(log n) states, and going back d events costs at most d + d/4 + 16.
+ * The entries at which the fold keeps an intermediate state. The spacing grows with the distance
+ * from the end, so a fold of n events keeps O(log n) states, and going back d events costs at most
+ * d + d/4 + 16.
  */
 final class Checkpoints<S, E> {
   private static final int LEAST_SPACING = 16;
@@ -17,17 +18,23 @@ final class Checkpoints<S, E> {
 
   private int thinAt = 2 * LEAST_SPACING;
 
-  /** How far apart two checkpoints may be whose second stands so far from the end. */
+  /**
+   * Returns the largest gap allowed before a checkpoint that is {@code fromEnd} entries from the
+   * end.
+   */
   private static int spacing(int fromEnd) {
     return Math.max(LEAST_SPACING, fromEnd / 4);
   }
 
-  /** Whether a fold that passes position {@code at} of {@code size} should leave one there. */
+  /**
+   * Returns whether a fold that passes position {@code at} of {@code size} should leave a
+   * checkpoint there.
+   */
   static boolean isDue(int last, int at, int size) {
     return at - last >= spacing(size - at);
   }
 
-  /** The last one before {@code entry}, or null. */
+  /** Returns the last checkpoint before {@code entry}, or null. */
   @Nullable Entry<S, E> before(Entry<S, E> entry) {
     int i = indexOf(entry);
     return i == 0 ? null : entries.get(i - 1);

@@ -113,7 +113,9 @@ final class ConflictIndex<S, E> {
     return numbers.computeIfAbsent(replica, r -> numbers.size());
   }
 
-  /** The decision on an entry is new: later events of its keys may be judged otherwise. */
+  /**
+   * Records a new decision on an entry; later events with its keys may now be judged differently.
+   */
   void decided(Entry<S, E> entry) {
     for (Touched<S, E> one : entry.touched) {
       if (!one.changed) {
@@ -173,12 +175,12 @@ final class ConflictIndex<S, E> {
     }
   }
 
-  /** How many things are touched by what is here. */
+  /** Returns the number of indexed conflict keys. */
   int size() {
     return byKey.size();
   }
 
-  /** Whether the rivals of an entry may have changed in the fold under way. */
+  /** Returns whether the rivals of an entry may have changed in the fold under way. */
   boolean mayHaveChanged(Entry<S, E> entry) {
     if (!changed.isEmpty()) {
       for (Touched<S, E> one : entry.touched) {
@@ -190,13 +192,13 @@ final class ConflictIndex<S, E> {
     return false;
   }
 
-  /** The fold under way is done. */
+  /** Clears the change marks at the end of a fold. */
   void settled() {
     changed.forEach(one -> one.changed = false);
     changed.clear();
   }
 
-  /** The first entry after {@code place} whose rivals may have changed, or null. */
+  /** Returns the first entry after {@code place} whose rivals may have changed, or null. */
   @Nullable Entry<S, E> nextChanged(Entry<S, E> place) {
     Entry<S, E> next = null;
     for (Touched<S, E> one : changed) {
@@ -210,7 +212,7 @@ final class ConflictIndex<S, E> {
     return next;
   }
 
-  /** The last rival in the total order, or null. O(keys · replicas · log n). */
+  /** Returns the last rival in the total order, or null. O(keys · replicas · log n). */
   @Nullable Entry<S, E> latest(
       Collection<Touched<S, E>> touched, @Nullable String kind, Entry<S, E> entry) {
     Entry<S, E> latest = null;
@@ -225,7 +227,7 @@ final class ConflictIndex<S, E> {
     return latest;
   }
 
-  /** The first rival in the total order, or null. O(keys · replicas · log n). */
+  /** Returns the first rival in the total order, or null. O(keys · replicas · log n). */
   @Nullable Entry<S, E> earliest(
       Collection<Touched<S, E>> touched, @Nullable String kind, Entry<S, E> entry) {
     Entry<S, E> earliest = null;
@@ -244,7 +246,7 @@ final class ConflictIndex<S, E> {
     return any(touched, kind, entry) != null;
   }
 
-  /** Some rival, or null if there is none. O(keys · replicas · log n). */
+  /** Returns any rival, or null if there is none. O(keys · replicas · log n). */
   @Nullable Entry<S, E> any(
       Collection<Touched<S, E>> touched, @Nullable String kind, Entry<S, E> entry) {
     for (Touched<S, E> one : touched) {
@@ -258,7 +260,10 @@ final class ConflictIndex<S, E> {
     return null;
   }
 
-  /** The rivals of an entry, in dot order. O(rivals), with several keys O(rivals · log rivals). */
+  /**
+   * Returns the rivals of an entry, in dot order. O(rivals), with several keys O(rivals · log
+   * rivals).
+   */
   List<Entry<S, E>> rivals(
       Collection<Touched<S, E>> touched, @Nullable String kind, Entry<S, E> entry) {
     List<Entry<S, E>> found = new ArrayList<>();
@@ -277,7 +282,7 @@ final class ConflictIndex<S, E> {
     return found;
   }
 
-  /** The dots of the rivals of an entry, in order. */
+  /** Returns the dots of the rivals of an entry, in order. */
   List<Dot> dots(Entry<S, E> entry) {
     List<Entry<S, E>> rivals = rivals(entry.touched, null, entry);
     List<Dot> dots = new ArrayList<>(rivals.size());
@@ -285,7 +290,7 @@ final class ConflictIndex<S, E> {
     return Collections.unmodifiableList(dots);
   }
 
-  /** The kinds that occur among the rivals. */
+  /** Returns the kinds that occur among the rivals. */
   SortedSet<String> kinds(Collection<Touched<S, E>> touched, Entry<S, E> entry) {
     SortedSet<String> kinds = new TreeSet<>();
     for (Touched<S, E> one : touched) {

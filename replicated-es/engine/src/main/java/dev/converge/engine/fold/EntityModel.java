@@ -3,7 +3,7 @@ package dev.converge.engine.fold;
 import dev.converge.engine.conflict.ConflictResolver;
 
 /**
- * What the events of an entity mean. All methods are pure: no clock, no randomness, no I/O, and
+ * The semantics of an entity's events. All methods are pure: no clock, no randomness, no I/O, and
  * arguments are never changed.
  *
  * <p>{@link #apply} need not commute: events are folded in one total order everywhere. But it must
@@ -14,21 +14,21 @@ import dev.converge.engine.conflict.ConflictResolver;
  * @param <E> the type of payloads: immutable, with {@code equals} by value
  */
 public interface EntityModel<S, E> {
-  /** The state before any event. */
+  /** Returns the state before any event. */
   S emptyState();
 
-  /** The state after {@code event}. */
+  /** Returns the state after {@code event}. */
   S apply(S state, E event, EventContext context);
 
   /** Judges events that are concurrent and touch the same thing. */
   ConflictResolver<S, E> conflicts();
 
   /**
-   * For how many milliseconds a request that counted is remembered, so that it counts once: a later
-   * event with its origin id is a repetition if its time is at most so much later. Measured in the
-   * times of events, so it is the same on all replicas; what memory and snapshots keep of requests
-   * is bounded by it. Must be the same on all replicas, and at least as long as a client may wait
-   * before it repeats a request. 30 days unless overridden.
+   * Returns the deduplication window in milliseconds: an event with the origin id of a counted
+   * request is a duplicate if it is at most this much later. The window is measured in event time,
+   * so all replicas decide alike, and it bounds the requests kept in memory and snapshots. It must
+   * be the same on all replicas, and at least as long as a client may wait before retrying. 30 days
+   * unless overridden.
    */
   default long rememberRequestsMillis() {
     return 30L * 24 * 60 * 60 * 1000;

@@ -29,31 +29,31 @@ final class Entry<S, E> implements Comparable<Entry<S, E>> {
 
   Set<String> kinds = Set.of();
 
-  /** What the keys name, in their order. */
+  /** The index entries of the conflict keys, in the same order. */
   List<ConflictIndex.Touched<S, E>> touched = List.of();
 
-  /** By the index's number of a replica: what the context's vector has of it. */
+  /** The context's vector, indexed by the replica numbers of the conflict index. */
   long[] seen = {};
 
-  /** Whether the index counts this as a rival of later events. */
+  /** True if the index counts this as a rival of later events. */
   boolean counted;
 
-  /** By the index of requests: the event that counts in place of this one, or null. */
+  /** The event that counts in place of this one, or null; set by the request index. */
   @Nullable Dot insteadOf;
 
-  /** What the event says, if it is a person's decision. */
+  /** The resolution as written, if the event is a human decision. */
   @Nullable Resolution said;
 
-  /** The same, with the events that count in place of those that repeat them. */
+  /** The resolution with duplicate events replaced by those that count. */
   @Nullable Resolution resolution;
 
-  /** Whether it is among those to judge, whatever else has changed. */
+  /** True if the entry must be judged, whatever else has changed. */
   boolean toJudge;
 
-  /** Whether the resolver was asked, which may answer otherwise when the state has changed. */
+  /** True if the resolver was asked, which may answer otherwise when the state has changed. */
   boolean asked;
 
-  /** What the resolver looked up for its decision, if that is all that it looked at. */
+  /** The resolver's look-ups for its decision, if it read nothing else. */
   @Nullable Lookup<S, E> lookups;
 
   /** Null until judged for the first time. */
@@ -72,13 +72,13 @@ final class Entry<S, E> implements Comparable<Entry<S, E>> {
     this.hasCloud = !event.context().cloud().isEmpty();
   }
 
-  /** An entry on which was decided before. */
+  /** Creates an entry that is already judged. */
   Entry(Judged<E> judged) {
     this(judged.event());
     decide(judged.decision(), judged.duplicateOf());
   }
 
-  /** The event with all that its author had seen. */
+  /** Returns the event with all that its author had seen. */
   ReplicatedEvent<E> seeing() {
     return seeing;
   }
@@ -116,7 +116,10 @@ final class Entry<S, E> implements Comparable<Entry<S, E>> {
     return changed;
   }
 
-  /** Whether what the event's author had not seen can matter to it: rivals, or a conflict. */
+  /**
+   * Returns whether concurrent events can affect this one: it has conflict keys or decides a
+   * conflict.
+   */
   boolean meetsOthers() {
     return !keys.isEmpty() || resolution != null;
   }
@@ -125,22 +128,22 @@ final class Entry<S, E> implements Comparable<Entry<S, E>> {
     return new Judged<>(event, decision(), duplicateOf);
   }
 
-  /** Whether later events meet this one as a rival. */
+  /** Returns whether later events meet this one as a rival. */
   boolean counts(boolean seesDiscarded) {
     return duplicateOf == null && (seesDiscarded || !(decision instanceof Decision.Discard));
   }
 
-  /** Whether it is a decision of a person that stands. */
+  /** Returns whether this is a human decision that stands. */
   boolean stands() {
     return resolution != null && duplicateOf == null && decision instanceof Decision.Apply;
   }
 
-  /** The last dot of a replica that the context's vector covers. */
+  /** Returns the last dot of a replica that the context's vector covers. */
   long seen(int replica) {
     return replica < seen.length ? seen[replica] : 0;
   }
 
-  /** Whether the event's author had seen {@code other}, beyond the context's vector. */
+  /** Returns whether the event's author had seen {@code other}, beyond the context's vector. */
   boolean isKnownByCloud(Entry<S, E> other) {
     return hasCloud && seeing.context().contains(other.event.dot());
   }

@@ -14,9 +14,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a pure handler may know about the event it applies, beside its payload. The same on every
- * replica that holds the same events. Valid only during the call to {@link EntityModel#apply}; what
- * its methods return may be kept.
+ * The metadata that a pure handler may read about the event it applies. The same on every replica
+ * that holds the same events. Valid only during the call to {@link EntityModel#apply}; what its
+ * methods return may be kept.
  */
 public final class EventContext {
   private final ReplicatedEvent<?> event;
@@ -37,7 +37,7 @@ public final class EventContext {
   }
 
   /**
-   * A context as the fold would give it: for tests of a handler.
+   * Returns a context as the fold would give it: for tests of a handler.
    *
    * @param concurrentWith the answer of {@link #concurrentWith}
    */
@@ -47,45 +47,46 @@ public final class EventContext {
     return new EventContext(event, decision, UnaryOperator.identity(), () -> dots);
   }
 
-  /** The event's unique name within the entity. */
+  /** Returns the event's unique dot within the entity. */
   public Dot dot() {
     return event.dot();
   }
 
-  /** When the event was made, by its replica's clock. */
+  /** Returns the event's creation time, by its replica's clock. */
   public HybridTimestamp time() {
     return event.time();
   }
 
-  /** The replica that made the event. */
+  /** Returns the replica that made the event. */
   public ReplicaId replica() {
     return event.replica();
   }
 
-  /** What the event's author had seen. */
+  /** Returns the events that the author had seen. */
   public CausalContext dependencies() {
     return event.context();
   }
 
-  /** The version of the payload's form. */
+  /** Returns the version of the payload's form. */
   public int schemaVersion() {
     return event.schemaVersion();
   }
 
-  /** The name of the request behind the event, the same for all events of a request. */
+  /** Returns the name of the request behind the event, the same for all events of a request. */
   public Optional<OriginId> originId() {
     return Optional.ofNullable(event.originId()).map(OriginId::request);
   }
 
-  /** What was decided on the event, with its reason. */
+  /** Returns the decision on the event, with its reason. */
   public Decision<?> decision() {
     return decision;
   }
 
   /**
-   * The event that counts for one that the payload names: itself, unless it repeats a request whose
-   * other execution counts, of which the author knew nothing. What the handler keeps in the state
-   * are the names of events that count, so a name in a payload is to be compared by this. O(log n).
+   * Resolves a dot named in the payload to the event that counts: the dot itself, unless it
+   * duplicates a request whose other execution counts and was unknown to the author. The state
+   * holds only dots of events that count, so resolve a payload's dot this way before comparing it.
+   * O(log n).
    *
    * @param named an event that this one's author had seen
    * @throws IllegalStateException if called after {@link EntityModel#apply} has returned
@@ -96,7 +97,7 @@ public final class EventContext {
   }
 
   /**
-   * The earlier, concurrent events that share a conflict key with this one, in dot order.
+   * Returns the earlier, concurrent events that share a conflict key with this one, in dot order.
    * Unmodifiable. Costs O(rivals) at the first call.
    *
    * @throws IllegalStateException if called after {@link EntityModel#apply} has returned

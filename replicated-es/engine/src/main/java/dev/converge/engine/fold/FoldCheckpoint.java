@@ -9,9 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a first part of an entity's events comes to: all that a fold needs of them to go on with the
- * others. Plain data, to be stored. The events that it covers are a prefix of the total order, and
- * of each replica's events.
+ * The folded result of a prefix of an entity's events: everything needed to continue with the rest.
+ * Plain data, to be stored. The events that it covers are a prefix of the total order, and of each
+ * replica's events.
  *
  * <p>It serves every event that comes later in the total order and has seen what is {@link
  * #dropped}. Immutable, if states and payloads are.
@@ -46,7 +46,7 @@ public record FoldCheckpoint<S, E>(
     List<RepeatedEvent> repeated,
     NumberedRequests numbered) {
 
-  /** A checkpoint that has of each request the events that count. */
+  /** Creates a checkpoint that lists the counted events of every request. */
   public FoldCheckpoint(
       S state,
       long size,
@@ -72,7 +72,7 @@ public record FoldCheckpoint<S, E>(
         NumberedRequests.NONE);
   }
 
-  /** A checkpoint in which no event stands for another. */
+  /** Creates a checkpoint in which no event stands for another. */
   public FoldCheckpoint(
       S state,
       long size,
@@ -102,7 +102,7 @@ public record FoldCheckpoint<S, E>(
     repeated = List.copyOf(repeated);
   }
 
-  /** Before any event. */
+  /** Returns the checkpoint before any event. */
   public static <S, E> FoldCheckpoint<S, E> empty(EntityModel<S, E> model) {
     return new FoldCheckpoint<>(
         model.emptyState(),
@@ -117,8 +117,8 @@ public record FoldCheckpoint<S, E>(
   }
 
   /**
-   * Whether a fold that starts from this gives an event that is not covered its right place and
-   * rivals.
+   * Returns whether a fold that starts from this gives an event that is not covered its right place
+   * and rivals.
    *
    * @param floor what every event to come counts as seen
    */
@@ -132,7 +132,7 @@ public record FoldCheckpoint<S, E>(
     return isBefore && sees(context, floor, dropped);
   }
 
-  /** Whether a context, with the floor, has all of {@code dropped}. */
+  /** Returns whether a context, with the floor, has all of {@code dropped}. */
   static boolean sees(CausalContext context, VersionVector floor, VersionVector dropped) {
     return floor.covers(dropped)
         || context.merge(CausalContext.of(floor)).covers(CausalContext.of(dropped));

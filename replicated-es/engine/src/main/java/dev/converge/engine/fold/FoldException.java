@@ -37,7 +37,7 @@ public final class FoldException extends RuntimeException {
   }
 
   /**
-   * It is not a function of its input.
+   * Creates the exception for user code that is not a pure function.
    *
    * @param did what it did
    */
@@ -53,7 +53,7 @@ public final class FoldException extends RuntimeException {
         null);
   }
 
-  /** The event that could not be folded. */
+  /** Returns the event that could not be folded. */
   public Dot dot() {
     return dot;
   }

@@ -3,7 +3,7 @@ package dev.converge.engine.fold;
 import java.util.Objects;
 
 /**
- * How a fold is run.
+ * The options of a fold.
  *
  * @param entity names the entity in error messages: type and id
  * @param checked whether every call of the model's handler and resolver is made twice, to report
@@ -14,12 +14,11 @@ public record FoldOptions(String entity, boolean checked) {
   /** No name, not checked. */
   public static final FoldOptions DEFAULT = new FoldOptions("", false);
 
-  /** Checks the parts. */
   public FoldOptions {
     Objects.requireNonNull(entity, "entity");
   }
 
-  /** With every call checked. */
+  /** Returns a copy that checks every call of user code. */
   public FoldOptions withChecks() {
     return new FoldOptions(entity, true);
   }

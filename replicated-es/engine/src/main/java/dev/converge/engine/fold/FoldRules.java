@@ -4,9 +4,9 @@ import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.ReplicatedEvent;
 
 /**
- * By which rules an event is judged: those of the {@linkplain EventFields#rules number} that it
- * carries, for good. So a replica that replays it, one that started from a checkpoint, and one that
- * does not know newer rules agree.
+ * The versions of the fold's rules. An event is always judged by the {@linkplain EventFields#rules
+ * number} that it carries. So a replica that replays it, one that started from a checkpoint, and
+ * one that does not know newer rules agree.
  *
  * <table>
  * <caption>The rules</caption>
@@ -22,12 +22,12 @@ public final class FoldRules {
 
   private FoldRules() {}
 
-  /** Whether what an event says of repeated ones, or as one, counts. */
+  /** Returns whether the rule that a duplicate stands for its original applies to this event. */
   static boolean seesRepeated(ReplicatedEvent<?> event) {
     return event.fields().rules() >= 1;
   }
 
-  /** Whether the handler is told what counts for those events that this one's payload names. */
+  /** Returns whether dots named in this event's payload are resolved to the events that count. */
   static boolean tellsCounted(ReplicatedEvent<?> event) {
     return event.fields().rules() >= 2;
   }

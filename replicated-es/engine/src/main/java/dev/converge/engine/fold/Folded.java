@@ -24,12 +24,12 @@ public record Folded<E>(
     @Nullable Dot duplicateOf,
     boolean isFinal) {
 
-  /** The event's name. */
+  /** Returns the event's dot. */
   public Dot dot() {
     return event.dot();
   }
 
-  /** What the handler was given: the payload, its replacement, or nothing. */
+  /** Returns the handler's input: the payload, its replacement, or nothing. */
   public Optional<E> effect() {
     return decision.effectOf(event.payload());
   }

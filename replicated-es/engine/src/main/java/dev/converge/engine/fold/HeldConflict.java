@@ -14,20 +14,19 @@ import java.util.List;
  * @param <E> the type of payloads
  */
 public record HeldConflict<E>(Escalation escalation, List<Judged<E>> sides) {
-  /** Copies the sides. */
   public HeldConflict {
     sides = List.copyOf(sides);
   }
 
-  /** After a decision that stands and has left memory too. */
+  /** Applies a standing decision that has also left memory. */
   HeldConflict<E> with(Escalation.Standing decision) {
     Escalation after = escalation.with(List.of(decision));
     return new HeldConflict<>(after, after.isOpen() ? sides : List.of());
   }
 
   /**
-   * Whether nothing to come needs it: it is settled, and every decision to come has seen that, so
-   * it is told the same as if there had never been a conflict.
+   * Returns whether the conflict can be dropped: it is settled and every future decision has seen
+   * that, so such a decision is judged as if the conflict had never existed.
    *
    * @param seen what every event to come has seen
    */
@@ -37,7 +36,7 @@ public record HeldConflict<E>(Escalation escalation, List<Judged<E>> sides) {
         && escalation.decidedBy().stream().allMatch(seen::contains);
   }
 
-  /** The escalated event. */
+  /** Returns the escalated event. */
   Judged<E> escalated() {
     Dot id = escalation.id();
     return sides.stream().filter(side -> side.dot().equals(id)).findFirst().orElseThrow();

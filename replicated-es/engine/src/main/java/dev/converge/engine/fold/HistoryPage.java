@@ -11,12 +11,12 @@ import java.util.List;
  * @param <E> the type of payloads
  */
 public record HistoryPage<E>(List<Folded<E>> events, int from, int total) {
-  /** The position of the first event after this page. */
+  /** Returns the position of the first event after this page. */
   public int next() {
     return from + events.size();
   }
 
-  /** Whether events follow this page. */
+  /** Returns whether events follow this page. */
   public boolean hasMore() {
     return next() < total;
   }

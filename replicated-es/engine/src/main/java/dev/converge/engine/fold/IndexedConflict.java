@@ -23,7 +23,7 @@ final class IndexedConflict<S, E> implements Conflict<S, E> {
   private final Lookup.Notes<S, E> notes;
 
   /**
-   * A conflict.
+   * Creates a conflict.
    *
    * @param state null if the resolver promised not to look
    * @param notes takes down what is looked up

@@ -46,23 +46,23 @@ public final class IndexedFold<S, E> {
   private final Released<S, E> released;
   private final Tail<S, E> tail;
 
-  /** Of the tail, so many from the start are final. */
+  /** The number of final entries at the start of the tail. */
   private int finals;
 
   private HybridTimestamp finalTime = HybridTimestamp.ZERO;
   private final List<Dot> tooLate = new ArrayList<>();
 
-  /** A fold of no events. */
+  /** Creates a fold of no events. */
   public IndexedFold(EntityModel<S, E> model) {
     this(model, FoldOptions.DEFAULT);
   }
 
-  /** A fold of no events. */
+  /** Creates a fold of no events. */
   public IndexedFold(EntityModel<S, E> model, FoldOptions options) {
     this(model, options, FoldCheckpoint.empty(model));
   }
 
-  /** A fold that goes on from a checkpoint. */
+  /** Creates a fold that goes on from a checkpoint. */
   public IndexedFold(EntityModel<S, E> model, FoldOptions options, FoldCheckpoint<S, E> start) {
     this.model = model;
     this.options = options;
@@ -124,10 +124,11 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Whether an event, not held yet, could meet something that was dropped from memory: its place is
-   * before what was released, or its context is ignorant of an event that was dropped. Then it must
-   * not be inserted before a fold {@linkplain #from from an older checkpoint} has taken the place
-   * of this one. Costs O(replicas + cloud), and a call of the resolver for the event's keys.
+   * Returns whether an event, not held yet, could meet something that was dropped from memory: its
+   * place is before what was released, or its context is ignorant of an event that was dropped.
+   * Then it must not be inserted before a fold {@linkplain #from from an older checkpoint} has
+   * taken the place of this one. Costs O(replicas + cloud), and a call of the resolver for the
+   * event's keys.
    *
    * @param floor what every event to come counts as seen
    */
@@ -139,7 +140,10 @@ public final class IndexedFold<S, E> {
         || (!released.isSeenBy(event.context(), floor) && judge.meetsOthers(event));
   }
 
-  /** Whether an own event with this context could meet something that was dropped from memory. */
+  /**
+   * Returns whether an own event with this context could meet something that was dropped from
+   * memory.
+   */
   public boolean needsTail(CausalContext context, VersionVector floor) {
     return !model.commutes() && !released.isSeenBy(context, floor);
   }
@@ -159,8 +163,8 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * As {@link #release(VersionVector, Collection)}, and forgets what was repeated when nobody can
-   * be without it, and which event counts for a numbered request when nobody can repeat it.
+   * Works like {@link #release(VersionVector, Collection)}, and also forgets a duplicate's original
+   * once every context has it, and a numbered request's event once the request cannot be repeated.
    *
    * @param floor what every event to come counts as seen
    */
@@ -190,7 +194,10 @@ public final class IndexedFold<S, E> {
     }
   }
 
-  /** What these contexts and those of chosen events in memory have of {@code wanted}. */
+  /**
+   * Returns the part of {@code wanted} covered by all given contexts and by those of the chosen
+   * entries.
+   */
   private VersionVector seenByAll(
       VersionVector wanted, Collection<CausalContext> others, Predicate<Entry<S, E>> chosen) {
     VersionVector seen = wanted;
@@ -207,7 +214,7 @@ public final class IndexedFold<S, E> {
     return seen;
   }
 
-  /** What was released so far comes to, to be stored. Costs O(what it lists). */
+  /** Returns a checkpoint of the released events, for storage. Costs O(what it lists). */
   public FoldCheckpoint<S, E> checkpoint() {
     return released.checkpoint(
         tail.base(),
@@ -217,7 +224,7 @@ public final class IndexedFold<S, E> {
         origins.settled());
   }
 
-  /** Of these events, those that need an older checkpoint than {@code start}. */
+  /** Returns those of the events that need an older checkpoint than {@code start}. */
   public List<ReplicatedEvent<E>> unservedBy(
       FoldCheckpoint<S, E> start, Collection<ReplicatedEvent<E>> events) {
     IndexedFold<S, E> fold = new IndexedFold<>(model, options, start);
@@ -228,7 +235,7 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * A fold of the same events that starts earlier, so that more of them are in memory.
+   * Returns a fold of the same events that starts earlier, so that more of them are in memory.
    *
    * @param older a checkpoint from before this fold's, that {@linkplain FoldCheckpoint#serves
    *     serves} each of the events
@@ -261,7 +268,7 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * The state after all events. O(1).
+   * Returns the state after all events. O(1).
    *
    * @throws FoldException if the handler or the resolver threw
    */
@@ -270,7 +277,7 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * The state as it was to somebody who had seen this much. Costs a fold of the events in memory.
+   * Returns the state as seen from the given context. Costs a fold of the events in memory.
    *
    * @param seen has at least all {@linkplain #releasedVector events that were released}
    * @throws FoldException if the handler or the resolver throws
@@ -288,27 +295,30 @@ public final class IndexedFold<S, E> {
     return then.state();
   }
 
-  /** How many events it holds. */
+  /** Returns the number of events in memory. */
   public int size() {
     return tail.size();
   }
 
-  /** The dots of the events that were released. */
+  /** Returns the dots of the events that were released. */
   public VersionVector releasedVector() {
     return released.vector();
   }
 
-  /** How many events were released. */
+  /** Returns the number of released events. */
   public long released() {
     return released.size();
   }
 
-  /** How many different conflict keys the events in memory touch, with those kept. */
+  /**
+   * Returns the number of distinct conflict keys of the events in memory, including those kept as
+   * rivals.
+   */
   public int indexedKeys() {
     return conflicts.size();
   }
 
-  /** Of the events released, how many are kept as rivals of others. */
+  /** Returns the number of released events that are kept as rivals. */
   public int kept() {
     return released.kept().size();
   }
@@ -343,7 +353,7 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * What became of one event.
+   * Returns an event with its outcome.
    *
    * @throws FoldException if the handler or the resolver threw
    */
@@ -353,8 +363,8 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * The events that wait for a person, in the order of the fold. Costs O(escalated), and the sides
-   * of those about which something was decided.
+   * Returns the events that wait for a person, in the order of the fold. Costs O(escalated), and
+   * the sides of those about which something was decided.
    *
    * @throws FoldException if the handler or the resolver threw
    */
@@ -364,7 +374,7 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * The conflicts that wait for a person, in the order of the fold, with their sides. Costs
+   * Returns the conflicts that wait for a person, in the order of the fold, with their sides. Costs
    * O(escalated · sides).
    *
    * @throws FoldException if the handler or the resolver threw
@@ -375,7 +385,7 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * What has become of a conflict, open or settled. One that left memory settled is not known.
+   * Returns the status of a conflict, open or settled; empty if it left memory after being settled.
    *
    * @param id the dot of the escalated event
    * @throws FoldException if the handler or the resolver threw
@@ -386,7 +396,7 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * The events of a conflict's sides, in dot order, with what became of them; empty if it is not
+   * Returns the events of a conflict's sides, in dot order, with their outcomes; empty if it is not
    * known, or left memory settled. Costs O(sides).
    *
    * @param id the dot of the escalated event
@@ -416,44 +426,45 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * The events that came although they are ordered before what was final: some replica did not keep
-   * its promise. They are folded like all others, as an event is never refused; to be reported.
+   * Returns the events that came although they are ordered before what was final: some replica did
+   * not keep its promise. They are folded like all others, as an event is never refused; to be
+   * reported.
    */
   public List<Dot> cameTooLate() {
     return List.copyOf(tooLate);
   }
 
-  /** As {@link dev.converge.engine.replica.EntityView#find(OriginId)}. O(1). */
+  /** Works like {@link dev.converge.engine.replica.EntityView#find(OriginId)}. O(1). */
   public Optional<Dot> find(OriginId originId) {
     return Optional.ofNullable(origins.last(originId));
   }
 
   /**
-   * What stands for a request: a state with these events has the one that counts. Mostly that one
-   * itself, as {@link #find(OriginId)} gives it; of a {@linkplain NumberedRequests numbered} one
-   * that was made long ago, the last events of its author. None if it is not known.
+   * Returns dots whose presence in a state implies the request's counted event. Usually that is the
+   * event itself, as from {@link #find(OriginId)}; for an old {@linkplain NumberedRequests
+   * numbered} request, its author's last events. Empty if the request is unknown.
    */
   public List<Dot> standsFor(OriginId originId) {
     return origins.found(originId);
   }
 
   /**
-   * The events that count for a request, in their order, or as {@link #standsFor}; none if it is
-   * not known. O(events).
+   * Returns the events that count for a request, in their order, or as {@link #standsFor}; none if
+   * it is not known. O(events).
    */
   public List<Dot> events(OriginId request) {
     return origins.events(request);
   }
 
   /**
-   * The {@linkplain dev.converge.engine.event.EventFields#commandHash hash} of the command that
-   * counts for a request, if its events have one. O(1).
+   * Returns the {@linkplain dev.converge.engine.event.EventFields#commandHash hash} of the command
+   * that counts for a request, if its events have one. O(1).
    */
   public Optional<Long> commandHash(OriginId request) {
     return Optional.ofNullable(origins.commandHash(request));
   }
 
-  /** The work done so far. */
+  /** Returns the work done so far. */
   public FoldCounters counters() {
     return tail.counters();
   }

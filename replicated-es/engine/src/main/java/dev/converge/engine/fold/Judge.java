@@ -40,14 +40,18 @@ final class Judge<S, E> {
     }
   }
 
-  /** As {@link #index}, for an entry that was judged before, and left memory as a rival only. */
+  /**
+   * Works like {@link #index}, for a judged entry that was released and is kept only as a rival.
+   */
   void indexSettled(Entry<S, E> entry) {
     entry.keys = user.keys(entry.event);
     entry.kinds = entry.keys.isEmpty() ? Set.of() : user.kinds(entry.event);
     conflicts.addSettled(entry);
   }
 
-  /** Whether an event not here yet touches something, or decides. If that throws: yes. */
+  /**
+   * Returns whether a new event has conflict keys or is a human decision; true if user code throws.
+   */
   boolean meetsOthers(ReplicatedEvent<E> event) {
     try {
       return !user.keys(event).isEmpty() || user.resolution(event) != null;
@@ -56,7 +60,7 @@ final class Judge<S, E> {
     }
   }
 
-  /** Whether an entry may be judged otherwise than before. */
+  /** Returns whether an entry may be judged otherwise than before. */
   boolean mayDiffer(Entry<S, E> entry) {
     return entry.toJudge
         || (entry.asked && readsState)
@@ -99,7 +103,7 @@ final class Judge<S, E> {
     }
   }
 
-  /** The state after an entry that is decided. */
+  /** Returns the state after an entry that is decided. */
   S apply(Entry<S, E> entry, S before) {
     Optional<E> effect = entry.decision().effectOf(entry.event.payload());
     if (effect.isEmpty()) {
@@ -117,7 +121,7 @@ final class Judge<S, E> {
                 () -> concurrentWith(entry)));
   }
 
-  /** The dots of an entry's rivals. */
+  /** Returns the dots of an entry's rivals. */
   List<Dot> concurrentWith(Entry<S, E> entry) {
     return entry.duplicateOf() != null ? List.of() : conflicts.dots(entry);
   }

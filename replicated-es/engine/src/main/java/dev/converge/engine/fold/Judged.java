@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param <E> the type of payloads
  */
 public record Judged<E>(ReplicatedEvent<E> event, Decision<E> decision, @Nullable Dot duplicateOf) {
-  /** The event's name. */
+  /** Returns the event's dot. */
   public Dot dot() {
     return event.dot();
   }

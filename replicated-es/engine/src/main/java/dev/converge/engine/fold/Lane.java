@@ -26,7 +26,7 @@ final class Lane<S, E> {
   private long[] times = new long[FEW];
   private long[] sequences = new long[FEW];
 
-  /** Whether later events meet it as a rival. */
+  /** The entries that count as rivals of later events. */
   private final Bits counting = new Bits();
 
   private int size;
@@ -34,11 +34,11 @@ final class Lane<S, E> {
   private int lastUnseen;
   private int lastPlace;
 
-  /** Of which {@link #lastPlace} is the place; null if the lane has changed since. */
+  /** The entry whose position {@link #lastPlace} caches; null if the lane has changed since. */
   private @Nullable Entry<S, E> lastPlaced;
 
   /**
-   * An empty lane.
+   * Creates an empty lane.
    *
    * @param number the index's number of the replica
    */
@@ -52,7 +52,10 @@ final class Lane<S, E> {
     return (@Nullable Entry<S, E>[]) new Entry<?, ?>[length];
   }
 
-  /** O(log n) at the end; elsewhere all behind it moves up. Does not count until told so. */
+  /**
+   * Inserts an entry, initially not counted as a rival. O(log n) at the end; elsewhere later
+   * entries are shifted.
+   */
   void add(Entry<S, E> entry) {
     if (size == entries.length) {
       entries = Arrays.copyOf(entries, 2 * size);
@@ -101,7 +104,7 @@ final class Lane<S, E> {
     return size == 0;
   }
 
-  /** The first entry after {@code place} in the total order, or null. */
+  /** Returns the first entry after {@code place} in the total order, or null. */
   @Nullable Entry<S, E> after(Entry<S, E> place) {
     int i = firstNotBefore(place);
     if (i < size && entries[i] == place) {
@@ -110,7 +113,7 @@ final class Lane<S, E> {
     return i < size ? entries[i] : null;
   }
 
-  /** The first rival of {@code entry} here, or null. */
+  /** Returns the first rival of {@code entry} here, or null. */
   @Nullable Entry<S, E> earliestRival(Entry<S, E> entry) {
     int end = firstNotBefore(entry);
     if (end == 0 || isSeen(end - 1, entry)) {
@@ -124,7 +127,7 @@ final class Lane<S, E> {
     return null;
   }
 
-  /** The last rival of {@code entry} here, or null. */
+  /** Returns the last rival of {@code entry} here, or null. */
   @Nullable Entry<S, E> latestRival(Entry<S, E> entry) {
     int end = firstNotBefore(entry);
     if (end == 0 || isSeen(end - 1, entry)) {
@@ -163,7 +166,7 @@ final class Lane<S, E> {
     return entries[i];
   }
 
-  /** Whether the vector of {@code entry}'s context covers the one at {@code i}. */
+  /** Returns whether the vector of {@code entry}'s context covers the one at {@code i}. */
   private boolean isSeen(int i, Entry<S, E> entry) {
     return sequences[i] <= entry.seen(number);
   }
@@ -177,7 +180,7 @@ final class Lane<S, E> {
     return firstBeyond(sequence, size);
   }
 
-  /** How many entries, all in front, are not beyond a sequence number. */
+  /** Returns the index of the first entry beyond a sequence number. */
   private int firstBeyond(long sequence, int hint) {
     int low = Math.min(hint, size);
     int high = low;
@@ -206,7 +209,7 @@ final class Lane<S, E> {
     return low;
   }
 
-  /** How many entries, all in front, are before {@code place}. */
+  /** Returns the index of the first entry that is not before {@code place}. */
   private int firstNotBefore(Entry<S, E> place) {
     if (place == lastPlaced) {
       return lastPlace;

@@ -6,8 +6,8 @@ import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a resolver asked while it judged an entry, and what it was told. As it is a function of
- * that, it need not be asked again as long as all answers are the same.
+ * A resolver's queries while judging an entry, with their answers. A resolver is pure, so it need
+ * not run again while all answers stay the same.
  *
  * <p>A list, linked so that the one answer which most resolvers need costs one object.
  */
@@ -15,7 +15,6 @@ final class Lookup<S, E> {
   /** More are not worth their memory. */
   private static final int MOST = 6;
 
-  /** Which question. */
   enum Question {
     EARLIEST,
     LATEST,
@@ -27,7 +26,7 @@ final class Lookup<S, E> {
   private final @Nullable String kind;
   private final @Nullable Entry<S, E> found;
 
-  /** What was decided on the one found. */
+  /** The decision on the rival found. */
   private final @Nullable Decision<E> decision;
 
   private final @Nullable Lookup<S, E> before;
@@ -48,13 +47,13 @@ final class Lookup<S, E> {
     this.number = before == null ? 1 : before.number + 1;
   }
 
-  /** What asking again comes to. */
+  /** The result of repeating the queries. */
   enum Again {
     /** All answers are as they were, and there is a rival. */
     SAME,
     /** Some are not, and there is a rival. */
     OTHER,
-    /** Whether there is a rival is not known. */
+    /** The existence of a rival is unknown. */
     UNSURE
   }
 
@@ -104,12 +103,12 @@ final class Lookup<S, E> {
       return found;
     }
 
-    /** The resolver looks at more than can be noted. */
+    /** Records that the resolver read more than can be tracked. */
     void incomplete() {
       complete = false;
     }
 
-    /** What was asked, or null if it was more than what is noted. */
+    /** Returns the recorded queries, or null if the record is incomplete. */
     @Nullable Lookup<S, E> taken() {
       return complete ? last : null;
     }

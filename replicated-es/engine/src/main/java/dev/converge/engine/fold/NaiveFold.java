@@ -33,7 +33,7 @@ public final class NaiveFold<S, E> {
   private final List<Folded<E>> history = new ArrayList<>();
   private final Map<OriginId, Execution> requests = new HashMap<>();
 
-  /** For repeated events, the one that each of them stands for. */
+  /** The event that each duplicate stands for. */
   private final Map<Dot, Dot> repeated = new HashMap<>();
 
   private S state;
@@ -46,7 +46,7 @@ public final class NaiveFold<S, E> {
   }
 
   /**
-   * What a set of events comes to.
+   * The result of folding a set of events.
    *
    * @param state the state after all of them
    * @param history the events in the order of the fold, with what became of them
@@ -65,7 +65,7 @@ public final class NaiveFold<S, E> {
     return fold(model, events, FoldOptions.DEFAULT);
   }
 
-  /** As {@link #fold(EntityModel, Collection)}, with options. */
+  /** Works like {@link #fold(EntityModel, Collection)}, with options. */
   public static <S, E> Result<S, E> fold(
       EntityModel<S, E> model, Collection<ReplicatedEvent<E>> events, FoldOptions options) {
     NaiveFold<S, E> fold = new NaiveFold<>(model, options);
@@ -94,7 +94,10 @@ public final class NaiveFold<S, E> {
     history.add(new Folded<>(written, decision, concurrentWith, first, false));
   }
 
-  /** The event, with what its author had seen of others in the form of a repetition. */
+  /**
+   * Returns the event with its context extended by the originals of the duplicates that it has
+   * seen.
+   */
   private ReplicatedEvent<E> seeing(ReplicatedEvent<E> event) {
     CausalContext seen = event.context();
     if (!model.commutes() && FoldRules.seesRepeated(event)) {
@@ -105,7 +108,7 @@ public final class NaiveFold<S, E> {
     return Repeated.seeing(event, seen);
   }
 
-  /** The event that counts for the request behind {@code event}, if that is another. */
+  /** Returns the event that counts for the request behind {@code event}, if that is another. */
   private @Nullable Dot counted(ReplicatedEvent<E> event) {
     OriginId origin = event.originId();
     if (origin == null) {
@@ -131,7 +134,7 @@ public final class NaiveFold<S, E> {
   private record Execution(
       String name, Dot first, HybridTimestamp time, Map<Integer, Dot> events) {}
 
-  /** The decision on an event whose request had come before. */
+  /** Returns the decision on an event whose request had come before. */
   static <E> Decision<E> duplicate(ReplicatedEvent<E> event, Dot first) {
     OriginId request = event.originId() == null ? null : event.originId().request();
     return Decision.discard("the request " + request + " already counts as " + first);
@@ -179,7 +182,7 @@ public final class NaiveFold<S, E> {
         : Repeated.renamed(said, event.context(), repeated::get);
   }
 
-  /** The conflict with this id as it stands after all that is folded so far, or null. */
+  /** Returns the conflict with this id as it stands after all that is folded so far, or null. */
   private @Nullable Escalation escalation(Dot id) {
     for (Folded<E> conflict : history) {
       if (conflict.dot().equals(id) && conflict.decision() instanceof Decision.Escalate<E> why) {

@@ -41,7 +41,7 @@ public final class NumberedRequests {
   }
 
   /**
-   * What {@link #events} and {@link #ranges} gave. The array is the caller's no longer.
+   * Restores an instance from {@link #events} and {@link #ranges}, taking ownership of the array.
    *
    * @throws IllegalArgumentException if the ranges are none, or not in their order
    */
@@ -59,21 +59,21 @@ public final class NumberedRequests {
     return new NumberedRequests(events, ranges);
   }
 
-  /** Of each replica the last event that counts for one of them. */
+  /** Returns each replica's last event that counts for one of these requests. */
   public VersionVector events() {
     return events;
   }
 
   /**
-   * Four numbers for each range, in their order: the {@linkplain EventFields#hashOf hash} of the
-   * author's name, the first and the last of the requests' numbers, and by when the newest of their
-   * events was made, in hours since 1970. No two ranges touch. Nobody writes into the array.
+   * Returns four numbers for each range, in order: the {@linkplain EventFields#hashOf hash} of the
+   * author's name, the first and last request number, and an upper bound on the time of the newest
+   * event, in hours since 1970. No two ranges touch. The array must not be modified.
    */
   public long[] ranges() {
     return ranges;
   }
 
-  /** How many requests there are. O(ranges). */
+  /** Returns the number of requests. O(ranges). */
   public long size() {
     long size = 0;
     for (int i = 0; i < ranges.length; i += WIDTH) {
@@ -83,8 +83,8 @@ public final class NumberedRequests {
   }
 
   /**
-   * Who has seen these events has seen the one that counts for a request. Empty if that is not
-   * here. O(log ranges).
+   * Returns dots whose presence implies the request's counted event; empty if the request is
+   * unknown. O(log ranges).
    */
   List<Dot> find(OriginId request) {
     String name = ranges.length == 0 ? null : request.author();
@@ -116,7 +116,7 @@ public final class NumberedRequests {
     return EventFields.hashOf(author.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** With events that count for requests that have a number. O(ranges). */
+  /** Adds the counted events of numbered requests. O(ranges). */
   NumberedRequests with(Collection<CountedRequest> counted) {
     VersionVector all = events;
     List<long[]> added = new ArrayList<>(counted.size());
@@ -160,7 +160,7 @@ public final class NumberedRequests {
     return end + WIDTH;
   }
 
-  /** Without those that were made longer ago. O(ranges). */
+  /** Drops ranges older than {@code remembered}. O(ranges). */
   NumberedRequests since(HybridTimestamp now, long remembered) {
     long[] left = new long[ranges.length];
     int end = 0;

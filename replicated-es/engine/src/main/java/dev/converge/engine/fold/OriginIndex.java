@@ -21,32 +21,32 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which events count for each request: those of the execution that has the first in the total
- * order, and of the first execution after that one is no longer remembered. Of requests that their
- * authors have numbered the numbers alone are left, once no event to come can repeat them.
+ * An index of the events that count for each request: those of the execution that starts first in
+ * the total order, and of the first execution after that one is forgotten. Numbered requests are
+ * reduced to their numbers once no future event can repeat them.
  */
 final class OriginIndex<S, E> {
   private final long remembered;
   private final Repeated repeated;
   private final Map<OriginId, Uses<S, E>> byRequest = new HashMap<>();
 
-  /** What has left memory and counted, in the total order. */
+  /** Counted requests that have left memory, in the total order. */
   private final ArrayDeque<CountedRequest> released = new ArrayDeque<>();
 
-  /** The same, of requests that have a number. */
+  /** Counted numbered requests that have left memory, in the total order. */
   private final ArrayDeque<CountedRequest> numbered = new ArrayDeque<>();
 
-  /** Of those that have a number, the ones that nothing to come can repeat. */
+  /** Numbered requests that no future event can repeat. */
   private NumberedRequests settled = NumberedRequests.NONE;
 
-  /** When those were last looked through for what is forgotten. */
+  /** The time of the last sweep for expired settled requests. */
   private long sweptMillis;
 
-  /** What all had seen when these were last looked for. */
+  /** The vector seen by all when requests were last settled. */
   private @Nullable VersionVector settledTo;
 
   /**
-   * An empty index.
+   * Creates an empty index.
    *
    * @param remembered for how many milliseconds of event time a request is remembered
    * @param repeated is told what events stand for
@@ -64,7 +64,7 @@ final class OriginIndex<S, E> {
     /** The last execution that counts; null while there is no entry, as it is that above then. */
     @Nullable Execution last;
 
-    /** In memory, sorted in the total order. */
+    /** The entries in memory, in the total order. */
     final List<Entry<S, E>> entries = new ArrayList<>(1);
   }
 
@@ -87,7 +87,7 @@ final class OriginIndex<S, E> {
       return id.execution().equals(first.id().execution());
     }
 
-    /** The event with this number, or null. */
+    /** Returns the event with this number, or null. */
     @Nullable Dot event(int number) {
       if (number == first.id().number()) {
         return first.dot();
@@ -104,7 +104,7 @@ final class OriginIndex<S, E> {
       return List.copyOf(all.values());
     }
 
-    /** The event with this one's number, or else the first. */
+    /** Returns the event with this one's number, or else the first. */
     Dot like(OriginId id) {
       Dot same = event(id.number());
       return same == null ? first.dot() : same;
@@ -172,7 +172,7 @@ final class OriginIndex<S, E> {
     }
   }
 
-  /** The execution that counts before the first entry, to go on with. */
+  /** Returns the execution that counts before the first entry, to go on with. */
   private static @Nullable Execution start(Uses<?, ?> uses) {
     return uses.released == null ? null : uses.released.copy();
   }
@@ -193,9 +193,9 @@ final class OriginIndex<S, E> {
   }
 
   /**
-   * The event that counts for a request, the last if there are several; for {@linkplain
-   * OriginId#isPart one of several events} that very one, or the first of the execution that counts
-   * in place of its own; or null.
+   * Returns the event that counts for a request (the last if there are several), or null. For
+   * {@linkplain OriginId#isPart one of several events}, returns that event, or the first of the
+   * execution that counts in place of its own.
    */
   @Nullable Dot last(OriginId id) {
     List<Dot> found = found(id);
@@ -203,8 +203,8 @@ final class OriginIndex<S, E> {
   }
 
   /**
-   * Who has seen these events has seen what counts for the request. The same as {@link #last},
-   * unless its number alone is left; none if it is not known.
+   * Returns dots whose presence implies the request's counted event: that of {@link #last}, unless
+   * only the request's number is left. Empty if the request is unknown.
    */
   List<Dot> found(OriginId id) {
     Execution last = lastExecution(id);
@@ -216,8 +216,8 @@ final class OriginIndex<S, E> {
   }
 
   /**
-   * All events that count for a request, in their order; or as {@link #found}. O(events of the
-   * request).
+   * Returns all events that count for a request, in their order; or as {@link #found}. O(events of
+   * the request).
    */
   List<Dot> events(OriginId request) {
     Execution last = lastExecution(request);
@@ -232,18 +232,21 @@ final class OriginIndex<S, E> {
     return uses.last == null ? uses.released : uses.last;
   }
 
-  /** The hash of the command that counts for a request, the last if there are several; or null. */
+  /**
+   * Returns the hash of the command that counts for a request, the last if there are several; or
+   * null.
+   */
   @Nullable Long commandHash(OriginId id) {
     Execution last = lastExecution(id);
     return last == null ? null : last.first.commandHash();
   }
 
-  /** Whether a request that counted at one time is known at another, not earlier. */
+  /** Returns whether a request that counted at one time is known at another, not earlier. */
   static boolean remembers(long remembered, HybridTimestamp counted, HybridTimestamp now) {
     return now.millis() - counted.millis() <= remembered;
   }
 
-  /** An entry leaves memory, the first in the total order. */
+  /** Releases the first entry in the total order from memory. */
   void release(Entry<S, E> entry) {
     OriginId id = entry.event.originId();
     Uses<S, E> uses = id == null ? null : byRequest.get(id.request());
@@ -259,7 +262,7 @@ final class OriginIndex<S, E> {
     }
   }
 
-  /** What has left memory before, in the total order. */
+  /** Restores a previously released request; calls must follow the total order. */
   void remember(CountedRequest counted) {
     leaves(byRequest.computeIfAbsent(counted.id().request(), o -> new Uses<>()), counted);
   }
@@ -277,14 +280,15 @@ final class OriginIndex<S, E> {
   }
 
   /**
-   * Whether the number alone may be left of a request one day. Versions that do not read that write
-   * no hashes, and may have to read what is stored here as long as others do not either.
+   * Returns whether a request may later be reduced to its number. That needs a command hash:
+   * versions that cannot read the reduced form write no hashes, and may have to read this data as
+   * long as others write none either.
    */
   private static boolean isNumbered(CountedRequest counted) {
     return counted.commandHash() != null && counted.id().request().author() != null;
   }
 
-  /** Whether there may be something to {@link #settle}. */
+  /** Returns whether there may be something to {@link #settle}. */
   boolean hasNumbered() {
     return !numbered.isEmpty();
   }
@@ -323,12 +327,12 @@ final class OriginIndex<S, E> {
     settled = leaving.isEmpty() ? settled : settled.with(leaving);
   }
 
-  /** What a checkpoint has of requests that were {@link #settle settled}. */
+  /** Restores a checkpoint's {@link #settle settled} requests. */
   void remember(NumberedRequests requests) {
     settled = requests;
   }
 
-  /** All of which the numbers alone are left. */
+  /** Returns the requests that were reduced to their numbers. */
   NumberedRequests settled() {
     return settled;
   }
@@ -360,7 +364,10 @@ final class OriginIndex<S, E> {
     }
   }
 
-  /** What has left memory and is remembered, in the total order. O(remembered · log of that). */
+  /**
+   * Returns the released requests that are still remembered, in the total order. O(remembered · log
+   * of that).
+   */
   Collection<CountedRequest> released() {
     return Stream.concat(released.stream(), numbered.stream())
         .filter(this::isKnown)

@@ -27,7 +27,7 @@ final class Released<S, E> {
   private VersionVector vector;
   private VersionVector dropped;
 
-  /** In the total order. */
+  /** The released entries kept as rivals, in the total order. */
   private final Map<Dot, Entry<S, E>> kept = new LinkedHashMap<>();
 
   Released(FoldCheckpoint<S, E> start) {
@@ -78,13 +78,13 @@ final class Released<S, E> {
     return last == null;
   }
 
-  /** Whether all of it is before an event in the total order. */
+  /** Returns whether all released events precede {@code event} in the total order. */
   boolean isBefore(ReplicatedEvent<E> event) {
     int byTime = time.compareTo(event.time());
     return last == null || byTime < 0 || (byTime == 0 && last.compareTo(event.dot()) < 0);
   }
 
-  /** Whether an event with this context cannot have a rival among the dropped. */
+  /** Returns whether an event with this context cannot have a rival among the dropped. */
   boolean isSeenBy(CausalContext context, VersionVector floor) {
     return FoldCheckpoint.sees(context, floor, dropped);
   }

@@ -25,7 +25,7 @@ final class Repeated {
   private final boolean matters;
   private final Map<Dot, Dot> counted = new HashMap<>();
 
-  /** The same the other way round. */
+  /** The inverse mapping: the duplicates of each counted event. */
   private final TreeMap<Dot, TreeSet<Dot>> repeats = new TreeMap<>();
 
   private boolean changed;
@@ -68,7 +68,10 @@ final class Repeated {
     return counted.isEmpty();
   }
 
-  /** Whether events may see others by what is here, or no longer do since the last question. */
+  /**
+   * Returns whether duplicates may affect contexts: some exist, or they changed since the last
+   * call.
+   */
   boolean mayMatter() {
     boolean was = changed;
     changed = false;
@@ -76,8 +79,8 @@ final class Repeated {
   }
 
   /**
-   * The event, with what its author had seen of others in the form of a repetition. Costs
-   * O(replicas · log n), and what it had not seen of those repeated.
+   * Returns the event with its context extended by the originals of the duplicates that it has
+   * seen. Costs O(replicas · log n), plus the originals that it had not seen.
    */
   <E> ReplicatedEvent<E> seenBy(ReplicatedEvent<E> event) {
     CausalContext context = event.context();
@@ -98,14 +101,16 @@ final class Repeated {
     return seeing(event, seen);
   }
 
-  /** What a decision says, with the events that count for those that its author had seen. */
+  /**
+   * Rewrites a decision to name the counted events instead of the duplicates that its author saw.
+   */
   Resolution said(Resolution resolution, ReplicatedEvent<?> event) {
     return counted.isEmpty() || !FoldRules.seesRepeated(event)
         ? resolution
         : renamed(resolution, event.context(), counted::get);
   }
 
-  /** What the handler is told of the events that this one's payload names. */
+  /** Returns the function that resolves dots in this event's payload to counted events. */
   UnaryOperator<Dot> countedBy(ReplicatedEvent<?> event) {
     return counted.isEmpty() || !FoldRules.tellsCounted(event)
         ? UnaryOperator.identity()
@@ -122,7 +127,7 @@ final class Repeated {
     repeats.keySet().removeIf(seen::contains);
   }
 
-  /** Those of events that have left memory, to be stored. */
+  /** Returns the duplicates that have left memory, for storage. */
   List<RepeatedEvent> of(VersionVector released) {
     List<RepeatedEvent> all = new ArrayList<>();
     repeats.forEach(
@@ -133,7 +138,7 @@ final class Repeated {
     return all;
   }
 
-  /** The event with another context. */
+  /** Returns the event with another context. */
   static <E> ReplicatedEvent<E> seeing(ReplicatedEvent<E> event, CausalContext seen) {
     return seen.equals(event.context())
         ? event
@@ -149,7 +154,8 @@ final class Repeated {
   }
 
   /**
-   * The event that counts for one that an author speaks of, if they knew only its repetition.
+   * Returns the event that counts for one that an author speaks of, if they knew only its
+   * repetition.
    *
    * @param seen what the author had seen under its name
    */
@@ -158,7 +164,9 @@ final class Repeated {
     return counts != null && seen.contains(named) && !seen.contains(counts) ? counts : named;
   }
 
-  /** A decision that says of what counts what it says of its repetition. */
+  /**
+   * Rewrites a decision to name the counted events instead of the duplicates that its author saw.
+   */
   static Resolution renamed(
       Resolution resolution, CausalContext seen, Function<Dot, @Nullable Dot> counted) {
     Function<Dot, Dot> name = side -> counted(side, seen, counted);
@@ -167,8 +175,9 @@ final class Repeated {
   }
 
   /**
-   * A {@link #renamed} decision, named after that of its sides whose conflict is open: what counts
-   * has another place than its repetition, so the conflict may bear the name of another side.
+   * Returns a {@link #renamed} decision, named after that of its sides whose conflict is open: what
+   * counts has another place than its repetition, so the conflict may bear the name of another
+   * side.
    *
    * @param written the event as it came
    * @param seen the same with all that its author had seen

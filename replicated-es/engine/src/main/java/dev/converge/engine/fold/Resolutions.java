@@ -37,7 +37,7 @@ final class Resolutions<S, E> {
   /** All events that are persons' decisions, whether or not they stand. */
   private final TreeSet<Entry<S, E>> decisions = new TreeSet<>();
 
-  /** The same, by each side that they name. */
+  /** The decisions by each side that they name. */
   private final Map<Dot, TreeSet<Entry<S, E>>> bySide = new HashMap<>();
 
   Resolutions(ConflictIndex<S, E> conflicts, Function<Dot, @Nullable Entry<S, E>> byDot) {
@@ -63,12 +63,12 @@ final class Resolutions<S, E> {
     }
   }
 
-  /** The next decision after {@code place}, or null. */
+  /** Returns the next decision after {@code place}, or null. */
   @Nullable Entry<S, E> nextDecision(Entry<S, E> place) {
     return decisions.isEmpty() ? null : decisions.higher(place);
   }
 
-  /** What becomes of a decision, all events before it being judged. Costs O(sides · log n). */
+  /** Judges a human decision, once all earlier events are judged. Costs O(sides · log n). */
   Decision<E> judge(Entry<S, E> entry, Resolution resolution) {
     if (!resolution.equals(entry.resolution)) {
       remove(entry);
@@ -86,7 +86,7 @@ final class Resolutions<S, E> {
     return Escalation.judge(entry.seeing(), about, before(about.conflict(), entry));
   }
 
-  /** The conflict with this id as it stands before a decision, or null. */
+  /** Returns the conflict with this id as it stands before a decision, or null. */
   private @Nullable Escalation before(Dot id, Entry<S, E> decision) {
     Entry<S, E> conflict = byDot.apply(id);
     boolean exists = conflict == null || conflict.compareTo(decision) < 0;
@@ -105,7 +105,7 @@ final class Resolutions<S, E> {
     }
   }
 
-  /** The conflicts that are open, in the order of the fold. */
+  /** Returns the conflicts that are open, in the order of the fold. */
   List<Escalation> open() {
     List<Escalation> open = new ArrayList<>();
     for (Dot id : ids()) {
@@ -114,21 +114,21 @@ final class Resolutions<S, E> {
     return open;
   }
 
-  /** The sides of all conflicts that are open. */
+  /** Returns the sides of all conflicts that are open. */
   Set<Dot> openSides() {
     Set<Dot> sides = new HashSet<>();
     open().forEach(conflict -> sides.addAll(conflict.sides()));
     return sides;
   }
 
-  /** The names of all conflicts, also settled ones, in the order of the fold. */
+  /** Returns the names of all conflicts, also settled ones, in the order of the fold. */
   private List<Dot> ids() {
     List<Dot> ids = new ArrayList<>(held.keySet());
     escalated.forEach(entry -> ids.add(entry.event.dot()));
     return ids;
   }
 
-  /** The events whose conflicts are open, in the order of the fold. */
+  /** Returns the events whose conflicts are open, in the order of the fold. */
   List<Folded<E>> openEvents(Function<Entry<S, E>, Folded<E>> folded) {
     List<Folded<E>> open = new ArrayList<>();
     for (HeldConflict<E> conflict : held.values()) {
@@ -149,12 +149,12 @@ final class Resolutions<S, E> {
     return open;
   }
 
-  /** What has become of the conflict of an escalated event. */
+  /** Returns the status of an escalated event's conflict. */
   Optional<Escalation> find(Dot id) {
     return Optional.ofNullable(escalation(id, null));
   }
 
-  /** The events of a conflict's sides, in dot order. */
+  /** Returns the events of a conflict's sides, in dot order. */
   List<Judged<E>> sides(Dot id) {
     HeldConflict<E> conflict = held.get(id);
     if (conflict != null) {
@@ -185,7 +185,7 @@ final class Resolutions<S, E> {
         : null;
   }
 
-  /** The decisions in memory that stand and settle something of a conflict. */
+  /** Returns the decisions in memory that stand and settle something of a conflict. */
   private List<Escalation.Standing> standing(Dot id, @Nullable Entry<S, E> before) {
     List<Escalation.Standing> standing = new ArrayList<>();
     NavigableSet<Entry<S, E>> naming = bySide.getOrDefault(id, new TreeSet<>());
@@ -197,7 +197,7 @@ final class Resolutions<S, E> {
     return standing;
   }
 
-  /** An entry leaves memory, the first in the total order; its rivals are still in the index. */
+  /** Releases the first entry in the total order; its rivals must still be in the index. */
   void release(Entry<S, E> entry) {
     Dot dot = entry.event.dot();
     if (escalated.remove(entry)) {
@@ -219,7 +219,7 @@ final class Resolutions<S, E> {
     }
   }
 
-  /** What has left memory before. */
+  /** Restores a conflict that left memory earlier. */
   void hold(HeldConflict<E> conflict) {
     held.put(conflict.escalation().id(), conflict);
   }
@@ -233,7 +233,7 @@ final class Resolutions<S, E> {
     held.values().removeIf(conflict -> conflict.isForgettable(seen));
   }
 
-  /** What has left memory, in the order of the fold. */
+  /** Returns the conflicts that have left memory, in fold order. */
   Collection<HeldConflict<E>> held() {
     return Collections.unmodifiableCollection(held.values());
   }

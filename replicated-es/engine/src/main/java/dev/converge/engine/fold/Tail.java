@@ -72,7 +72,7 @@ final class Tail<S, E> {
     }
   }
 
-  /** An entry may have to be judged otherwise. */
+  /** Marks an entry to be judged again. */
   void judgeLater(Entry<S, E> entry) {
     if (!entry.toJudge) {
       entry.toJudge = true;
@@ -103,7 +103,7 @@ final class Tail<S, E> {
     }
   }
 
-  /** The handler commutes: in which order does not matter. */
+  /** Applies new entries to the current state regardless of order, for a commutative handler. */
   private void addOnTop() {
     Entry<S, E> first = toJudge.first();
     boolean late = timeline.position(first) < settled;
@@ -193,7 +193,10 @@ final class Tail<S, E> {
     state = now;
   }
 
-  /** The state after {@code entry} is as before: whether the next that can differ is far away. */
+  /**
+   * Returns whether the next entry that can differ is far away, given an unchanged state after
+   * {@code entry}.
+   */
   private boolean skipFrom(Entry<S, E> entry) {
     Entry<S, E> next = earlier(toJudge.higher(entry), resolutions.nextDecision(entry));
     if (next != null && checkpoints.before(next) == entry) {
@@ -249,12 +252,12 @@ final class Tail<S, E> {
     }
   }
 
-  /** The state before the first entry. */
+  /** Returns the state before the first entry. */
   S base() {
     return base;
   }
 
-  /** The state after all entries. */
+  /** Returns the state after all entries. */
   S state() {
     requireFolded();
     return state;

@@ -15,7 +15,7 @@ import dev.converge.crdt.clock.VersionVector;
  * @param context what it counts as seen
  */
 public record TailNeeded(Dot dot, HybridTimestamp time, CausalContext context) {
-  /** Whether a fold that starts from {@code checkpoint} can take in the event. */
+  /** Returns whether a fold that starts from {@code checkpoint} can take in the event. */
   public boolean isMetBy(FoldCheckpoint<?, ?> checkpoint) {
     return checkpoint.serves(time, dot, context, VersionVector.empty());
   }

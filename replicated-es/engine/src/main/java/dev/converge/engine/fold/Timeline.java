@@ -16,7 +16,7 @@ final class Timeline<S, E> {
     return entries.get(position);
   }
 
-  /** O(log n). */
+  /** Returns the entry's index. O(log n). */
   int position(Entry<S, E> entry) {
     return Collections.binarySearch(entries, entry);
   }

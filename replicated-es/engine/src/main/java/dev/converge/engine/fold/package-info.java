@@ -1,6 +1,6 @@
 /**
- * From a set of events to a state: all replicas fold the same set in the same total order, so they
- * agree for any event handler, also one that does not commute.
+ * The fold from a set of events to a state: all replicas fold the same set in the same total order,
+ * so they agree for any event handler, also one that does not commute.
  *
  * <p>{@link dev.converge.engine.fold.NaiveFold} is the specification; {@link
  * dev.converge.engine.fold.IndexedFold} gives the same answers, does not start from the beginning

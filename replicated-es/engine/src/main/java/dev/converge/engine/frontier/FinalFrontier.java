@@ -98,7 +98,7 @@ public final class FinalFrontier {
   private HybridTimestamp time = HybridTimestamp.ZERO;
 
   /**
-   * A replica counts from now on; this one too must join. Known ones are passed over.
+   * Adds a member; the local replica must join too. Known members are ignored.
    *
    * @param start all its events are later: zero for the first members, the time of its join record
    *     for others
@@ -118,7 +118,7 @@ public final class FinalFrontier {
   }
 
   /**
-   * A member gave a promise. Older ones than known are passed over.
+   * Records a member's promise, unless a newer one is known.
    *
    * @throws IllegalArgumentException if the replica is not known, or the promise contradicts one
    *     that it gave before
@@ -132,7 +132,7 @@ public final class FinalFrontier {
   }
 
   /**
-   * All of a member's log up to {@code lsn} has come and is applied here. For the own replica: is
+   * Records that a member's log is received and applied up to {@code lsn}; for the local replica,
    * committed.
    *
    * @throws IllegalArgumentException if the replica is not known
@@ -143,8 +143,7 @@ public final class FinalFrontier {
   }
 
   /**
-   * A member is retired: its log ends at {@code cutOff}, and until that has come it goes on
-   * counting.
+   * Retires a member whose log ends at {@code cutOff}; it still counts until that much has arrived.
    *
    * @throws IllegalArgumentException if the replica is not known, or retired at another cut-off
    */
@@ -183,12 +182,12 @@ public final class FinalFrontier {
     return time;
   }
 
-  /** Whether no event to come can be ordered before one of this time. */
+  /** Returns whether no event to come can be ordered before one of this time. */
   public boolean isFinal(HybridTimestamp eventTime) {
     return eventTime.compareTo(time) <= 0;
   }
 
-  /** The members that hold the frontier where it is, sorted: whom to look at if it stands still. */
+  /** Returns the members that hold the frontier back, sorted, for diagnosing a stall. */
   public List<ReplicaId> heldBackBy() {
     List<ReplicaId> replicas = new ArrayList<>();
     members.forEach(
@@ -200,7 +199,7 @@ public final class FinalFrontier {
     return replicas;
   }
 
-  /** All of the state: equal texts go on alike. */
+  /** Formats the complete state: instances with equal strings behave alike. */
   @Override
   public String toString() {
     return time + " of " + members;

@@ -3,8 +3,8 @@ package dev.converge.engine.frontier;
 import dev.converge.crdt.clock.HybridTimestamp;
 
 /**
- * What a replica promises about its log: "everything of mine up to this LSN; nothing new of mine
- * will be as old as this time". Durable before it is given.
+ * A replica's promise about its log: "everything of mine up to this LSN; nothing new of mine will
+ * be as old as this time". Durable before it is given.
  *
  * @param lsn a position in the replica's log, 0 before its first event
  * @param time every event behind {@code lsn} is later
@@ -22,7 +22,7 @@ public record Promise(long lsn, HybridTimestamp time) {
   }
 
   /**
-   * Whether this one was given after {@code other}, of the same replica.
+   * Returns whether this one was given after {@code other}, of the same replica.
    *
    * @throws IllegalArgumentException if no replica can have given both
    */

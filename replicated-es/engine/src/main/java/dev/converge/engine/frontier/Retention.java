@@ -5,8 +5,8 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 
 /**
- * What may be let go of, at one moment. Immutable and thread-safe; each question costs O(log
- * origins).
+ * A snapshot of the bounds up to which events may be released. Immutable and thread-safe; each
+ * question costs O(log origins).
  *
  * <p>An event leaves <em>memory</em> when it is final and stable: its place, its decision and its
  * effect can never change. It can still be a rival: an event to come may have a context that is
@@ -30,13 +30,15 @@ public record Retention(
     VersionVector floor,
     HybridTimestamp keepFrom) {
 
-  /** Whether an event may leave the memory of its entity, its effect kept in the checkpoint. */
+  /**
+   * Returns whether an event may leave the memory of its entity, its effect kept in the checkpoint.
+   */
   public boolean mayLeaveMemory(ReplicaId origin, long lsn, HybridTimestamp time) {
     return time.compareTo(finalTime) <= 0 && lsn <= stable.get(origin);
   }
 
   /**
-   * Whether the journal may drop an event.
+   * Returns whether the journal may drop an event.
    *
    * @param inSnapshot whether the oldest usable snapshot of its entity has its effect
    */

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What all members are known to have: the meet of the rows of a matrix with one vector {origin →
- * LSN} per member. Single-threaded, mutable. A call costs O(members · origins).
+ * The log positions that all members are known to have: the meet of the rows of a matrix with one
+ * vector {origin → LSN} per member. Single-threaded, mutable. A call costs O(members · origins).
  *
  * <p>Two uses. Rows of what a member has confirmed as stored and applied give what is <em>causally
  * stable</em>: every replica has it. Rows of the floors that members announced ("no event of mine
@@ -31,7 +31,7 @@ public final class StableFrontier {
   private VersionVector stable = VersionVector.empty();
 
   /**
-   * A replica counts from now on; this one too must join. Known ones are passed over.
+   * Adds a member; the local replica must join too. Known members are ignored.
    *
    * @param holds what it starts with: nothing for the first members, its sponsor's snapshot for
    *     others
@@ -50,14 +50,14 @@ public final class StableFrontier {
     advance();
   }
 
-  /** A member has all of {@code vector}. What is known already changes nothing. */
+  /** Records that a member has all of {@code vector}. Stale confirmations change nothing. */
   public void confirmed(ReplicaId replica, VersionVector vector) {
     if (rows.computeIfPresent(replica, (r, row) -> row.merge(vector)) != null) {
       advance();
     }
   }
 
-  /** A member no longer counts. */
+  /** Removes a member. */
   public void retire(ReplicaId replica) {
     if (rows.remove(replica) != null) {
       advance();
@@ -74,12 +74,12 @@ public final class StableFrontier {
     }
   }
 
-  /** What every member has: {origin → LSN}. */
+  /** Returns the positions that every member has: {origin → LSN}. */
   public VersionVector vector() {
     return stable;
   }
 
-  /** All of the state: equal texts go on alike. */
+  /** Formats the complete state: instances with equal strings behave alike. */
   @Override
   public String toString() {
     return stable + " of " + rows;

@@ -11,7 +11,7 @@ import dev.converge.crdt.clock.ReplicaId;
  */
 public record Admission(ReplicaId joiner, ReplicaId sponsor) {
   /**
-   * Checks that they are two.
+   * Checks that the joiner is not its own sponsor.
    *
    * @throws IllegalArgumentException if they are one
    */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param coordinator who made the attempt; null before any
  */
 public record Ballot(long round, @Nullable ReplicaId coordinator) implements Comparable<Ballot> {
-  /** Before any. */
+  /** The ballot that precedes all others. */
   public static final Ballot NONE = new Ballot(0, null);
 
   private static final Comparator<Ballot> ORDER =

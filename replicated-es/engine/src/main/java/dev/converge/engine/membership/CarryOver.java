@@ -23,7 +23,7 @@ public final class CarryOver {
   private final Map<Dot, Dot> renamed = new HashMap<>();
 
   /**
-   * The plan for one entity.
+   * Creates the plan for one entity.
    *
    * @param valid the entity's dots that the new incarnation holds, from its sponsor
    */
@@ -31,13 +31,13 @@ public final class CarryOver {
     this.valid = valid;
   }
 
-  /** The name of the request behind an event, under which it comes back. */
+  /** Returns the name of the request behind an event, under which it comes back. */
   public static OriginId originOf(ReplicatedEvent<?> event) {
     OriginId origin = event.originId();
     return origin != null ? origin : new OriginId("carried:" + event.dot() + ":" + event.hash());
   }
 
-  /** What an event's author had seen, in today's names. Costs O(dots beyond what is held). */
+  /** Returns the event's context, translated to current dots. Costs O(dots beyond what is held). */
   public CausalContext contextOf(ReplicatedEvent<?> event) {
     VersionVector vector = event.context().vector().meet(valid);
     TreeSet<Dot> cloud = new TreeSet<>();
@@ -59,7 +59,7 @@ public final class CarryOver {
     return CausalContext.of(vector, cloud);
   }
 
-  /** An event came back under a new name, with {@link #originOf} and {@link #contextOf}. */
+  /** Records the new dot of an event rewritten with {@link #originOf} and {@link #contextOf}. */
   public void cameBack(ReplicatedEvent<?> event, Dot now) {
     renamed.put(event.dot(), now);
   }

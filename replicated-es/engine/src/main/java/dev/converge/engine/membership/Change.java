@@ -7,7 +7,7 @@ import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What somebody wants to be changed in the set of replicas. Immutable and thread-safe.
+ * A requested change to the replica set. Immutable and thread-safe.
  *
  * @param admission who should come in, if somebody
  * @param retired who should leave
@@ -17,19 +17,18 @@ import org.jspecify.annotations.Nullable;
  */
 public record Change(
     @Nullable Admission admission, NavigableSet<ReplicaId> retired, boolean force) {
-  /** Copies the retired. */
   public Change {
     retired = Sets.of(retired);
   }
 
-  /** A replica comes in. */
+  /** Returns a change that admits a replica. */
   public static Change admit(ReplicaId joiner, ReplicaId sponsor) {
     return new Change(new Admission(joiner, sponsor), Sets.NONE, false);
   }
 
   /**
-   * A replica comes in instead of another: the same machine with a new database, after its disk was
-   * lost or restored, or after it was retired by mistake.
+   * Returns a change that replaces a replica: the same machine with a new database, after its disk
+   * was lost or restored, or after it was retired by mistake.
    */
   public static Change replace(ReplicaId old, ReplicaId joiner, ReplicaId sponsor) {
     return new Change(new Admission(joiner, sponsor), Sets.of(List.of(old)), false);
@@ -41,15 +40,16 @@ public record Change(
   }
 
   /**
-   * Nobody comes or goes: takes back a proposal that could not be decided. A new epoch begins all
-   * the same, so whatever was agreed to for the old one is over.
+   * Returns an empty change, which withdraws a proposal that could not be decided. It still starts
+   * a new epoch, which voids all agreements of the old one.
    */
   public static Change nothing() {
     return new Change(null, Sets.NONE, false);
   }
 
   /**
-   * The same, decided by those who are left though they are no majority. Unsafe: {@link #force}.
+   * Returns a copy that the remaining members can decide without a majority. Unsafe: {@link
+   * #force}.
    */
   public Change forced() {
     return new Change(admission, retired, true);

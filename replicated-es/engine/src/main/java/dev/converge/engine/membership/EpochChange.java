@@ -6,7 +6,7 @@ import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one epoch came from the one before. Immutable and thread-safe.
+ * The transition from one epoch to the next. Immutable and thread-safe.
  *
  * @param epoch the one that it begins
  * @param admission who comes in, if somebody does
@@ -21,7 +21,7 @@ public record EpochChange(
     NavigableSet<ReplicaId> retired,
     VersionVector base) {
   /**
-   * Copies the retired.
+   * Checks that the epoch is at least 1.
    *
    * @throws IllegalArgumentException if the epoch is below 1
    */
@@ -33,7 +33,7 @@ public record EpochChange(
   }
 
   /**
-   * Where the log of a retired replica ends.
+   * Returns the LSN at which a retired replica's log ends.
    *
    * @throws IllegalArgumentException if this change does not retire it
    */

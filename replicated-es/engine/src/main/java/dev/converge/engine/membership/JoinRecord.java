@@ -17,7 +17,7 @@ import dev.converge.engine.frontier.Promise;
  */
 public record JoinRecord(EpochChange change, HybridTimestamp time, VersionVector holds) {
   /**
-   * Checks that somebody joins.
+   * Checks that the change admits a replica.
    *
    * @throws IllegalArgumentException if the change admits nobody
    */
@@ -28,7 +28,7 @@ public record JoinRecord(EpochChange change, HybridTimestamp time, VersionVector
   }
 
   /**
-   * The record to write, in the transaction that holds the row of LSN and promise.
+   * Returns the record to write, in the transaction that holds the row of LSN and promise.
    *
    * @param promise the sponsor's newest
    * @param reading of the sponsor's clock, after it observed the promise
@@ -44,7 +44,7 @@ public record JoinRecord(EpochChange change, HybridTimestamp time, VersionVector
     return new JoinRecord(change, reading, holds);
   }
 
-  /** Who counts from now on. */
+  /** Returns the admitted replica. */
   public ReplicaId joiner() {
     Admission admission = change.admission();
     if (admission == null) {
@@ -53,7 +53,7 @@ public record JoinRecord(EpochChange change, HybridTimestamp time, VersionVector
     return admission.joiner();
   }
 
-  /** The joiner's promise before its first event. */
+  /** Returns the joiner's promise before its first event. */
   public Promise start() {
     return new Promise(0, time);
   }

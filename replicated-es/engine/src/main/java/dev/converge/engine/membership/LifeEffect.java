@@ -4,7 +4,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 
-/** What {@link ReplicaLife} asks of its shell. */
+/** An effect that {@link ReplicaLife} asks its shell to carry out. */
 public sealed interface LifeEffect {
   /**
    * Ask any member to propose {@link Change#admit} or {@link Change#replace}; again until let in.
@@ -27,8 +27,8 @@ public sealed interface LifeEffect {
   record StopWrites() implements LifeEffect {}
 
   /**
-   * This incarnation is over. Make a database with a new incarnation, join with it, and bring what
-   * the own log has behind {@code after} along: {@link CarryOver}.
+   * The end of this incarnation. The shell creates a database with a new incarnation, joins with
+   * it, and carries over the local log beyond {@code after}: see {@link CarryOver}.
    */
   record ComeBack(long after) implements LifeEffect {}
 }

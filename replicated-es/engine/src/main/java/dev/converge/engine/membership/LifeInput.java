@@ -4,17 +4,17 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
 
-/** What {@link ReplicaLife} reacts to. */
+/** An input to {@link ReplicaLife}. */
 public sealed interface LifeInput {
   /** The join record for this replica came, with the sponsor's snapshot, and both are stored. */
   record Joined(JoinRecord record) implements LifeInput {}
 
-  /** Something more is stored: {origin → LSN}; own entries too. */
+  /** The newly stored positions, {origin → LSN}, including local entries. */
   record Stored(VersionVector held) implements LifeInput {}
 
   /**
-   * At the handshake: what a peer has. It ends the session before: entries that were sent in that
-   * one are no longer taken.
+   * A peer's positions at the handshake. This ends the previous session, whose entries are no
+   * longer accepted.
    *
    * @param lsn up to where it has this replica's log
    * @param sameUpTo up to where that is the same as here (by the hashes of the entries)

@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What is final and what is stable, as one node knows it while replicas come and go: drives a
- * {@link FinalFrontier} and a {@link StableFrontier}. Single-threaded, mutable; made anew after a
- * restart. A call costs O(members · origins).
+ * One node's view of finality and stability across membership changes; drives a {@link
+ * FinalFrontier} and a {@link StableFrontier}. Single-threaded, mutable; made anew after a restart.
+ * A call costs O(members · origins).
  *
  * <p>Three rules that membership adds to the frontiers:
  *
@@ -48,7 +48,7 @@ import java.util.TreeSet;
  */
 public final class MemberFrontiers {
   /**
-   * What a member confirmed before its log had come so far. The oldest and the newest are enough:
+   * A member's confirmations that arrived ahead of its log. The oldest and the newest are enough:
    * the oldest always comes to count, however many follow.
    */
   private record Early(VersionVector oldest, VersionVector newest) {}
@@ -66,8 +66,8 @@ public final class MemberFrontiers {
   private VersionVector safe = VersionVector.empty();
 
   /**
-   * A node of the configured set, which holds nothing. After a restart: then hand in what the
-   * journal has, records and changes in their order.
+   * Creates the frontiers of an empty node in the configured set. After a restart, replay the
+   * journal's join records and changes in order.
    *
    * @param first the configured set
    */
@@ -81,13 +81,15 @@ public final class MemberFrontiers {
     }
   }
 
-  /** Whether the replica's log, promises and confirmations count: its join record has come. */
+  /**
+   * Returns whether the replica's log, promises and confirmations count: its join record has come.
+   */
   public boolean isKnown(ReplicaId replica) {
     return known.contains(replica);
   }
 
   /**
-   * A join record came, in its sponsor's log. A second time changes nothing.
+   * Handles a join record from its sponsor's log. Idempotent.
    *
    * @throws IllegalArgumentException if the record is later than its sponsor was allowed to write
    *     it: something after it is final, or was let go of
@@ -105,7 +107,7 @@ public final class MemberFrontiers {
   }
 
   /**
-   * All of a log up to {@code lsn} is stored and applied here. For the own one: is committed.
+   * Records that a log is stored and applied up to {@code lsn}; for the local log, committed.
    *
    * @throws IllegalArgumentException if the replica is not known
    */
@@ -121,7 +123,8 @@ public final class MemberFrontiers {
   }
 
   /**
-   * A replica promised; only what comes from itself, or with its log. Unknown ones do not count.
+   * Records a promise, which must come from the replica itself or with its log. Unknown replicas
+   * are ignored.
    */
   public void promised(ReplicaId replica, Promise promise) {
     if (isKnown(replica) && !isOver()) {
@@ -130,7 +133,8 @@ public final class MemberFrontiers {
   }
 
   /**
-   * A member said what it has stored and applied. Only from itself, never through others.
+   * Records the positions that a member has stored and applied. They must come from that member,
+   * never through others.
    *
    * @param epoch the one that it was in
    */
@@ -211,7 +215,10 @@ public final class MemberFrontiers {
     return false;
   }
 
-  /** For each log, how far a majority has it. Does not count whom this node has fenced. */
+  /**
+   * Returns the position that a majority has of each log, not counting members that this node has
+   * fenced.
+   */
   private VersionVector majorityHas() {
     List<VersionVector> rows = new ArrayList<>();
     for (ReplicaId member : set.members()) {
@@ -235,22 +242,22 @@ public final class MemberFrontiers {
     return finals.time();
   }
 
-  /** {origin → LSN}: what every member has. */
+  /** Returns the positions that every member has: {origin → LSN}. */
   public VersionVector stable() {
     return stables.vector();
   }
 
-  /** {origin → LSN}: what no retirement can cut off. */
+  /** Returns the positions that no retirement can cut off: {origin → LSN}. */
   public VersionVector safe() {
     return safe;
   }
 
-  /** Who holds finality back, sorted: they have not promised, or their log has not come. */
+  /** Returns the members that hold finality back, sorted: their promise or their log is missing. */
   public List<ReplicaId> heldBackBy() {
     return finals.heldBackBy();
   }
 
-  /** All of the state: equal texts go on alike. */
+  /** Formats the complete state: instances with equal strings behave alike. */
   @Override
   public String toString() {
     return set

@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Membership {
   /**
-   * What has to survive a crash.
+   * The state that must survive a crash.
    *
    * @param self this replica
    * @param first the configured set; the same at all
@@ -74,7 +74,6 @@ public final class Membership {
       Ballot promised,
       @Nullable Vote vote,
       NavigableSet<ReplicaId> fenced) {
-    /** Copies the collections. */
     public Durable {
       changes = List.copyOf(changes);
       fenced = Sets.of(fenced);
@@ -91,23 +90,26 @@ public final class Membership {
     this.set = set;
   }
 
-  /** A node that knows the configured set alone, and holds nothing. */
+  /** Returns the state of a node that knows the configured set alone, and holds nothing. */
   public static Membership first(ReplicaId self, ReplicaSet first) {
     return of(
         new Durable(self, first, List.of(), VersionVector.empty(), Ballot.NONE, null, Sets.NONE));
   }
 
-  /** A node that joins: it knows what its sponsor knows, and holds what it got from there. */
+  /**
+   * Returns the state of a node that joins: it knows what its sponsor knows, and holds what it got
+   * from there.
+   */
   public static Membership joining(ReplicaId self, Membership sponsor, VersionVector held) {
     Durable known = sponsor.durable;
     return of(new Durable(self, known.first, known.changes, held, Ballot.NONE, null, Sets.NONE));
   }
 
   /**
-   * A node that begins a set of its own with what a backup has. All replicas of the backup are
-   * retired at once, each where its log ends there. They stand in the first set, with {@code self},
-   * so that it is another set than theirs; and some name stands there twice, which is how everybody
-   * knows for ever that it began so.
+   * Returns the state of a node that begins a set of its own with what a backup has. All replicas
+   * of the backup are retired at once, each where its log ends there. They stand in the first set,
+   * with {@code self}, so that it is another set than theirs; and some name stands there twice,
+   * which is how everybody knows for ever that it began so.
    *
    * @param former all replicas that the backup knows
    * @param held {origin → LSN}: what the backup has
@@ -127,7 +129,7 @@ public final class Membership {
   }
 
   /**
-   * The state that was stored. Give it {@link MembershipInput.Restarted} next.
+   * Restores the stored state. Give it {@link MembershipInput.Restarted} next.
    *
    * @throws IllegalArgumentException if the epochs have a gap
    */
@@ -144,7 +146,7 @@ public final class Membership {
   }
 
   /**
-   * One step.
+   * Processes one input and returns the next state and its effects.
    *
    * @throws IllegalArgumentException if the shell says that it stored something of a fenced
    *     replica, or of a retired one past its cut-off
@@ -155,7 +157,7 @@ public final class Membership {
     return turn.end();
   }
 
-  /** What to store. */
+  /** Returns the state to persist. */
   public Durable durable() {
     return durable;
   }
@@ -164,29 +166,29 @@ public final class Membership {
     return proposal;
   }
 
-  /** Who counts now. */
+  /** Returns the current replica set. */
   public ReplicaSet set() {
     return set;
   }
 
-  /** Who can decide what comes next. */
+  /** Returns the quorum that can decide the next epoch. */
   public Quorum quorum() {
     List<EpochChange> changes = durable.changes;
     Admission last = changes.isEmpty() ? null : changes.get(changes.size() - 1).admission();
     return new Quorum(set, last == null ? null : last.joiner());
   }
 
-  /** Whom this replica tells nothing, and takes nothing from. */
+  /** Returns the replicas with which this one exchanges nothing. */
   public NavigableSet<ReplicaId> fenced() {
     return durable.fenced;
   }
 
-  /** Whether this replica coordinates a proposal at the moment. */
+  /** Returns whether this replica coordinates a proposal at the moment. */
   public boolean isCoordinating() {
     return proposal != null;
   }
 
-  /** The change that retired the replica; null if none did. O(changes). */
+  /** Returns the change that retired the replica; null if none did. O(changes). */
   public @Nullable EpochChange retirementOf(ReplicaId replica) {
     for (EpochChange change : durable.changes) {
       if (change.retired().contains(replica)) {
@@ -197,8 +199,8 @@ public final class Membership {
   }
 
   /**
-   * Whether the shell may store an entry of a log: not of a fenced replica, nor past the cut-off of
-   * a retired one.
+   * Returns whether the shell may store an entry of a log: not of a fenced replica, nor past the
+   * cut-off of a retired one.
    */
   public boolean mayStore(ReplicaId origin, long lsn) {
     EpochChange retirement = retirementOf(origin);
@@ -207,8 +209,8 @@ public final class Membership {
   }
 
   /**
-   * What can be here some day of these entries, {origin → LSN}: a retired replica's log ends at its
-   * cut-off, whatever it had told somebody of what lies behind.
+   * Caps positions, {origin → LSN}, at what can ever arrive: a retired replica's log ends at its
+   * cut-off, even if it had reported later entries.
    */
   public VersionVector reachable(VersionVector entries) {
     if (durable.changes.isEmpty()) {
@@ -225,9 +227,9 @@ public final class Membership {
   }
 
   /**
-   * Whether these entries, {origin → LSN}, belong to a history that was given up: the set began
-   * with a backup, and they came after it. Nobody will ever have them, so whoever has seen them has
-   * to begin anew.
+   * Returns whether these entries, {origin → LSN}, belong to a history that was given up: the set
+   * began with a backup, and they came after it. Nobody will ever have them, so whoever has seen
+   * them has to begin anew.
    */
   public boolean isGivenUp(VersionVector entries) {
     if (!isRestored()) {
@@ -271,7 +273,9 @@ public final class Membership {
     return false;
   }
 
-  /** Whether this replica holds all that belongs to the present epoch, and so takes part. */
+  /**
+   * Returns whether this replica holds all that belongs to the present epoch, and so takes part.
+   */
   public boolean hasBase() {
     List<EpochChange> changes = durable.changes;
     return changes.isEmpty() || durable.held.covers(changes.get(changes.size() - 1).base());

@@ -3,7 +3,7 @@ package dev.converge.engine.membership;
 import dev.converge.crdt.clock.ReplicaId;
 import java.util.NavigableSet;
 
-/** What {@link Membership} asks of its shell. */
+/** An effect that {@link Membership} asks its shell to carry out. */
 public sealed interface MembershipEffect {
   /** Send it; it may be lost. */
   record Send(ReplicaId to, MembershipMessage message) implements MembershipEffect {}
@@ -17,10 +17,10 @@ public sealed interface MembershipEffect {
   /** An epoch begins: hand the change to {@link MemberFrontiers#began}. Fences are lifted. */
   record Began(ReplicaSet set, EpochChange change) implements MembershipEffect {}
 
-  /** This replica is the sponsor: write a {@link JoinRecord} into the own log, once. */
+  /** A request to this replica, as sponsor, to write a {@link JoinRecord} into its log, once. */
   record Sponsor(EpochChange change) implements MembershipEffect {}
 
-  /** This replica is retired: hand it to {@link ReplicaLife}. */
+  /** The retirement of this replica, to be passed to {@link ReplicaLife}. */
   record Retired(long cutOff) implements MembershipEffect {}
 
   /** The open proposal came to nothing: somebody else's was decided, or is under way. */

@@ -3,13 +3,13 @@ package dev.converge.engine.membership;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 
-/** What {@link Membership} reacts to. */
+/** An input to {@link Membership}. */
 public sealed interface MembershipInput {
   /** An operator, or a sponsor, asks for a change. */
   record Propose(Change change) implements MembershipInput {}
 
   /**
-   * Something more is stored here, durably: {origin → LSN}. Comes before the confirmation of it to
+   * The positions now stored durably here: {origin → LSN}. Comes before the confirmation of it to
    * any peer. Of a fenced replica nothing more may be stored.
    */
   record Stored(VersionVector held) implements MembershipInput {}

@@ -7,8 +7,8 @@ import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What members say to each other about the next epoch. Messages may be lost, doubled, late and out
- * of order. {@code epoch} is the one that the sender is in.
+ * A message between members about the next epoch. Messages may be lost, doubled, late and out of
+ * order. {@code epoch} is the one that the sender is in.
  */
 public sealed interface MembershipMessage {
   /**
@@ -37,9 +37,8 @@ public sealed interface MembershipMessage {
   /** "I promised to take part in nothing before {@code promised}." */
   record Overtaken(long epoch, Ballot promised) implements MembershipMessage {}
 
-  /** What was decided, in order and without a gap. */
+  /** The decided changes, in order and without gaps. */
   record Decided(List<EpochChange> changes) implements MembershipMessage {
-    /** Copies the list. */
     public Decided {
       changes = List.copyOf(changes);
     }

@@ -166,7 +166,7 @@ final class MembershipTurn {
     }
   }
 
-  /** Whether this node has a say in what comes after the epoch. */
+  /** Returns whether this node has a say in what comes after the epoch. */
   private boolean takesPart(ReplicaId from, long epoch) {
     if (epoch < set.epoch()) {
       tellWhatIsDecided(from, epoch);

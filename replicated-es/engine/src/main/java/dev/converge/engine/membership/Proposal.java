@@ -43,7 +43,7 @@ record Proposal(
     return new Proposal(ballot, change, answers, value, Sets.with(votes, List.of(from)));
   }
 
-  /** What to vote for, if enough have answered; null if not. */
+  /** Returns the change to vote for, or null if too few members have answered. */
   @Nullable EpochChange choice(Quorum quorum) {
     ReplicaSet set = quorum.set();
     boolean allWhoStay =
@@ -67,7 +67,7 @@ record Proposal(
         : null;
   }
 
-  /** Whether it is decided. */
+  /** Returns whether the proposal has enough votes. */
   boolean isDecided(Quorum quorum) {
     return change.force()
         ? votes.containsAll(Sets.without(quorum.set().members(), change.retired()))

@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who can decide what follows an epoch: a majority of its members, or a majority of those besides
- * the one that it let in. That one may never begin, as its sponsor may be gone without a record for
- * it; if it had to be outvoted for ever, the loss of one disk more would stop a set of three.
+ * The rule for deciding the next epoch: a majority of the members, or a majority of those other
+ * than the epoch's joiner. The joiner may never start, as its sponsor may be gone without writing
+ * its record; if it always had to be outvoted, losing one more disk would stop a set of three.
  *
  * <p>Any two of these meet. Of the n members besides the joiner a majority of all n + 1 has at
  * least ⌊(n + 1) / 2⌋, a majority of n has ⌊n / 2⌋ + 1, together n + 1. Immutable and thread-safe.
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param joiner who came with this epoch; null if nobody did
  */
 public record Quorum(ReplicaSet set, @Nullable ReplicaId joiner) {
-  /** Whether these can decide. O(members). */
+  /** Returns whether these replicas form a quorum. O(members). */
   public boolean isAmong(Collection<ReplicaId> replicas) {
     if (set.isMajority(replicas)) {
       return true;

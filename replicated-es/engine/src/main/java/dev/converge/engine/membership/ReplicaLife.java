@@ -70,7 +70,7 @@ public record ReplicaLife(
     OVER
   }
 
-  /** What is known of the database at the start of a process. */
+  /** The condition of the database at process start. */
   public enum Disk {
     /** Just made, with a new incarnation. */
     EMPTY,
@@ -83,13 +83,12 @@ public record ReplicaLife(
     UNSURE
   }
 
-  /** Copies the set. */
   public ReplicaLife {
     awaited = Sets.of(awaited);
   }
 
   /**
-   * A process starts.
+   * Returns the initial state and effects of a starting process.
    *
    * @param held {origin → LSN}: what the journal has
    * @param others the other members
@@ -111,8 +110,8 @@ public record ReplicaLife(
   }
 
   /**
-   * Whether commands may be accepted, and whether {@link Membership} may answer: what it says it
-   * holds must be all that it ever said it holds.
+   * Returns whether commands may be accepted, and whether {@link Membership} may answer: what it
+   * says it holds must be all that it ever said it holds.
    */
   public boolean isActive() {
     return phase == Phase.ACTIVE;
@@ -127,7 +126,7 @@ public record ReplicaLife(
   }
 
   /**
-   * One step.
+   * Processes one input and returns the next state and its effects.
    *
    * @throws IllegalStateException if something was written by a replica that may not write
    */

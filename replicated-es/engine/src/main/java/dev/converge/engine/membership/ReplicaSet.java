@@ -13,7 +13,7 @@ import java.util.NavigableSet;
  */
 public record ReplicaSet(long epoch, NavigableSet<ReplicaId> members) {
   /**
-   * Copies the members.
+   * Checks that there are members and that the epoch is not negative.
    *
    * @throws IllegalArgumentException if there are none, or the epoch is negative
    */
@@ -25,28 +25,31 @@ public record ReplicaSet(long epoch, NavigableSet<ReplicaId> members) {
     }
   }
 
-  /** The configured set that everything starts from. */
+  /** Returns the configured set that everything starts from. */
   public static ReplicaSet first(Collection<ReplicaId> members) {
     return new ReplicaSet(0, Sets.of(members));
   }
 
-  /** How many are more than half. Any two majorities of one epoch have a member in common. */
+  /**
+   * Returns the size of the smallest majority. Any two majorities of one epoch have a member in
+   * common.
+   */
   public int majority() {
     return members.size() / 2 + 1;
   }
 
-  /** Whether more than half of the members are among these. */
+  /** Returns whether more than half of the members are among these. */
   public boolean isMajority(Collection<ReplicaId> replicas) {
     return replicas.stream().filter(members::contains).distinct().count() >= majority();
   }
 
-  /** Whether the replica counts in this epoch. */
+  /** Returns whether the replica counts in this epoch. */
   public boolean contains(ReplicaId replica) {
     return members.contains(replica);
   }
 
   /**
-   * The next epoch.
+   * Returns the next epoch.
    *
    * @throws IllegalArgumentException if the change does not belong to this epoch
    */

@@ -3,7 +3,7 @@ package dev.converge.engine.membership;
 import java.util.List;
 
 /**
- * What a state machine answers to an input.
+ * The result of a state machine's step: the next state and the effects.
  *
  * <p>The caller's duty: where the state differs from the one before, it is durable before the first
  * effect is carried out. Effects are carried out in their order.
@@ -14,7 +14,6 @@ import java.util.List;
  * @param <F> the type of effects
  */
 public record Step<S, F>(S state, List<F> effects) {
-  /** Copies the effects. */
   public Step {
     effects = List.copyOf(effects);
   }

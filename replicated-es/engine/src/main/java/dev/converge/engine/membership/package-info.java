@@ -1,8 +1,9 @@
 /**
- * Which replicas count, and what becomes of those that no longer do. One idea: the set of replicas
- * has epochs, each made from the one before by one decision of a majority, and a decision names how
- * much of every log goes with it ({@link dev.converge.engine.membership.EpochChange#base}). So
- * whatever was final stays in the log of everybody who is left.
+ * Membership of the replica set, and the handling of retired replicas. One idea: the set of
+ * replicas has epochs, each made from the one before by one decision of a majority, and a decision
+ * names how much of every log goes with it ({@link
+ * dev.converge.engine.membership.EpochChange#base}). So whatever was final stays in the log of
+ * everybody who is left.
  *
  * <p>State machines for one node, of the form {@code step(state, input) → (state, effects)}:
  *

@@ -74,7 +74,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   private final Intake<S, E> intake;
 
   /**
-   * An entity without events.
+   * Creates an entity without events.
    *
    * @param self the replica that this is
    * @param bufferCapacity how many events may wait for what they depend on
@@ -86,7 +86,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * An entity without events.
+   * Creates an entity without events.
    *
    * @param self the replica that this is
    * @param bufferCapacity how many events may wait for what they depend on
@@ -103,7 +103,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * An entity whose first events are in a checkpoint; {@link #load} the others.
+   * Creates an entity whose first events are in a checkpoint; {@link #load} the others.
    *
    * @param self the replica that this is
    * @param bufferCapacity how many events may wait for what they depend on
@@ -127,7 +127,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
         known -> new CausalBuffer<>(bufferCapacity, start.vector(), known));
   }
 
-  /** With a buffer of the caller's own: tests break it on purpose. */
+  /** Creates a replica with a custom buffer, which tests break on purpose. */
   EntityReplica(
       ReplicaId self,
       EntityModel<S, E> model,
@@ -162,14 +162,14 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * As {@link #load}, for when no checkpoint is old enough for all events: what is lacking for one
-   * was gone when it came, see {@link #admitWithoutTail}.
+   * Works like {@link #load} when no checkpoint is old enough for all events, because an event's
+   * tail was already gone when it arrived; see {@link #admitWithoutTail}.
    */
   public void loadWithoutTail(Collection<ReplicatedEvent<E>> stored) {
     intake.loadWithoutTail(stored);
   }
 
-  /** An own event that depends on all that is held and minted. See the class's duties. */
+  /** Creates a local event that depends on all held and minted events. See the class's duties. */
   public ReplicatedEvent<E> mint(
       E payload,
       byte[] payloadBytes,
@@ -179,7 +179,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
     return mint(payload, payloadBytes, time, schemaVersion, originId, context());
   }
 
-  /** An own event without fields that depends on less, as the one below. */
+  /** Creates a local event with an explicit context and no fields; see the next overload. */
   public ReplicatedEvent<E> mint(
       E payload,
       byte[] payloadBytes,
@@ -191,8 +191,9 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * An own event that depends on less: the author had not seen the rest, as with a client that read
-   * elsewhere. What is below the {@linkplain #raiseFloor floor} counts as seen all the same.
+   * Creates a local event with a smaller context, for an author that had not seen the rest, such as
+   * a client that read elsewhere. What is below the {@linkplain #raiseFloor floor} counts as seen
+   * all the same.
    *
    * @param context what the author had seen, no more than {@link #context}
    * @throws IllegalArgumentException if the time is not later than {@link #latestTime}, or the
@@ -212,7 +213,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * Whether an own event with this context could meet events that have left memory: {@link
+   * Returns whether an own event with this context could meet events that have left memory: {@link
    * #restore} first, then mint. Never with {@link #context}, nor with one raised to the floor if
    * all that has left memory is below that. O(replicas).
    */
@@ -230,7 +231,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * As {@link #admit(List)}, and refuses events of strangers.
+   * Works like {@link #admit(List)}, and refuses events from unknown origins.
    *
    * @param origins of which replicas events are taken in: members, and those that were
    */
@@ -239,7 +240,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * As {@link #admit}, for when the tail that an event needs is gone from the journal as well,
+   * Works like {@link #admit} when the tail that an event needs is gone from the journal as well,
    * which a replica that keeps to its promises and its floor never causes. An event is not refused
    * for it: it is folded with the rivals that are left, and {@link #ignorant} or {@link
    * IndexedFold#cameTooLate} names it. An alarm: other replicas may judge it otherwise.
@@ -249,8 +250,8 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * These events, minted or admitted, are stored: they count from now on. Folds once. Events that
-   * are held already are passed over.
+   * Applies minted or admitted events after they are stored, in one fold. Events already held are
+   * skipped.
    *
    * @throws IllegalArgumentException if an event was neither minted nor admitted
    */
@@ -275,8 +276,8 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * Own events count all of this as seen from now on, whatever context a client gives. To be
-   * announced to the other replicas behind it in the log. Never goes back.
+   * Makes future local events count {@code seen} as seen, whatever context a client gives. The
+   * floor never goes back, and must then be announced to the other replicas in the log.
    *
    * @throws IllegalArgumentException if it has events that are not held
    */
@@ -285,8 +286,8 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * What has left memory, to be stored. With the events of the journal behind its vector it starts
-   * this entity again. Costs O(what it lists).
+   * Returns a checkpoint of the released events, for storage. Together with the journal's events
+   * beyond its vector it restores this entity. Costs O(its size).
    */
   public FoldCheckpoint<S, E> checkpoint() {
     return held.fold().checkpoint();
@@ -314,65 +315,65 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
     return held.ignorant();
   }
 
-  /** The replica that this is. */
+  /** Returns this replica's id. */
   public ReplicaId self() {
     return minting.self();
   }
 
-  /** What is held: stored and folded. */
+  /** Returns the vector of stored and folded events. */
   public VersionVector vector() {
     return held.log().vector();
   }
 
-  /** What an own event depends on if nothing else is said: all that is held, and own minted. */
+  /** Returns the default context of a local event: all held and locally minted events. */
   public CausalContext context() {
     return minting.context();
   }
 
-  /** The name of the next own event. */
+  /** Returns the dot of the next own event. */
   public Dot nextDot() {
     return minting.nextDot();
   }
 
-  /** The latest time of an event held or in flight; the next own event must be later. */
+  /** Returns the latest time of an event held or in flight; the next own event must be later. */
   public HybridTimestamp latestTime() {
     return minting.latestTime();
   }
 
   /**
-   * The next part of what a peer lacks. If it lacks what has left memory, {@link
+   * Returns the next part of what a peer lacks. If it lacks what has left memory, {@link
    * SyncBatch#fromJournal} says what.
    */
   public SyncBatch<E> missingFor(VersionVector theirs, SyncLimits<E> limits) {
     return held.log().missingFor(theirs, limits);
   }
 
-  /** What fills a peer's {@link #gaps}, as much as the limits allow. */
+  /** Returns the events that fill a peer's {@link #gaps}, up to the limits. */
   public GapAnswer<E> within(List<DotRange> ranges, SyncLimits<E> limits) {
     return held.log().within(ranges, limits);
   }
 
-  /** What waiting events lack. */
+  /** Returns the dot ranges that waiting events lack. */
   public List<DotRange> gaps() {
     return buffer.gaps();
   }
 
-  /** How many events wait for what they depend on. */
+  /** Returns the number of events waiting for their dependencies. */
   public int waiting() {
     return buffer.size();
   }
 
   /**
-   * The state to decide the next command against while own events are still being stored: {@link
-   * #state} with those on top. A guess about a commit under way, never to be shown.
+   * Returns the state to decide the next command against while own events are still being stored:
+   * {@link #state} with those on top. A guess about a commit under way, never to be shown.
    */
   public S runningState() {
     return minting.runningState();
   }
 
   /**
-   * All events in memory that are concurrent with one, whether or not they touch the same thing: to
-   * show, not to judge by. In dot order; empty if that one is not in memory. Costs O(n).
+   * Returns all events in memory that are concurrent with one, whether or not they touch the same
+   * thing: to show, not to judge by. In dot order; empty if that one is not in memory. Costs O(n).
    *
    * @param limit how many at most
    */

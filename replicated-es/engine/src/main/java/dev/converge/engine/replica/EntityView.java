@@ -12,38 +12,38 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What an entity looks like at one replica. All questions but {@link #find(OriginId)} and {@link
- * #held} throw {@link FoldException} if the handler or the resolver threw.
+ * A read-only view of an entity at one replica. All questions but {@link #find(OriginId)} and
+ * {@link #held} throw {@link FoldException} if the handler or the resolver threw.
  *
  * @param <S> the type of states
  * @param <E> the type of payloads
  */
 public interface EntityView<S, E> {
-  /** The fold that answers. */
+  /** Returns the underlying fold. */
   IndexedFold<S, E> fold();
 
-  /** The state after all events held. */
+  /** Returns the state after all events held. */
   default S state() {
     return fold().state();
   }
 
-  /** The history, page by page, in the order of the fold, as far as it is in memory. */
+  /** Returns the history, page by page, in the order of the fold, as far as it is in memory. */
   default HistoryPage<E> history(int from, int limit) {
     return fold().history(from, limit);
   }
 
-  /** An event in memory, with what became of it. */
+  /** Returns an event in memory, with its outcome. */
   default Optional<Folded<E>> eventByDot(Dot dot) {
     return fold().find(dot);
   }
 
-  /** The events that wait for a person, in the order of the fold. */
+  /** Returns the events that wait for a person, in the order of the fold. */
   default List<Folded<E>> escalated() {
     return fold().escalated();
   }
 
   /**
-   * The conflicts that wait for a person, in the order of the fold, with their sides. Costs
+   * Returns the conflicts that wait for a person, in the order of the fold, with their sides. Costs
    * O(escalated · sides).
    */
   default List<Escalation> openConflicts() {
@@ -51,7 +51,7 @@ public interface EntityView<S, E> {
   }
 
   /**
-   * What has become of a conflict. One that left memory settled is not known.
+   * Returns the status of a conflict, open or settled; empty if it left memory after being settled.
    *
    * @param id the dot of the escalated event
    */
@@ -60,8 +60,8 @@ public interface EntityView<S, E> {
   }
 
   /**
-   * The events of a conflict's sides, in dot order, with what became of them; also when they have
-   * left memory otherwise, as long as the conflict is open. Costs O(sides).
+   * Returns the events of a conflict's sides, in dot order, with their outcomes; also when they
+   * have left memory otherwise, as long as the conflict is open. Costs O(sides).
    *
    * @param id the dot of the escalated event
    */
@@ -70,7 +70,7 @@ public interface EntityView<S, E> {
   }
 
   /**
-   * The event that counts for a request, as long as it is remembered; for {@linkplain
+   * Returns the event that counts for a request, as long as it is remembered; for {@linkplain
    * OriginId#isPart one of several events} that very one, or the first of the execution that counts
    * in place of its own.
    */
@@ -78,7 +78,7 @@ public interface EntityView<S, E> {
     return fold().find(originId);
   }
 
-  /** How many events are in memory. */
+  /** Returns the number of events in memory. */
   default int held() {
     return fold().size();
   }

@@ -17,14 +17,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is held: the log and its fold, which have left memory up to the same vector, and what an
- * event would need of that.
+ * The log and its fold, both released up to the same vector, with checks for whether an event needs
+ * the released part.
  */
 final class Held<S, E> {
   private EventLog<E> log;
   private IndexedFold<S, E> fold;
 
-  /** What every event to come counts as seen, wherever it is made. */
+  /** The vector that every future event counts as seen, wherever it is made. */
   private VersionVector floor = VersionVector.empty();
 
   private final List<Dot> ignorant = new ArrayList<>();
@@ -55,7 +55,7 @@ final class Held<S, E> {
     return finals;
   }
 
-  /** What an event to come would need of what has left memory, or null. */
+  /** Returns the released history that a new event would need, or null. */
   @Nullable TailNeeded lackedBy(ReplicatedEvent<E> event) {
     return fold.needsTail(event, floor) ? needed(event, floor) : null;
   }
@@ -64,12 +64,15 @@ final class Held<S, E> {
     return fold.needsTail(context, floor);
   }
 
-  /** For an event to come. */
+  /** Throws if a new event needs released history. */
   void requireTail(ReplicatedEvent<E> event) {
     require(lackedBy(event));
   }
 
-  /** For an event of the journal: it was made before what is the floor today. */
+  /**
+   * Throws if a stored event needs released history. Ignores the floor, which is newer than the
+   * event.
+   */
   void requireTailOfStored(ReplicatedEvent<E> event) {
     require(fold.needsTail(event, VersionVector.empty()) ? neededByStored(event) : null);
   }

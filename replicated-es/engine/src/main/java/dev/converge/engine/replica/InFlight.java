@@ -55,7 +55,7 @@ final class InFlight<E> {
     return events.values().stream().map(ReplicatedEvent::context).toList();
   }
 
-  /** The latest time of all, at least {@code least}. */
+  /** Returns the latest time of all, at least {@code least}. */
   HybridTimestamp latestTime(HybridTimestamp least) {
     HybridTimestamp latest = least;
     for (ReplicatedEvent<E> event : events.values()) {

@@ -44,14 +44,14 @@ public final class SyncSession<S, E> {
   private final SyncLimits<E> limits;
   private final Predicate<ReplicaId> origins;
 
-  /** What the peer is known to hold. */
+  /** The events that the peer is known to hold. */
   private VersionVector theirs = VersionVector.empty();
 
-  /** What it will hold once it has the batch under way; {@link #theirs} if none is. */
+  /** The peer's vector after the batch in flight; {@link #theirs} if there is none. */
   private VersionVector sentUpTo = VersionVector.empty();
 
   /**
-   * A session that has not begun.
+   * Creates a session that has not begun.
    *
    * @param limits how large a batch to the peer may be
    * @param origins of which replicas events are taken in: members, and those that were
@@ -99,7 +99,7 @@ public final class SyncSession<S, E> {
             : List.of());
   }
 
-  /** The next batch, behind other messages. */
+  /** Returns the next batch, behind other messages. */
   private SyncStep<E> next(List<SyncMessage<E>> before) {
     SyncBatch<E> batch = replica.missingFor(theirs, limits);
     List<SyncMessage<E>> send = new ArrayList<>(before);
@@ -124,13 +124,16 @@ public final class SyncSession<S, E> {
         send, result.toPersist(), result.refused(), List.of(), result.tailNeeded());
   }
 
-  /** What {@link SyncStep#toPersist} gave is stored: it counts, and the peer is told. */
+  /**
+   * Applies the events of {@link SyncStep#toPersist} once they are stored, and acknowledges them to
+   * the peer.
+   */
   public SyncStep<E> stored(List<ReplicatedEvent<E>> events) {
     replica.applied(events);
     return SyncStep.send(List.of(new SyncMessage.Acknowledgement<>(replica.vector())), List.of());
   }
 
-  /** What the peer is known to hold. */
+  /** Returns the events that the peer is known to hold. */
   public VersionVector theirs() {
     return theirs;
   }

@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one side of a sync is to do next.
+ * The next actions for one side of a sync.
  *
  * @param send to the peer, in this order
  * @param toPersist store these in this order, then call {@link SyncSession#stored}
@@ -27,7 +27,6 @@ public record SyncStep<E>(
     List<DotRange> fromJournal,
     @Nullable TailNeeded tailNeeded) {
 
-  /** Copies the lists. */
   public SyncStep {
     send = List.copyOf(send);
     toPersist = List.copyOf(toPersist);

@@ -22,7 +22,7 @@ public final class TailNeededException extends IllegalStateException {
     this.needed = needed;
   }
 
-  /** What an older checkpoint must serve. */
+  /** Returns the requirement that an older checkpoint must meet. */
   public TailNeeded needed() {
     return needed;
   }

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to be done with a batch that came.
+ * The classification of a received batch's events.
  *
  * @param toPersist fresh and deliverable, in causal order, with those that had waited for them:
  *     store them in this order, then confirm them
@@ -24,7 +24,7 @@ public record AdmitResult<E>(
     List<Dot> duplicates,
     List<Refusal<E>> refused,
     @Nullable TailNeeded tailNeeded) {
-  /** Nothing is taken in until the tail is there. */
+  /** Returns a result that admits nothing until the tail is loaded. */
   public static <E> AdmitResult<E> tailNeeded(TailNeeded needed) {
     return new AdmitResult<>(List.of(), List.of(), List.of(), List.of(), needed);
   }

@@ -32,13 +32,13 @@ public final class EventLog<E> {
   private VersionVector vector;
   private HybridTimestamp latest;
 
-  /** An empty log. */
+  /** Creates an empty log. */
   public EventLog() {
     this(VersionVector.empty(), HybridTimestamp.ZERO);
   }
 
   /**
-   * A log whose first events are in a checkpoint.
+   * Creates a log whose first events are in a checkpoint.
    *
    * @param released the dots of those
    * @param latest the latest time of those
@@ -70,7 +70,7 @@ public final class EventLog<E> {
     latest = latest.max(event.time());
   }
 
-  /** The event with this dot, null if it is not in memory. O(log replicas). */
+  /** Returns the event with this dot, null if it is not in memory. O(log replicas). */
   public @Nullable ReplicatedEvent<E> get(Dot dot) {
     List<ReplicatedEvent<E>> events = byReplica.get(dot.replica());
     long at = dot.sequence() - released.get(dot.replica()) - 1;
@@ -90,7 +90,7 @@ public final class EventLog<E> {
   }
 
   /**
-   * A log of the same events that starts earlier.
+   * Returns a log of the same events that starts earlier.
    *
    * @param start the dots of a checkpoint from before
    * @param latest the latest time of those
@@ -115,34 +115,34 @@ public final class EventLog<E> {
     return longer;
   }
 
-  /** The dots that were released. */
+  /** Returns the dots that were released. */
   public VersionVector released() {
     return released;
   }
 
-  /** The events in memory, by replica, then sequence number. */
+  /** Returns the events in memory, by replica, then sequence number. */
   public List<ReplicatedEvent<E>> events() {
     return byReplica.values().stream().flatMap(List::stream).toList();
   }
 
-  /** The event with this dot. */
+  /** Returns the event with this dot. */
   public Optional<ReplicatedEvent<E>> find(Dot dot) {
     return Optional.ofNullable(get(dot));
   }
 
-  /** The dots held, in memory or released. */
+  /** Returns the dots held, in memory or released. */
   public VersionVector vector() {
     return vector;
   }
 
-  /** The latest time of an event held; zero if there is none. */
+  /** Returns the latest time of an event held; zero if there is none. */
   public HybridTimestamp latestTime() {
     return latest;
   }
 
   /**
-   * What a peer lacks, as much as the limits allow. Ask again with {@link SyncBatch#upTo} until
-   * {@link SyncBatch#complete}. Costs O(batch · log replicas), however much the peer lacks.
+   * Returns the events that a peer lacks, up to the limits. Ask again with {@link SyncBatch#upTo}
+   * until {@link SyncBatch#complete}. Costs O(batch · log replicas), however much the peer lacks.
    *
    * @param theirs what the peer holds
    */
@@ -178,8 +178,8 @@ public final class EventLog<E> {
   }
 
   /**
-   * What fills gaps, as much as the limits allow. Costs O(events given · log of these), however
-   * wide the ranges are.
+   * Returns the events that fill gaps, up to the limits. Costs O(events given · log of these),
+   * however wide the ranges are.
    *
    * @param ranges what is missing elsewhere
    */
@@ -230,8 +230,8 @@ public final class EventLog<E> {
   }
 
   /**
-   * The events whose authors had not seen the given one, nor it them, whatever they touch; in dot
-   * order. Costs O(n).
+   * Returns the events concurrent with the given one, regardless of conflict keys, in dot order.
+   * Costs O(n).
    *
    * @param limit how many at most
    */

@@ -5,7 +5,7 @@ import dev.converge.engine.event.ReplicatedEvent;
 import java.util.List;
 
 /**
- * What fills gaps.
+ * The events that fill requested gaps.
  *
  * @param events in the total order
  * @param complete whether that is all that is held of what was asked for

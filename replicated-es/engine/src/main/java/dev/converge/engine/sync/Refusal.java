@@ -17,15 +17,17 @@ public record Refusal<E>(
 
   /** Kinds of faults. */
   public enum Reason {
-    /** It must wait for something missing, and the causal buffer is full. It may come again. */
+    /**
+     * The event must wait for something missing, and the causal buffer is full. It may come again.
+     */
     GAP,
-    /** It is of a replica that is no member and never was: forged, or of another cluster. */
+    /** The event's origin was never a member: it is forged or from another cluster. */
     WRONG_ORIGIN,
-    /** Its batch is not strictly increasing in the total order. The whole batch is refused. */
+    /** The batch is not strictly increasing in the total order. The whole batch is refused. */
     UNSORTED,
-    /** Its batch is larger than the limits. The whole batch is refused; send smaller ones. */
+    /** The batch is larger than the limits. The whole batch is refused; send smaller ones. */
     OVER_LIMITS,
-    /** It is not later than an event that it must follow: no correct replica made it. */
+    /** The event is not later than an event that it must follow: no correct replica made it. */
     MALFORMED,
     /** Another event has the same dot. An alarm: the sender or this replica has lost a write. */
     CONTRADICTION

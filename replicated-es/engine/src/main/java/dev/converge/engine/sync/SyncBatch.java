@@ -6,7 +6,7 @@ import dev.converge.engine.event.ReplicatedEvent;
 import java.util.List;
 
 /**
- * What a peer lacks, or the next part of it.
+ * The next batch of events that a peer lacks.
  *
  * @param events in the total order, so each comes after all that it depends on
  * @param upTo what the peer holds once it has taken them in: the place to resume from
@@ -20,7 +20,7 @@ public record SyncBatch<E>(
     VersionVector upTo,
     boolean complete,
     List<DotRange> fromJournal) {
-  /** Whether there is nothing to send. */
+  /** Returns whether there is nothing to send. */
   public boolean isEmpty() {
     return events.isEmpty();
   }

@@ -4,8 +4,8 @@ import dev.converge.engine.event.ReplicatedEvent;
 import java.util.function.ToLongFunction;
 
 /**
- * How large a batch may be. A single event always fits, however large it is: what was acknowledged
- * must be able to travel.
+ * The size limits of a batch. A single event always fits, however large it is: what was
+ * acknowledged must be able to travel.
  *
  * @param maxEvents how many events, from 1
  * @param maxBytes how many bytes all together, from 1
@@ -26,7 +26,7 @@ public record SyncLimits<E>(
     }
   }
 
-  /** A bound on the number of events alone. */
+  /** Returns a bound on the number of events alone. */
   public static <E> SyncLimits<E> events(int maxEvents) {
     return new SyncLimits<>(maxEvents, Long.MAX_VALUE, event -> 0);
   }

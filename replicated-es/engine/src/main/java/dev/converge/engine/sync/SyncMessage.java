@@ -6,14 +6,14 @@ import dev.converge.engine.event.ReplicatedEvent;
 import java.util.List;
 
 /**
- * What two replicas say to each other about one entity. Every message may be lost, doubled, late or
- * out of order.
+ * A message between two replicas about one entity. Every message may be lost, doubled, late or out
+ * of order.
  *
  * @param <E> the type of payloads
  */
 public sealed interface SyncMessage<E> {
   /**
-   * What the sender holds. The receiver sends what is lacking.
+   * The sender's vector. The receiver replies with the missing events.
    *
    * @param held the dots
    * @param mutual whether the receiver is to say in turn what it holds, if the sender has more
@@ -28,7 +28,6 @@ public sealed interface SyncMessage<E> {
    * @param <E> the type of payloads
    */
   record Events<E>(List<ReplicatedEvent<E>> events) implements SyncMessage<E> {
-    /** Copies the events. */
     public Events {
       events = List.copyOf(events);
     }
@@ -49,7 +48,6 @@ public sealed interface SyncMessage<E> {
    * @param <E> the type of payloads
    */
   record GapRequest<E>(List<DotRange> gaps) implements SyncMessage<E> {
-    /** Copies the ranges. */
     public GapRequest {
       gaps = List.copyOf(gaps);
     }

@@ -32,22 +32,22 @@ public final class Author<S> {
     return folded;
   }
 
-  /** The name of the event to write. */
+  /** Returns the dot of the event to write. */
   public Dot dot() {
     return dot;
   }
 
-  /** What the event will depend on. */
+  /** Returns the context that the event will have. */
   public CausalContext context() {
     return context;
   }
 
-  /** The state after all that the author has seen. Folds at the first call, O(n²). */
+  /** Returns the state after all that the author has seen. Folds at the first call, O(n²). */
   public S state() {
     return folded().state();
   }
 
-  /** The conflicts that the author sees open. Folds at the first call, O(n²). */
+  /** Returns the conflicts that the author sees open. Folds at the first call, O(n²). */
   public List<Escalation> openConflicts() {
     return folded().conflicts();
   }

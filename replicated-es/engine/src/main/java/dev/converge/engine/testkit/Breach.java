@@ -4,7 +4,7 @@ import dev.converge.engine.event.ReplicatedEvent;
 import java.util.List;
 
 /**
- * How a law was broken.
+ * The evidence that a law was broken.
  *
  * @param evidence what was seen, for a person
  * @param histories two that should have come to the same, or none if one is enough to see it
@@ -14,7 +14,7 @@ record Breach<E>(EntityLaws.Law law, String evidence, List<History<E>> histories
   /** Events in the batches in which they came, and what they came to. */
   record History<E>(String how, List<List<ReplicatedEvent<E>>> batches, String outcome) {}
 
-  /** The whole message. */
+  /** Returns the whole message. */
   String describe(long seed, List<ReplicatedEvent<E>> events) {
     StringBuilder text = new StringBuilder("broken: ").append(law).append('\n');
     text.append(evidence).append('\n');

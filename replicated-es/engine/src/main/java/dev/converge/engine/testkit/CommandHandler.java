@@ -1,7 +1,7 @@
 package dev.converge.engine.testkit;
 
 /**
- * What decides commands, as the entity does where it runs.
+ * A command handler, like that of the running entity.
  *
  * @param <S> the type of states
  * @param <E> the type of payloads

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command leads to.
+ * The outcome of a command.
  *
  * @param events to persist, all or none; empty if there is nothing to do
  * @param answer what the sender is answered, if that is more than the state
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record CommandOutcome<E>(List<E> events, @Nullable Object answer, @Nullable String refusal) {
   /**
-   * Copies the events.
+   * Checks that a refused command has no events.
    *
    * @throws IllegalArgumentException if a refusal has events
    */
@@ -26,32 +26,32 @@ public record CommandOutcome<E>(List<E> events, @Nullable Object answer, @Nullab
     }
   }
 
-  /** Persist one event. */
+  /** Returns an outcome that persists one event. */
   public static <E> CommandOutcome<E> persist(E event) {
     return new CommandOutcome<>(List.of(event), null, null);
   }
 
-  /** Persist several events, all or none. */
+  /** Returns an outcome that persists several events, all or none. */
   public static <E> CommandOutcome<E> persist(List<E> events) {
     return new CommandOutcome<>(events, null, null);
   }
 
-  /** Nothing to do. */
+  /** Returns an outcome without events. */
   public static <E> CommandOutcome<E> none() {
     return new CommandOutcome<>(List.of(), null, null);
   }
 
-  /** The command breaks a rule of the entity. */
+  /** Refuses a command that breaks a rule of the entity. */
   public static <E> CommandOutcome<E> refuse(String reason) {
     return new CommandOutcome<>(List.of(), null, Objects.requireNonNull(reason, "reason"));
   }
 
-  /** The same, with an answer. */
+  /** Returns a copy with a reply. */
   public CommandOutcome<E> thenReply(Object reply) {
     return new CommandOutcome<>(events, reply, refusal);
   }
 
-  /** What the sender is answered. */
+  /** Returns the reply to the sender. */
   public Optional<Object> reply() {
     return Optional.ofNullable(answer);
   }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a command came to at the replica that took it.
+ * The result of a command at the replica that ran it.
  *
  * @param command the command
  * @param persisted the new events, in order
@@ -27,13 +27,13 @@ public record CommandResult<S, E, C>(
     Optional<Object> reply,
     Optional<String> refusal) {
 
-  /** The payloads of the new events. */
+  /** Returns the payloads of the new events. */
   public List<E> events() {
     return persisted.stream().map(ReplicatedEvent::payload).toList();
   }
 
   /**
-   * The payload of the one new event.
+   * Returns the payload of the one new event.
    *
    * @throws AssertionError if there is none, or more than one
    */
@@ -42,7 +42,7 @@ public record CommandResult<S, E, C>(
   }
 
   /**
-   * The name of the one new event: to ask any replica what became of it.
+   * Returns the dot of the one new event: to ask any replica what became of it.
    *
    * @throws AssertionError if there is none, or more than one
    */
@@ -51,7 +51,7 @@ public record CommandResult<S, E, C>(
   }
 
   /**
-   * The reply, as this type.
+   * Returns the reply, as this type.
    *
    * @throws AssertionError if there is none, or of another type
    */
@@ -64,7 +64,7 @@ public record CommandResult<S, E, C>(
     return type.cast(answer);
   }
 
-  /** Whether the command persisted nothing. */
+  /** Returns whether the command persisted nothing. */
   public boolean hasNoEvents() {
     return persisted.isEmpty();
   }

@@ -41,7 +41,7 @@ public final class EntityLaws<S, E> {
   /** Long enough that a clock in milliseconds has moved. */
   private static final long PAUSE_NANOS = 2_500_000;
 
-  /** What a model promises. */
+  /** A property that every model must have. */
   public enum Law {
     /** The handler and the resolver answer for every event in every state. */
     TOTAL("the handler and the resolver answer for every event in every state"),
@@ -60,7 +60,6 @@ public final class EntityLaws<S, E> {
       this.text = text;
     }
 
-    /** In words. */
     @Override
     public String toString() {
       return text;
@@ -80,29 +79,29 @@ public final class EntityLaws<S, E> {
     this.model = model;
   }
 
-  /** The laws for a model. */
+  /** Returns the laws for a model. */
   public static <S, E> EntityLaws<S, E> of(EntityModel<S, E> model) {
     return new EntityLaws<>(model);
   }
 
-  /** Where events come from, if they need not fit the state. */
+  /** Sets a generator of events that do not depend on the state. */
   public EntityLaws<S, E> events(Function<Random, E> events) {
     return events((author, random) -> events.apply(random));
   }
 
-  /** Where events come from. */
+  /** Sets the event generator. */
   public EntityLaws<S, E> events(EventGenerator<S, E> events) {
     this.generator = events;
     return this;
   }
 
-  /** How many histories; 500 if not set. */
+  /** Sets the number of histories; 500 by default. */
   public EntityLaws<S, E> histories(int count) {
     this.histories = requirePositive("number of histories", count);
     return this;
   }
 
-  /** How many events the longest histories have; 24 if not set. */
+  /** Sets the maximum number of events in a history; 24 by default. */
   public EntityLaws<S, E> longest(int events) {
     this.longest = requirePositive("longest history", events);
     return this;
@@ -192,7 +191,7 @@ public final class EntityLaws<S, E> {
             .orElseGet(() -> changed(history, before, NaiveFold.fold(model, history))));
   }
 
-  /** What has to do with time or chance does not show each time. */
+  /** Checks for impurity several times, since dependence on time or chance does not always show. */
   private Optional<Breach<E>> isUnsteady(List<ReplicatedEvent<E>> events) {
     Optional<Breach<E>> breach = Optional.empty();
     for (int i = 0; i < TRIES && breach.isEmpty(); i++) {
@@ -234,7 +233,7 @@ public final class EntityLaws<S, E> {
             new Breach.History<>("folded again", List.of(events), differing(two, one))));
   }
 
-  /** The state, or the first decision that differs where states are equal. */
+  /** Returns the state, or the first decision that differs where states are equal. */
   private static <S, E> String differing(NaiveFold.Result<S, E> one, NaiveFold.Result<S, E> two) {
     if (!one.state().equals(two.state())) {
       return "state " + one.state();

@@ -11,7 +11,7 @@ import java.util.Random;
 @FunctionalInterface
 public interface EventGenerator<S, E> {
   /**
-   * An event that the author could write now.
+   * Returns an event that the author could write now.
    *
    * @param author who writes, and what it sees: look at it if events depend on the state
    * @param random the only source of chance, so that a seed gives the same history again

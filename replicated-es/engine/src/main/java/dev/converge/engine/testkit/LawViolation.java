@@ -15,17 +15,17 @@ public final class LawViolation extends AssertionError {
     this.historySize = historySize;
   }
 
-  /** The law that is broken. */
+  /** Returns the law that is broken. */
   public EntityLaws.Law law() {
     return law;
   }
 
-  /** The seed of the history. */
+  /** Returns the seed of the history. */
   public long seed() {
     return seed;
   }
 
-  /** How many events the smallest history that was found has. */
+  /** Returns the number of events in the smallest failing history found. */
   public int historySize() {
     return historySize;
   }

@@ -28,8 +28,8 @@ public final class RandomHistories {
   private RandomHistories() {}
 
   /**
-   * {@code size} events in the order of writing, which extends causality. An event's hash is made
-   * of the payload's text.
+   * Generates {@code size} events in the order of writing, which extends causality. An event's hash
+   * is made of the payload's text.
    */
   public static <S, E> List<ReplicatedEvent<E>> of(
       EntityModel<S, E> model, EventGenerator<S, E> generator, Random random, int size) {
@@ -69,7 +69,7 @@ public final class RandomHistories {
     return events;
   }
 
-  /** The events in any order, cut into batches. */
+  /** Returns the events in any order, cut into batches. */
   public static <E> List<List<ReplicatedEvent<E>>> batches(
       Random random, List<ReplicatedEvent<E>> events) {
     List<ReplicatedEvent<E>> order = new ArrayList<>(events);
@@ -93,7 +93,7 @@ public final class RandomHistories {
     return batches;
   }
 
-  /** A request of one event, or one of several of some execution. */
+  /** Returns a request of one event, or one of several of some execution. */
   private static OriginId origin(Random random) {
     int one = random.nextInt(60);
     OriginId request = new OriginId("request-" + one % 5);
@@ -108,7 +108,7 @@ public final class RandomHistories {
     return events.stream().filter(event -> context.contains(event.dot())).toList();
   }
 
-  /** The last dots that an event must be later than. */
+  /** Returns the last dots that an event must be later than. */
   private static List<Dot> last(Dot dot, CausalContext context) {
     List<Dot> last = new ArrayList<>(context.cloud());
     context.vector().forEach((replica, sequence) -> last.add(new Dot(replica, sequence)));

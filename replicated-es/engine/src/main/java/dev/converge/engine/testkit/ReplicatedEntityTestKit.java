@@ -59,7 +59,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   }
 
   /**
-   * An entity without events at each of the replicas.
+   * Creates a kit with an empty entity at each replica.
    *
    * @param commands what decides commands; {@link #create(EntityModel, String...)} does without
    * @param replicas their names, at least one
@@ -72,14 +72,14 @@ public final class ReplicatedEntityTestKit<S, E, C> {
     return new ReplicatedEntityTestKit<>(model, commands, List.of(replicas));
   }
 
-  /** As with commands, where every command is an event to persist. */
+  /** Creates a kit in which every command is itself the event to persist. */
   public static <S, E> ReplicatedEntityTestKit<S, E, E> create(
       EntityModel<S, E> model, String... replicas) {
     return create(model, (state, event) -> CommandOutcome.persist(List.of(event)), replicas);
   }
 
   /**
-   * A replica.
+   * Returns the named replica.
    *
    * @throws IllegalArgumentException if there is none of this name
    */
@@ -92,12 +92,12 @@ public final class ReplicatedEntityTestKit<S, E, C> {
     return replica;
   }
 
-  /** All replicas, in the order in which they were named. */
+  /** Returns all replicas, in the order in which they were named. */
   public List<TestReplica<S, E, C>> all() {
     return List.copyOf(replicas.values());
   }
 
-  /** Time passes at all replicas. Each command takes a millisecond. */
+  /** Advances time at all replicas. Each command takes a millisecond. */
   public ReplicatedEntityTestKit<S, E, C> passTime(long millis) {
     if (millis < 0) {
       throw new IllegalArgumentException("time does not go back: " + millis);
@@ -106,13 +106,13 @@ public final class ReplicatedEntityTestKit<S, E, C> {
     return this;
   }
 
-  /** No message passes between the two, until {@link #heal}. */
+  /** Blocks messages between two replicas until {@link #heal}. */
   public ReplicatedEntityTestKit<S, E, C> cut(String one, String other) {
     cut.add(link(one, other));
     return this;
   }
 
-  /** No message passes between a replica and all others. */
+  /** Blocks messages between a replica and all others. */
   public ReplicatedEntityTestKit<S, E, C> isolate(String one) {
     replicas.keySet().stream().filter(other -> !other.equals(one)).forEach(o -> cut(one, o));
     return this;
@@ -137,7 +137,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   }
 
   /**
-   * All that one replica holds and the other lacks, whoever wrote it.
+   * Delivers all that one replica holds and the other lacks, whoever wrote it.
    *
    * @throws IllegalStateException if the link between them is cut
    */
@@ -150,7 +150,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
     return this;
   }
 
-  /** All that a replica lacks, from every other that it is linked to. */
+  /** Delivers all that a replica lacks, from every other that it is linked to. */
   public ReplicatedEntityTestKit<S, E, C> deliverTo(String to) {
     for (String from : replicas.keySet()) {
       if (!from.equals(to) && !cut.contains(link(from, to))) {
@@ -161,8 +161,8 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   }
 
   /**
-   * One event alone, out of turn. If something that it depends on is missing, it waits at the
-   * receiver ({@link TestReplica#waiting}).
+   * Delivers a single event out of order. If something that it depends on is missing, it waits at
+   * the receiver ({@link TestReplica#waiting}).
    *
    * @throws IllegalArgumentException if nobody holds the event
    */
@@ -177,7 +177,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
     throw new IllegalArgumentException("no replica holds " + event);
   }
 
-  /** Everything to everybody, as far as links go; over several replicas where one is cut. */
+  /** Delivers all events to all reachable replicas, relaying around cut links. */
   public ReplicatedEntityTestKit<S, E, C> deliverAll() {
     // Over a chain of n replicas it takes n - 1 rounds.
     for (int round = 1; round < Math.max(2, replicas.size()); round++) {
@@ -187,8 +187,8 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   }
 
   /**
-   * All replicas promise that nothing as old as now will come, and have all that there is: every
-   * event becomes {@linkplain TestReplica#becameFinal final} everywhere.
+   * Makes every event {@linkplain TestReplica#becameFinal final} everywhere: all replicas receive
+   * all events, and promise to write nothing as old as now.
    *
    * @throws IllegalStateException if they do not all hold the same: finality waits for the slowest
    */
@@ -231,7 +231,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
     requireEqual("the states", first.name(), first.state(), "a new replica", specified.state());
   }
 
-  /** Without finality, which one may know of before another. */
+  /** Returns the history without finality, which replicas may learn at different times. */
   private static <E> List<Folded<E>> decided(TestReplica<?, E, ?> replica) {
     return replica.history().stream()
         .map(
@@ -254,7 +254,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
     }
   }
 
-  /** Each replica with what it holds. */
+  /** Formats each replica with what it holds. */
   @Override
   public String toString() {
     return new ArrayList<>(replicas.values()).toString();

@@ -68,7 +68,6 @@ public final class TestReplica<S, E, C> {
         new FoldOptions("the entity at " + name, true));
   }
 
-  /** Its name. */
   public String name() {
     return name;
   }
@@ -82,16 +81,15 @@ public final class TestReplica<S, E, C> {
   }
 
   /**
-   * A command with a name of its own, as from a client that may send it again, here or elsewhere.
-   * Its events bear the name; if one with it is held already, nothing happens.
+   * Runs a command with a request id, as from a client that may retry it here or elsewhere. Its
+   * events carry the id; if such an event is already held, nothing happens.
    */
   public CommandResult<S, E, C> run(C command, OriginId request) {
     return run(command, request, replica.context());
   }
 
   /**
-   * A command of somebody who had not seen all that is here, as a client that read elsewhere, or
-   * long ago.
+   * Runs a command with an older context, as from a client that read elsewhere or long ago.
    *
    * @param seen what they had seen: {@link #context} of a replica at some time
    * @throws IllegalArgumentException if that has events that are not held here
@@ -118,7 +116,7 @@ public final class TestReplica<S, E, C> {
     return persist(event, replica.context());
   }
 
-  /** As {@link #persist(Object)}, by somebody who had not seen all that is here. */
+  /** Works like {@link #persist(Object)}, for an author who had seen only {@code seen}. */
   public CommandResult<S, E, E> persist(E event, CausalContext seen) {
     return result(event, write(List.of(event), null, seen), CommandOutcome.none());
   }
@@ -183,7 +181,7 @@ public final class TestReplica<S, E, C> {
     return List.copyOf(journal);
   }
 
-  /** The process ends, and a new one starts from what is stored: what waited is gone. */
+  /** Simulates a restart from stored data; waiting events are lost. */
   public TestReplica<S, E, C> restart() {
     replica = start();
     replica.load(journal);
@@ -191,24 +189,24 @@ public final class TestReplica<S, E, C> {
     return this;
   }
 
-  /** Its clock is so many milliseconds ahead of the kit's, or behind if negative. */
+  /** Sets this replica's clock ahead of the kit's by {@code millis}, or behind if negative. */
   public TestReplica<S, E, C> clockAhead(long millis) {
     this.ahead = millis;
     return this;
   }
 
-  /** The state after all events held here. */
+  /** Returns the state after all events held here. */
   public S state() {
     return replica.state();
   }
 
-  /** The events held here in the order of the fold, with what became of them. */
+  /** Returns the events held here in the order of the fold, with their outcomes. */
   public List<Folded<E>> history() {
     return replica.history(0, ALL).events();
   }
 
   /**
-   * What became of an event, as known here.
+   * Returns an event's outcome, as known here.
    *
    * @throws AssertionError if it is not held here
    */
@@ -218,13 +216,13 @@ public final class TestReplica<S, E, C> {
         .orElseThrow(() -> new AssertionError(event + " is not held at " + this));
   }
 
-  /** The conflicts that wait for a person, as known here, in the order of the fold. */
+  /** Returns the conflicts that wait for a person, as known here, in the order of the fold. */
   public List<Escalation> conflicts() {
     return replica.openConflicts();
   }
 
   /**
-   * The events of a conflict's sides, in dot order, with what became of them.
+   * Returns the events of a conflict's sides, in dot order, with their outcomes.
    *
    * @param conflict the dot of the escalated event
    */
@@ -232,22 +230,22 @@ public final class TestReplica<S, E, C> {
     return replica.sides(conflict);
   }
 
-  /** The events that have become final since the start, in the order of the fold. */
+  /** Returns the events that have become final since the start, in the order of the fold. */
   public List<Folded<E>> becameFinal() {
     return List.copyOf(finals);
   }
 
-  /** How many events have come and wait for others that they depend on. */
+  /** Returns the number of events waiting for their dependencies. */
   public int waiting() {
     return replica.waiting();
   }
 
-  /** What somebody has seen who reads here now. */
+  /** Returns the context that a read here would give now. */
   public CausalContext context() {
     return replica.context();
   }
 
-  /** The dots of the events held here. */
+  /** Returns the dots of the events held here. */
   public VersionVector vector() {
     return replica.vector();
   }
@@ -261,7 +259,7 @@ public final class TestReplica<S, E, C> {
     finals.addAll(replica.advance(new EntityFrontier(upTo, VersionVector.empty())));
   }
 
-  /** {@code a {a=2, b=1}}, with how many wait, if any do. */
+  /** Formats as {@code a {a=2, b=1}}, with the number of waiting events if there are any. */
   @Override
   public String toString() {
     int waiting = replica.waiting();

@@ -37,23 +37,22 @@ import org.jspecify.annotations.Nullable;
 public record Deletable<V>(@Nullable V value, SortedSet<Dot> deletions) {
   private static final Deletable<?> ABSENT = new Deletable<>(null, Collections.emptySortedSet());
 
-  /** Copies the deletions. */
   public Deletable {
     deletions = Collections.unmodifiableSortedSet(new TreeSet<>(deletions));
   }
 
-  /** What was never there. */
+  /** Returns a value that never existed. */
   @SuppressWarnings("unchecked") // It holds no value.
   public static <V> Deletable<V> absent() {
     return (Deletable<V>) ABSENT;
   }
 
-  /** The value, unless it is deleted or absent. */
+  /** Returns the value, unless it is deleted or absent. */
   public Optional<V> live() {
     return deletions.isEmpty() ? Optional.ofNullable(value) : Optional.empty();
   }
 
-  /** After a deletion. */
+  /** Returns the state after a deletion. */
   public Deletable<V> delete(EventContext by) {
     TreeSet<Dot> marks = new TreeSet<>(deletions);
     marks.add(by.dot());
@@ -61,7 +60,7 @@ public record Deletable<V>(@Nullable V value, SortedSet<Dot> deletions) {
   }
 
   /**
-   * After an update, or a creation.
+   * Returns the state after an update or a creation.
    *
    * @param empty what a new one starts from
    * @param change makes the new value of the one before
