@@ -17,17 +17,17 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * Where a replica's databases are: the present one, and those of former incarnations. All methods
- * throw a {@link JournalException} if what they say cannot be done.
+ * The location of a replica's databases: the current one and those of former incarnations. All
+ * methods throw a {@link JournalException} on failure.
  */
 interface DatabaseLocation {
-  /** The present one. */
+  /** Returns the current database. */
   DatabaseAddress present();
 
-  /** How errors name it. */
+  /** Returns the location as shown in error messages. */
   String shown();
 
-  /** Former ones, the oldest first. */
+  /** Returns the databases of former incarnations, oldest first. */
   List<DatabaseAddress> attics();
 
   /** Moves what is the present one, which is closed, among the former ones; all or nothing. */

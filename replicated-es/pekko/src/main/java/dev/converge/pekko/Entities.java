@@ -40,7 +40,7 @@ public final class Entities {
   private final FinalFeed feed;
 
   /**
-   * How entities behave.
+   * The runtime settings of entities.
    *
    * @param idleTime how long an entity stays in memory that nobody asks
    * @param askTimeout how long an answer may take, where nothing else is said
@@ -63,7 +63,7 @@ public final class Entities {
             Duration.ofMinutes(1), Duration.ofSeconds(10), 100_000, 1_000, Duration.ofSeconds(10));
 
     /**
-     * Checks the numbers.
+     * Validates the durations and counts.
      *
      * @throws IllegalArgumentException if one is out of range
      */
@@ -90,7 +90,7 @@ public final class Entities {
     }
   }
 
-  /** What the actor system needs to host entities on {@code database}. */
+  /** Returns the configuration that an actor system needs to host entities on {@code database}. */
   public static Config config(JournalDatabase database) {
     return database.pluginConfig();
   }
@@ -134,30 +134,30 @@ public final class Entities {
     this.feed = new FinalFeed(parts, this.types, hosting);
   }
 
-  /** This node's replica id. */
+  /** Returns this node's replica id. */
   public ReplicaId self() {
     return parts.log().self();
   }
 
-  /** The clock by which events get their times. */
+  /** Returns the clock by which events get their times. */
   public NodeClock clock() {
     return parts.clock();
   }
 
   /**
-   * Up to this time all events of all entities are here, and in their last order. A command that is
-   * given to an entity after this call is decided with them. From memory.
+   * Returns the time up to which all events of all entities are present and in their final order. A
+   * command sent after this call is decided with those events. Does not access the database.
    */
   public HybridTimestamp finalTime() {
     return hosting.frontier().finalTime();
   }
 
-  /** How replicas are shown. */
+  /** Returns the display names of replicas. */
   public ReplicaNames names() {
     return names;
   }
 
-  /** The local replica of an entity; it wakes when it is first asked. */
+  /** Returns the local replica of an entity; it wakes when it is first asked. */
   public <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id) {
     requireHosted(type);
     return new LocalRef<>(hosting, type, id);
@@ -179,7 +179,10 @@ public final class Entities {
     return ids(type, prefix, after, limit, key -> !parts.log().isErased(key));
   }
 
-  /** As {@link #ids}, with those that were erased: for whoever may still have something of them. */
+  /**
+   * Works like {@link #ids} but includes erased entities, for callers that may still hold their
+   * data.
+   */
   public List<String> idsWithErased(
       EntityType<?, ?, ?> type, String prefix, String after, int limit) {
     return ids(type, prefix, after, limit, key -> true);
@@ -226,21 +229,21 @@ public final class Entities {
     return new LocalRef<>(hosting, type, id).erase(reason, options);
   }
 
-  /** Whether an entity is erased, as far as this node knows. From memory. */
+  /** Returns whether an entity is erased, as far as this node knows. From memory. */
   public boolean isErased(EntityType<?, ?, ?> type, String id) {
     return parts.log().isErased(type.key(id));
   }
 
-  /** The record that an entity is erased; empty if it is not, as far as this node knows. */
+  /** Returns the record that an entity is erased; empty if it is not, as far as this node knows. */
   public Optional<Erasure> erasure(EntityType<?, ?, ?> type, String id) {
     return parts.log().erasure(type.key(id)).map(Erasure::of);
   }
 
   /**
-   * The entities of which this node knows that a conflict waits for a person, sorted. Of a type
-   * {@linkplain EntityType#withEscalation with escalation} those are all, a moment after the events
-   * have come; of other types those that have been in memory. {@link EntityRef#conflicts} tells
-   * more.
+   * Returns the entities known here to have a conflict that awaits a human decision, sorted. For a
+   * type {@linkplain EntityType#withEscalation with escalation} the list is complete shortly after
+   * the events arrive; for other types it covers only entities that have been in memory. {@link
+   * EntityRef#conflicts} has the details.
    */
   public List<EntityKey> conflicted() {
     return hosting.conflicted().stream()
@@ -249,12 +252,12 @@ public final class Entities {
         .toList();
   }
 
-  /** All final events of all entities, in one order. */
+  /** Returns all final events of all entities, in one order. */
   public FinalFeed feed() {
     return feed;
   }
 
-  /** How the entities of this node are. From memory. */
+  /** Returns the status of this node's entities. From memory. */
   public EntitiesStatus status() {
     return care.status();
   }
@@ -272,8 +275,8 @@ public final class Entities {
   }
 
   /**
-   * What the entity's state comes to here; empty if its type has no {@linkplain EntityType#states
-   * codec for states}. Wakes the entity.
+   * Returns the hash of the entity's local state; empty if its type has no {@linkplain
+   * EntityType#states codec for states}. Wakes the entity.
    */
   public CompletionStage<Optional<StateHash>> stateHash(EntityType<?, ?, ?> type, String id) {
     requireHosted(type);
@@ -292,7 +295,7 @@ public final class Entities {
     return care.compareNext();
   }
 
-  /** What the set of replicas needs of the entities, for {@link Replication#start}. */
+  /** Returns the entities' interface to membership, for {@link Replication#start}. */
   public Replication.EntitySide side() {
     return new Replication.EntitySide() {
       @Override

@@ -9,7 +9,7 @@ import dev.converge.pekko.journal.IdOrder;
  * @param id its id
  */
 public record EntityKey(String type, String id) implements Comparable<EntityKey> {
-  /** The key that {@link #toString} gives this text for; with an empty id if it has no slash. */
+  /** Parses the output of {@link #toString}; the id is empty if the text has no slash. */
   public static EntityKey of(String text) {
     int slash = text.indexOf('/');
     return slash < 0
@@ -23,7 +23,7 @@ public record EntityKey(String type, String id) implements Comparable<EntityKey>
     return byType != 0 ? byType : IdOrder.BY_CODE_POINT.compare(id, other.id);
   }
 
-  /** {@code type/id}. */
+  /** Formats as {@code type/id}. */
   @Override
   public String toString() {
     return type + "/" + id;

@@ -55,8 +55,8 @@ public final class FinalFeed {
   public record FeedEvent(FeedCursor cursor, FinalEvent<?> event) {}
 
   /**
-   * That an entity is erased: whoever keeps something of it is to forget it. Its events do not come
-   * any more.
+   * A notice that an entity is erased. Consumers must delete their data about it; its events no
+   * longer appear.
    *
    * @param before how many events of the page come before it
    */
@@ -78,13 +78,12 @@ public final class FinalFeed {
       FeedCursor next,
       boolean atEnd,
       boolean truncated) {
-    /** Copies the lists. */
     public Page {
       events = List.copyOf(events);
       erasures = List.copyOf(erasures);
     }
 
-    /** A page without erasures. */
+    /** Creates a page without erasures. */
     public Page(List<FeedEvent> events, FeedCursor next, boolean atEnd, boolean truncated) {
       this(events, List.of(), next, atEnd, truncated);
     }
@@ -118,7 +117,7 @@ public final class FinalFeed {
   }
 
   /**
-   * The next events behind a cursor; fewer than {@code limit} also where more follow.
+   * Returns the next events behind a cursor; fewer than {@code limit} also where more follow.
    *
    * @param limit at most so many, at least 1
    * @return fails with {@link dev.converge.pekko.feed.FeedGoneException} if events behind the
@@ -208,7 +207,7 @@ public final class FinalFeed {
     return from.last() == null && rows.isTruncated();
   }
 
-  /** Where somebody begins who wants only what is final from now on. */
+  /** Returns a cursor for reading only events that become final from now on. */
   public CompletionStage<FeedCursor> end() {
     HybridTimestamp finalTime = hosting.frontier().finalTime();
     return CompletableFuture.supplyAsync(() -> rows.end(finalTime), blocking);

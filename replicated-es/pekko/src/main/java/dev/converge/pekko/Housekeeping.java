@@ -28,9 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node does now and then, in the background: takes rows out of the journal that nobody needs
- * any more, and compares states with the peers. A little at a time, so that it is never felt.
- * Thread-safe.
+ * A node's periodic background work: journal compaction and state comparison with peers. It runs in
+ * small steps so as not to disturb other work. Thread-safe.
  */
 public final class Housekeeping implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
@@ -86,7 +85,10 @@ public final class Housekeeping implements AutoCloseable {
     }
   }
 
-  /** By the thread that compacts: what is erased now was archived before, if at all. */
+  /**
+   * Removes erased entities from the archive. Runs on the compaction thread, so any archiving of
+   * them is already done.
+   */
   private void eraseFromArchive() {
     Set<String> keys = archive == null ? Set.of() : database.toEraseInArchive();
     if (archive != null && !keys.isEmpty()) {

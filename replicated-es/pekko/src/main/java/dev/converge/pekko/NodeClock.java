@@ -13,7 +13,10 @@ import java.util.function.LongSupplier;
  * way. Thread-safe; readings are lock-free.
  */
 public final class NodeClock implements HybridClock {
-  /** So long a write under way holds back promises; a stuck one is then refused by the journal. */
+  /**
+   * The longest time for which a pending write holds back promises; the journal then refuses a
+   * stuck one.
+   */
   public static final Duration MOST_HELD = Duration.ofSeconds(5);
 
   private final LongSupplier wallMillis;
@@ -21,7 +24,7 @@ public final class NodeClock implements HybridClock {
   private final AtomicReference<HybridLogicalClock> clock =
       new AtomicReference<>(HybridLogicalClock.START);
 
-  /** In the order in which they began, so in that of their times. Guarded by itself. */
+  /** The pending writes in start order, which is also timestamp order. Guarded by itself. */
   private final ArrayDeque<Minting> underWay = new ArrayDeque<>();
 
   /** Own events that are being made and stored. All of them are later than its beginning. */
@@ -35,7 +38,7 @@ public final class NodeClock implements HybridClock {
       this.since = since;
     }
 
-    /** They are stored, or will never be. */
+    /** Signals that the events are stored, or never will be. */
     @Override
     public void close() {
       ended = true;
@@ -43,7 +46,7 @@ public final class NodeClock implements HybridClock {
   }
 
   /**
-   * A clock over a wall clock.
+   * Creates a clock over a wall clock.
    *
    * @param wallMillis milliseconds since the epoch; may jump
    */
@@ -52,7 +55,7 @@ public final class NodeClock implements HybridClock {
   }
 
   /**
-   * A clock over a wall clock and a steady one.
+   * Creates a clock over a wall clock and a monotonic one.
    *
    * @param wallMillis milliseconds since the epoch; may jump
    * @param nanos nanoseconds, to measure how long something takes
@@ -74,9 +77,9 @@ public final class NodeClock implements HybridClock {
   }
 
   /**
-   * As {@link #now()}, for several events of one request: the first of {@code count} readings that
-   * follow each other without a gap. If two nodes take the request, each event of the one that
-   * comes second in the total order is then behind the one that it repeats.
+   * Returns the first of {@code count} consecutive readings, like {@link #now()} for several events
+   * of one request. If two nodes take the request, each event of the one that comes second in the
+   * total order is then behind the one that it repeats.
    *
    * @param count 1 or more
    */
@@ -102,7 +105,10 @@ public final class NodeClock implements HybridClock {
     return minting()::close;
   }
 
-  /** To be called before own events are given times, and closed when they are stored. */
+  /**
+   * Registers a pending write. Call it before timestamping local events, and close the result once
+   * they are stored.
+   */
   public Minting minting() {
     synchronized (underWay) {
       while (!underWay.isEmpty() && underWay.peekFirst().ended) {
@@ -115,8 +121,8 @@ public final class NodeClock implements HybridClock {
   }
 
   /**
-   * A reading that may be promised: no own event that is not yet stored is as old as it, nor will
-   * one be; unless it has been under way for longer than {@link #MOST_HELD}.
+   * Returns a time that is safe to promise: all unstored and future local events are later, except
+   * those pending for longer than {@link #MOST_HELD}.
    */
   @Override
   public HybridTimestamp promisable() {

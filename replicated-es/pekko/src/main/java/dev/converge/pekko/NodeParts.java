@@ -46,7 +46,7 @@ public record NodeParts(
     this(log, checkpoints, rows, replicas, peers, clock, WriteTraces.OFF);
   }
 
-  /** What is asked of a journal beside its logs. Blocks on the database. */
+  /** Journal queries other than log reads. Blocks on the database. */
   public interface Rows extends FinalRows.Holes, EntityEnvironment.Rows {
     @Override
     List<String> keys(String prefix, String after, int limit);
@@ -63,7 +63,7 @@ public record NodeParts(
     @Override
     boolean repair(LogRow copy);
 
-    /** Those of a database. */
+    /** Returns the queries backed by a database. */
     static Rows in(JournalDatabase database) {
       return new Rows() {
         @Override
@@ -99,12 +99,12 @@ public record NodeParts(
     }
   }
 
-  /** The same with the spans of its writes. */
+  /** Returns a copy that traces writes. */
   public NodeParts with(WriteTraces spans) {
     return new NodeParts(log, checkpoints, rows, replicas, peers, clock, spans);
   }
 
-  /** The parts of a node on a database. */
+  /** Returns the parts of a node on a database. */
   public static NodeParts on(
       JournalDatabase database, ReplicaState replicas, PeerQuestions peers, NodeClock clock) {
     return new NodeParts(

@@ -35,7 +35,7 @@ public interface PeerQuestions extends PeerRequests {
   @FunctionalInterface
   interface Answerer {
     /**
-     * The answer; if it fails, the asking side is told so.
+     * Answers a request; a failure is reported to the requester.
      *
      * @param question as it came from a peer: to be read as hostile
      */

@@ -62,7 +62,7 @@ public final class ReplicaHome implements AutoCloseable {
   }
 
   /**
-   * The same, with the kind of the database files.
+   * Opens a replica's folder with the given kind of database files.
    *
    * @param dialect SQLite or H2
    */
@@ -95,19 +95,19 @@ public final class ReplicaHome implements AutoCloseable {
     }
   }
 
-  /** The database of the present incarnation. */
+  /** Returns the database of the present incarnation. */
   public JournalDatabase database() {
     return database;
   }
 
-  /** Those of former ones, the oldest first, open. */
+  /** Returns the open logs of former incarnations, oldest first. */
   public synchronized List<ReplicaLog> attics() {
     return List.copyOf(attics);
   }
 
   /**
-   * Nothing is to be brought back of this one any more. Its database is closed, and kept under
-   * another name: an operator may delete it.
+   * Marks a former incarnation as fully recovered. Its database is closed, and kept under another
+   * name: an operator may delete it.
    */
   public synchronized void done(ReplicaId former) {
     for (JournalDatabase old : List.copyOf(attics)) {

@@ -60,12 +60,12 @@ public final class Replication implements AutoCloseable {
     }
   }
 
-  /** What the set of replicas needs of the entities. Must not block. */
+  /** The operations that membership needs from the entities. Must not block. */
   public interface EntitySide {
-    /** All that is stored was replaced: entities read it anew. */
+    /** Signals that an import replaced all stored data, so entities must reload. */
     void imported();
 
-    /** The dots of an entity that are stored here. */
+    /** Returns the dots of an entity that are stored here. */
     CompletionStage<VersionVector> dots(String key);
 
     /** See {@link ReplicasHost#bring}. */
@@ -73,7 +73,7 @@ public final class Replication implements AutoCloseable {
   }
 
   /**
-   * How it behaves.
+   * The settings of the link and of membership.
    *
    * @param link of the link between nodes
    * @param replicas of the set of replicas
@@ -137,22 +137,22 @@ public final class Replication implements AutoCloseable {
     link.start();
   }
 
-  /** The set of replicas. */
+  /** Returns the set of replicas. */
   public Replicas replicas() {
     return replicas;
   }
 
-  /** The link to the peers. */
+  /** Returns the link to the peers. */
   public PeerLink link() {
     return link;
   }
 
-  /** The node's databases. */
+  /** Returns the node's databases. */
   public ReplicaHome home() {
     return home;
   }
 
-  /** The node's clock. */
+  /** Returns the node's clock. */
   public NodeClock clock() {
     return clock;
   }

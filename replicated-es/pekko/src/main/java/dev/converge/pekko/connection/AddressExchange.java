@@ -25,21 +25,25 @@ public final class AddressExchange implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   /**
-   * After so many pauses others are asked for a peer that is not connected: mostly it is by then.
+   * The number of pauses before others are asked for an unconnected peer's address; usually it has
+   * connected by then.
    */
   private static final int SOON = 2;
 
-  /** After so many it is asked itself, where remoting reaches it; then all begins again. */
+  /**
+   * The number of pauses before the peer itself is asked over remoting, after which the cycle
+   * restarts.
+   */
   private static final int PATIENCE = 10;
 
-  /** After so many pauses somebody should know. */
+  /** The number of pauses before a warning is logged. */
   private static final int WARN_AFTER = 25;
 
   private final PeerLink link;
   private final PeerConnections connections;
   private final Worker timer;
 
-  /** For how many pauses peers have not been connected. */
+  /** The number of pauses for which each peer has been unconnected. */
   private final Map<String, Integer> missing = new ConcurrentHashMap<>();
 
   private AddressExchange(

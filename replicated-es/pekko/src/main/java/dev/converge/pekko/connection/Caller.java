@@ -34,7 +34,7 @@ final class Caller {
   }
 
   /**
-   * The peer is found there from now on.
+   * Records the peer's new address.
    *
    * @param to {@code host:port}
    * @return whether that is news
@@ -49,12 +49,15 @@ final class Caller {
     return isNews;
   }
 
-  /** Where the peer is found; null as long as nobody has said. */
+  /** Returns the peer's address; null while unknown. */
   @Nullable String address() {
     return address;
   }
 
-  /** Where to call it now; null if it is not the time. Then {@link #ended} is awaited. */
+  /**
+   * Returns the address to dial now, or null if no attempt is due. Each attempt must be followed by
+   * {@link #ended}.
+   */
   @Nullable String call(long now) {
     if (isCalling || address == null || now < callAt) {
       return null;
@@ -63,12 +66,12 @@ final class Caller {
     return address;
   }
 
-  /** The connection stands. */
+  /** Resets the back-off after a successful handshake. */
   void proved() {
     failures = 0;
   }
 
-  /** The connection is closed, or did not come about. */
+  /** Schedules the next attempt after a connection closed or failed to open. */
   void ended(long now) {
     isCalling = false;
     long pause = Math.min(PAUSE << Math.min(failures, 10), PAUSE_AT_MOST);
@@ -76,7 +79,7 @@ final class Caller {
     callAt = now + pause / 2 + random.nextLong(pause / 2 + 1);
   }
 
-  /** The peer has called here, so it is there. */
+  /** Allows an immediate attempt, because the peer has connected to this node. */
   void isThere(long now) {
     callAt = Math.min(callAt, now);
   }

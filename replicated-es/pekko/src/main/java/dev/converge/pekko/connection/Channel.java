@@ -3,7 +3,10 @@ package dev.converge.pekko.connection;
 import dev.converge.pekko.peer.PeerTransport;
 import java.util.function.Consumer;
 
-/** What one part of a node says to the same part of others; see {@link PeerConnections#channel}. */
+/**
+ * A transport between one component of a node and its counterparts on peers; see {@link
+ * PeerConnections#channel}.
+ */
 record Channel(PeerConnections connections, int number, PeerTransport other)
     implements PeerTransport {
   @Override

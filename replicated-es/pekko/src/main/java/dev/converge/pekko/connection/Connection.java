@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Connection {
   /**
-   * Who says nothing for so long is gone: milliseconds. Each byte counts. The proofs have no more
-   * time either.
+   * The silence, in milliseconds, after which a peer counts as gone; any byte ends it. Also the
+   * time limit of the handshake.
    */
   static final long SILENCE = 2_000;
 
@@ -28,10 +28,10 @@ final class Connection {
    */
   static final long LOOK = 250;
 
-  /** Whoever has nothing to say shows that it lives. */
+  /** The idle time after which a heartbeat is sent. */
   static final long HEARTBEAT = 500;
 
-  /** How many bytes may wait to be sent, and so the most that a message may have. */
+  /** The capacity of the send queue, and therefore the largest message size. */
   static final int QUEUE_BYTES = 16 << 20;
 
   /**
@@ -64,29 +64,29 @@ final class Connection {
     this.wroteAt = now;
   }
 
-  /** The end that opened it. */
+  /** Creates the connecting side. */
   static Connection caller(Handshake handshake, long now) {
     Connection connection = new Connection(handshake, now);
     connection.answers.add(handshake.hello());
     return connection;
   }
 
-  /** The end that was called. */
+  /** Creates the accepting side. */
   static Connection listener(Handshake handshake, long now) {
     return new Connection(handshake, now);
   }
 
-  /** Who is at the other end. */
+  /** Returns the peer's name. */
   String peer() {
     return handshake.peer();
   }
 
-  /** Where the one who called takes connections itself. */
+  /** Returns the listening address of the connecting side. */
   String address() {
     return handshake.address();
   }
 
-  /** Whether both ends know each other, and it is not over. */
+  /** Returns whether the handshake is complete and the connection has not ended. */
   boolean isUp() {
     return handshake.isDone() && end == null;
   }
@@ -155,7 +155,7 @@ final class Connection {
     }
   }
 
-  /** What is to be written now, at most 64 KiB; null if nothing is. */
+  /** Returns the next bytes to write, at most 64 KiB; null if there are none. */
   byte @Nullable [] next(long now) {
     Frame answer = answers.poll();
     byte[] out = answer != null ? answer.bytes() : end == null ? queue.next() : null;
@@ -169,8 +169,8 @@ final class Connection {
   }
 
   /**
-   * Why it is to be closed, once {@link #next} has nothing more; null if it is not. To be asked
-   * more often than every {@link #LOOK} ms.
+   * Returns the reason to close the connection once {@link #next} is drained; null to keep it open.
+   * Must be called more often than every {@link #LOOK} ms.
    */
   @Nullable String end(long now) {
     heardAt = Math.min(now, heardAt + Math.max(0, now - lookedAt - LOOK));
@@ -181,12 +181,12 @@ final class Connection {
     return end;
   }
 
-  /** This end wants no more of it. */
+  /** Ends the connection from this side. */
   void close(String why) {
     end = end == null ? why : end;
   }
 
-  /** How many bytes of messages wait at this end. */
+  /** Returns the number of message bytes buffered at this end. */
   long waitingBytes() {
     return queue.bytes() + partBytes;
   }

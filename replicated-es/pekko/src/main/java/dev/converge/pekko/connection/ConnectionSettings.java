@@ -3,7 +3,7 @@ package dev.converge.pekko.connection;
 import java.util.Optional;
 
 /**
- * Where a node takes connections, and how it makes them.
+ * The settings for a node's incoming and outgoing peer connections.
  *
  * @param secret which all peers know
  * @param host what peers are told to connect to
@@ -27,7 +27,7 @@ public record ConnectionSettings(
     return new ConnectionSettings(secret, host, 0, host, 0, "", Optional.empty());
   }
 
-  /** The same on that port. */
+  /** Returns a copy with another bind port. */
   public ConnectionSettings withBindPort(int bindPort) {
     return new ConnectionSettings(secret, host, port, bindHost, bindPort, clientHost, tls);
   }

@@ -4,9 +4,9 @@ import javax.net.ssl.SSLEngine;
 
 /** TLS for connections between nodes. Its engines let in nobody but nodes. Thread-safe. */
 public interface ConnectionTls {
-  /** For a connection to another node. */
+  /** Creates an engine for an outgoing connection. */
   SSLEngine client(String host, int port);
 
-  /** For a connection that another node has made. */
+  /** Creates an engine for an incoming connection. */
   SSLEngine server();
 }

@@ -11,20 +11,23 @@ package dev.converge.pekko.connection;
 record Frame(Kind kind, int channel, byte[] payload) {
   static final int HEADER = 4;
 
-  /** With the header 64 KiB: a small message waits for no more than that of a large one. */
+  /**
+   * The largest payload, 64 KiB with the header. It bounds how long a small message waits behind a
+   * large one.
+   */
   static final int MAX_PAYLOAD = (64 << 10) - HEADER;
 
   /** Kinds of frames; their order is part of the wire format. */
   enum Kind {
     /** Says only that the sender lives. */
     ALIVE,
-    /** Who calls whom, and a number to prove something about. */
+    /** The names of caller and callee, and the caller's nonce. */
     HELLO,
-    /** Who is called, and its number. */
+    /** The callee's name and nonce. */
     CHALLENGE,
     /** The proof that the sender knows the secret. */
     PROOF,
-    /** Why the sender closes. */
+    /** The sender's reason for closing. */
     REFUSED,
     /** A message. */
     WHOLE,

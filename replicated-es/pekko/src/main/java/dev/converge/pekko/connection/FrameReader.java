@@ -14,7 +14,7 @@ final class FrameReader {
   private byte @Nullable [] payload;
 
   /**
-   * The next frame.
+   * Returns the next frame.
    *
    * @param in of which as much is read as belongs to the frame
    * @param maxPayload of longer ones nothing is kept

@@ -10,7 +10,7 @@ import dev.converge.pekko.wire.WireException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How two nodes find out who is at the other end, and that it knows the secret.
+ * The handshake by which two nodes identify each other and prove that they know the secret.
  *
  * <pre>
  * caller                                      listener
@@ -38,7 +38,7 @@ final class Handshake {
   private final boolean isCaller;
   private final byte[] number;
 
-  /** Where the caller takes connections. */
+  /** The caller's listening address. */
   private String address;
 
   private @Nullable String peer;
@@ -62,7 +62,7 @@ final class Handshake {
   }
 
   /**
-   * The side of the one who calls.
+   * Creates the connecting side.
    *
    * @param address where it takes connections itself: {@code host:port}
    * @param number 32 random bytes
@@ -71,12 +71,12 @@ final class Handshake {
     return new Handshake(self, address, peer, secret, true, number);
   }
 
-  /** The side of the one who is called. */
+  /** Creates the accepting side. */
   static Handshake listener(String self, Secret secret, byte[] number) {
     return new Handshake(self, "", null, secret, false, number);
   }
 
-  /** What the caller says first. */
+  /** Returns the caller's first frame. */
   Frame hello() {
     BinaryWriter out = new BinaryWriter().writeByte(VERSION).writeString(self);
     out.writeString(peer()).writeString(address);
@@ -84,19 +84,19 @@ final class Handshake {
     return new Frame(Kind.HELLO, 0, hello);
   }
 
-  /** Who is at the other end; it may not have proved it yet. */
+  /** Returns the peer's name, which may not be authenticated yet. */
   String peer() {
     return peer == null ? "somebody" : peer;
   }
 
   /**
-   * Where the caller takes connections, as it says; empty at the other end until it has said so.
+   * Returns the caller's claimed listening address; empty on the accepting side until it arrives.
    */
   String address() {
     return address;
   }
 
-  /** Whether the other end has proved that it knows the secret. */
+  /** Returns whether the other end has proved that it knows the secret. */
   boolean isDone() {
     return isDone;
   }

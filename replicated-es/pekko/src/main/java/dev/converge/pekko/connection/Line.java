@@ -13,11 +13,11 @@ final class Line {
   private boolean wasCut;
   private @Nullable Runnable wake;
 
-  /** Whether the socket would take more, and there was nothing. */
+  /** True if the socket was ready for more and there was nothing to write. */
   private boolean isIdle;
 
   /**
-   * A line of that connection.
+   * Creates a line of that connection.
    *
    * @param cut whether the network is to look as if it lost all that the peer and this node say
    */
@@ -26,13 +26,15 @@ final class Line {
     this.cut = cut;
   }
 
-  /** Once something is lost, so is the rest: no byte of a stream may be missing. */
+  /**
+   * Returns whether the line is cut. A cut is permanent, since a stream must not miss any bytes.
+   */
   private boolean isCut() {
     wasCut |= cut.test(connection.peer());
     return wasCut;
   }
 
-  /** How to say that there is something to write. */
+  /** Sets the callback that signals data to write. */
   synchronized void onWake(Runnable wakeUp) {
     wake = wakeUp;
   }
@@ -45,7 +47,7 @@ final class Line {
     return connection.peer();
   }
 
-  /** Where the one who called takes connections itself. */
+  /** Returns the listening address of the connecting side. */
   synchronized String address() {
     return connection.address();
   }

@@ -29,7 +29,7 @@ public final class PeerConnections implements AutoCloseable {
   private static final int MAX_CHANNELS = 8;
   private static final int NUMBER_BYTES = 32;
 
-  /** How many may be connected that have not proved who they are. */
+  /** The most unauthenticated connections allowed. */
   private static final int STRANGERS = 64;
 
   private final Sockets sockets;
@@ -38,7 +38,7 @@ public final class PeerConnections implements AutoCloseable {
   private final SecureRandom random = new SecureRandom();
   private final Map<String, Peer> peers = new ConcurrentHashMap<>();
 
-  /** Where those take connections that are connected to this node, whether peers or not. */
+  /** The listening addresses of the nodes connected to this one, whether peers or not. */
   private final Map<String, String> guests = new ConcurrentHashMap<>();
 
   private final List<Consumer<byte[]>> receivers = new CopyOnWriteArrayList<>();
@@ -101,7 +101,7 @@ public final class PeerConnections implements AutoCloseable {
     }
   }
 
-  /** What is at the other end of a connection that was opened there. */
+  /** The handler of an incoming connection. */
   private final class Guest implements SocketStage.Owner {
     private boolean isProved;
 
@@ -177,7 +177,7 @@ public final class PeerConnections implements AutoCloseable {
     return number;
   }
 
-  /** Where peers reach this node: {@code host:port}. */
+  /** Returns the {@code host:port} at which peers reach this node. */
   public String address() {
     int port = settings.port() == 0 ? binding.localAddress().getPort() : settings.port();
     return settings.host() + ":" + port;
@@ -201,7 +201,7 @@ public final class PeerConnections implements AutoCloseable {
     }
   }
 
-  /** Where this node and those to which it is connected take connections, by name. */
+  /** Returns the listening addresses of this node and of those connected to it, by name. */
   Map<String, String> addresses() {
     Map<String, String> known = new TreeMap<>(Map.of(self, address()));
     peers.forEach(
@@ -235,13 +235,13 @@ public final class PeerConnections implements AutoCloseable {
     cut = isCut;
   }
 
-  /** Whether a connection to that peer stands. */
+  /** Returns whether the peer is connected. */
   public boolean isUp(String peer) {
     Peer known = peers.get(peer);
     return known != null && known.line != null;
   }
 
-  /** Why no connection to that peer stood when it was tried last. */
+  /** Returns the reason why the last connection attempt to the peer failed. */
   String trouble(String peer) {
     Peer known = peers.get(peer);
     return known == null ? "it does not say where it takes them" : known.trouble;
@@ -284,7 +284,7 @@ public final class PeerConnections implements AutoCloseable {
     }
   }
 
-  /** How many bytes wait to be sent. */
+  /** Returns the number of bytes waiting to be sent. */
   public long waitingBytes() {
     return peers.values().stream()
         .map(peer -> peer.line)

@@ -8,8 +8,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * What peers share, and others do not know. It is proved, never sent: HMAC-SHA-256 over what both
- * ends have said. Thread-safe.
+ * The peers' shared secret. It is never sent, but proved by HMAC-SHA-256 over both sides' handshake
+ * messages. Thread-safe.
  */
 public final class Secret {
   private static final String ALGORITHM = "HmacSHA256";
@@ -20,7 +20,7 @@ public final class Secret {
   private final SecretKeySpec key;
 
   /**
-   * A secret.
+   * Creates a secret.
    *
    * @param text not empty
    */

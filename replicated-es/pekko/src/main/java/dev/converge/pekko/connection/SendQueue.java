@@ -18,7 +18,7 @@ final class SendQueue {
   private final Deque<Message> large = new ArrayDeque<>();
   private long bytes;
 
-  /** How much of the first large message is written. */
+  /** The number of bytes already written of the first large message. */
   private int written;
 
   private boolean isLargeNext;
@@ -38,7 +38,7 @@ final class SendQueue {
     return true;
   }
 
-  /** What to write next: at most 64 KiB; null if nothing waits. */
+  /** Returns the next bytes to write, at most 64 KiB; null if there are none. */
   byte @Nullable [] next() {
     if (!large.isEmpty() && (small.isEmpty() || isLargeNext)) {
       isLargeNext = false;

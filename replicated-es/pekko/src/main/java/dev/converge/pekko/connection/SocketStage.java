@@ -21,15 +21,15 @@ import org.jspecify.annotations.Nullable;
 final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
   private static final Duration TICK = Duration.ofMillis(100);
 
-  /** Told what becomes of the line, on the socket's thread; must not block. */
+  /** A listener for a line's events, called on the socket's thread; must not block. */
   interface Owner {
-    /** Both ends are proved. */
+    /** Signals that both ends are authenticated. */
     void proved(Line line);
 
-    /** A message came. */
+    /** Handles a received message. */
     void received(Message message);
 
-    /** It is over, and why. */
+    /** Signals that the line has ended, with the reason. */
     void ended(Line line, String why);
   }
 

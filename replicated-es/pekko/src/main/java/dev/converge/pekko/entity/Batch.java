@@ -45,12 +45,12 @@ final class Batch<C, E, S> {
     this.publishing = publishing;
   }
 
-  /** What is to be stored. */
+  /** Returns the events to store. */
   List<EventRecord> events() {
     return events;
   }
 
-  /** The last event of each command that is followed, with its span. */
+  /** Returns the last event of each traced command, with its span. */
   Map<EventRecord, Span> followed() {
     return followed;
   }
@@ -60,7 +60,7 @@ final class Batch<C, E, S> {
     answers.forEach(Runnable::run);
   }
 
-  /** Whether somebody only looks. */
+  /** Returns whether the batch contains reads. */
   boolean hasLooks() {
     return !looks.isEmpty();
   }

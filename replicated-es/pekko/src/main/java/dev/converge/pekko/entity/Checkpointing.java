@@ -4,7 +4,7 @@ import dev.converge.pekko.snapshot.EntityCheckpoint;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** When an entity's checkpoints are written. Of the entity's actor. */
+/** The schedule for writing an entity's checkpoints. Confined to the entity's actor. */
 final class Checkpointing<S, E> {
   private static final Logger LOG = LoggerFactory.getLogger(Checkpointing.class);
 
@@ -12,10 +12,10 @@ final class Checkpointing<S, E> {
   private final EntityKind<?, E, S> kind;
   private final EntityHost host;
 
-  /** How many events the last one covers. */
+  /** The number of events that the last checkpoint covers. */
   private long covered;
 
-  /** How many lie before the last mark in the history, or did when it started. */
+  /** The number of events before the last history mark; initially those released at load time. */
   private long marked;
 
   private long written;
@@ -28,7 +28,7 @@ final class Checkpointing<S, E> {
     this.written = host.nanoTime();
   }
 
-  /** It starts. */
+  /** Initializes the counts from a freshly loaded entity. */
   void loaded(EntityMemory<S, E> memory) {
     covered = memory.replica().fold().released();
     marked = covered;
@@ -49,7 +49,7 @@ final class Checkpointing<S, E> {
     }
   }
 
-  /** It leaves memory. */
+  /** Writes a checkpoint as the entity leaves memory, if enough events are new. */
   void leaves(EntityMemory<S, E> memory) {
     long fresh = memory.replica().fold().released() - covered;
     if (fresh > 0 && fresh >= host.checkpointEvents() / 10) {

@@ -27,7 +27,7 @@ final class ConflictWatch {
   private static final Logger LOG = LoggerFactory.getLogger(ConflictWatch.class);
   private static final String STATE = "conflicts";
 
-  /** After so many ticks it is stored up to where it looked, also if it found nothing. */
+  /** The number of ticks after which the scan position is saved even if nothing was found. */
   private static final int SAVE_EACH = 60;
 
   private static final int PAGE = 500;
@@ -42,7 +42,7 @@ final class ConflictWatch {
   /** {origin → LSN}: rows up to here were put on the list, or need not be; guarded by this. */
   private VersionVector scanned = VersionVector.empty();
 
-  /** Whether any type escalates; otherwise logs are not looked at. */
+  /** True if any type escalates; otherwise logs are not scanned. */
   private final boolean watches;
 
   private VersionVector saved = VersionVector.empty();
@@ -75,7 +75,7 @@ final class ConflictWatch {
     return List.copyOf(conflicted);
   }
 
-  /** A live entity has changed. */
+  /** Records whether a live entity has open conflicts. */
   void conflicts(String key, boolean open) {
     if (open ? conflicted.add(key) : conflicted.remove(key)) {
       synchronized (this) {
@@ -90,7 +90,7 @@ final class ConflictWatch {
     }
   }
 
-  /** An entity has left memory, and may not have taken in all of its rows. */
+  /** Queues a check of an entity that left memory, possibly with unprocessed rows. */
   synchronized void unseen(String key) {
     if (escalates(key)) {
       toLook.add(key);
@@ -117,7 +117,7 @@ final class ConflictWatch {
     return type != null && type.escalates();
   }
 
-  /** Each second: wakes some, reads on, and stores where it is. */
+  /** Wakes queued entities, continues the scan and saves its position; called every second. */
   void tick() {
     synchronized (this) {
       if (busy) {
@@ -187,7 +187,7 @@ final class ConflictWatch {
     changed = true;
   }
 
-  /** What came while it was not running, or found no room. */
+  /** Scans rows that arrived while the watch was stopped or its queue was full. */
   private void readOn() {
     for (Map.Entry<ReplicaId, Long> end : hosting.log().held().entries().entrySet()) {
       long after;

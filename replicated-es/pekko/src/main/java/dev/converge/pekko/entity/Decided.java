@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command came to.
+ * The result of deciding a command.
  *
  * @param state the state after it; null if there is a failure
  * @param version the events in that

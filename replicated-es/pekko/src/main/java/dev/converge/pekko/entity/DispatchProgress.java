@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much of the logs has been handed to the live entities: {origin → LSN}. A frontier counts only
- * once all rows that were held when it was known have been, so an entity never calls something
- * final before a row that stands in front of it. Thread-safe.
+ * The log positions dispatched to live entities: {origin → LSN}. A frontier takes effect only after
+ * all rows held when it became known are dispatched, so an entity never treats an event as final
+ * while an earlier row is outstanding. Thread-safe.
  */
 final class DispatchProgress {
   private VersionVector vector = VersionVector.empty();
@@ -24,18 +24,18 @@ final class DispatchProgress {
 
   private record Waiter(VersionVector rows, CompletableFuture<Void> reached) {}
 
-  /** What was held before rows were handed out need not be: entities read it when they wake. */
+  /** Skips rows stored before dispatch began; entities read them on wake-up. */
   synchronized void begin(VersionVector held) {
     vector = vector.merge(held);
   }
 
-  /** The newest frontier that counts. */
+  /** Returns the newest frontier in effect. */
   Frontier frontier() {
     return frontier;
   }
 
   /**
-   * These rows have been handed out.
+   * Records that these rows were dispatched.
    *
    * @return whether another frontier counts now
    */
@@ -60,7 +60,7 @@ final class DispatchProgress {
   }
 
   /**
-   * A frontier is known.
+   * Offers a newly known frontier.
    *
    * @param held what was held then, or later
    * @return whether it counts now

@@ -71,19 +71,19 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
   private boolean loading;
   private boolean stopping;
 
-  /** What is being stored; null if nothing. */
+  /** The write in progress, or null. */
   private @Nullable Storing<C, E, S> storing;
 
-  /** Whether its handler or resolver threw, and that was said. */
+  /** True once a failure of the handler or resolver has been reported. */
   private boolean broken;
 
-  /** Whether it has said that it has conflicts; null if it has said nothing yet. */
+  /** The last reported answer to whether the entity has conflicts; null before the first report. */
   private @Nullable Boolean conflicts;
 
   private boolean waitsForFrontier;
   private @Nullable Runnable minting;
 
-  /** What is under way to the journal, and what it needs before it can go on. */
+  /** A batch being written, and the tail that the entity needs before it can continue. */
   private record Storing<C, E, S>(Batch<C, E, S> batch, @Nullable TailWanted tail) {}
 
   private EntityActor(
@@ -115,7 +115,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     return EntityRuntime.erased(host.log(), key);
   }
 
-  /** The actor of an entity. */
+  /** Returns the actor of an entity. */
   static <C, E, S> Behavior<EntityMsg> create(
       EntityType<C, E, S> type, String id, EntityHost host, EntityHandle slot) {
     return Behaviors.setup(context -> new EntityActor<>(context, type, id, host, slot));
@@ -145,7 +145,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     return host.log().isErased(key) ? erased() : unreadable(failure);
   }
 
-  /** What who asked is told of a failure to read the journal. */
+  /** Maps a journal read failure to the caller's exception. */
   static RuntimeException unreadable(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof DamagedRowException || cause instanceof UnreadableException) {
@@ -181,7 +181,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     return onWork();
   }
 
-  /** Everything that waits is decided in order, stored together, and then answered. */
+  /** Decides all waiting work in order, stores it in one batch, and then answers. */
   private Behavior<EntityMsg> onWork() {
     LiveEntity<C, E, S> present = live;
     if (present == null || loading || stopping || storing != null) {
@@ -296,7 +296,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     }
   }
 
-  /** Who waits for something to become final is to be told soon. */
+  /** Requests prompt frontier updates while callers wait for finality. */
   private void watchFrontier() {
     boolean waits = !slot.waiters.isEmpty() || !slot.feeds.isEmpty();
     if (waits != waitsForFrontier) {
@@ -362,7 +362,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     }
   }
 
-  /** What was committed before the erasure: answers that wait for it are about to be given. */
+  /** Takes in the rows committed before the erasure, on which pending answers depend. */
   private void takeFormer(LiveEntity<C, E, S> present, List<LoggedEvent> rows) {
     try {
       present.take(rows.stream().filter(row -> !Erased.shows(row.record())).toList());
@@ -385,7 +385,8 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
   }
 
   /**
-   * What follows from rows and from the frontier, once the rows that it rests on are taken in.
+   * Applies the consequences of new rows and of the frontier, once the rows it depends on are taken
+   * in.
    *
    * @param frontier read before those rows were taken
    */
@@ -445,7 +446,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     return onWork();
   }
 
-  /** The journal no longer has what is wanted. */
+  /** Handles a required tail that the journal no longer has. */
   private void withoutTail(LiveEntity<C, E, S> present, IllegalArgumentException why) {
     present.dropNeeds();
     if (!heldRows.isEmpty()) {

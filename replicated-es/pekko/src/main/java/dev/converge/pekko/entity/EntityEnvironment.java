@@ -13,25 +13,25 @@ import java.util.List;
 
 /** The parts of a node that its entities rest on. */
 public interface EntityEnvironment {
-  /** The node's journal. */
+  /** Returns the node's journal. */
   ReplicaLog log();
 
-  /** The place where states are kept. */
+  /** Returns the checkpoint store. */
   CheckpointStore checkpoints();
 
-  /** The rest of what is asked of the journal. */
+  /** Returns the remaining journal queries. */
   Rows rows();
 
-  /** The set of replicas, and who has what. */
+  /** Returns the replica set and its members' progress. */
   ReplicaState replicas();
 
   /** Requests to other nodes. */
   PeerRequests peers();
 
-  /** The node's clock. */
+  /** Returns the node's clock. */
   HybridClock clock();
 
-  /** The spans of writes. */
+  /** Returns the spans of writes. */
   default WriteTraces traces() {
     return WriteTraces.OFF;
   }
@@ -50,19 +50,19 @@ public interface EntityEnvironment {
 
   /** Times and numbers by which entities behave. */
   interface Settings {
-    /** How long an entity stays in memory that nobody asks. */
+    /** Returns how long an idle entity stays in memory. */
     Duration idleTime();
 
-    /** How long an answer may take, where nothing else is said. */
+    /** Returns the default time limit for an answer. */
     Duration askTimeout();
 
-    /** How many entities may be in memory at once. */
+    /** Returns the most entities allowed in memory at once. */
     int maxLive();
 
-    /** After how many events that have left memory a checkpoint is written. */
+    /** Returns the number of newly released events that triggers a checkpoint. */
     long checkpointEvents();
 
-    /** The least time between two checkpoints of an entity. */
+    /** Returns the least time between two checkpoints of an entity. */
     Duration checkpointInterval();
   }
 }

@@ -20,21 +20,21 @@ final class EntityHandle {
   final String key;
   final Inbox inbox = new Inbox();
 
-  /** Who waits for an answer. */
+  /** The futures of unanswered requests. */
   final Set<CompletableFuture<?>> asked = ConcurrentHashMap.newKeySet();
 
-  /** Whether it was told that the frontier has moved, and has not looked yet. */
+  /** True while a frontier notification has been sent but not yet processed. */
   final AtomicBoolean frontierTold = new AtomicBoolean();
 
   private volatile @Nullable ActorRef<EntityMsg> actor;
 
-  /** What it waits for from the frontier; null if nothing. */
+  /** The frontier progress that the entity waits for, or null. */
   volatile @Nullable Unsettled unsettled;
 
-  /** Whether it has changed since it last looked at the frontier. */
+  /** True if the entity changed since it last checked the frontier. */
   volatile boolean changed;
 
-  /** When it last had something to do. */
+  /** The time of the entity's last activity. */
   private volatile long usedAt;
 
   volatile long parked;
@@ -42,29 +42,29 @@ final class EntityHandle {
 
   // Of the actor, and of the registry once that has stopped:
 
-  /** What is being stored. */
+  /** The work being stored. */
   List<EntityMsg.Work> committing = List.of();
 
-  /** What was taken from the inbox and has to wait. */
+  /** Work taken from the inbox that has to wait. */
   List<EntityMsg.Work> backlog = new ArrayList<>();
 
-  /** Who waits for something to become true. */
+  /** Callers waiting for a condition. */
   final List<EntityMsg.Await<?>> waiters = new ArrayList<>();
 
   final List<Feed<?>> feeds = new ArrayList<>();
 
-  /** Whether it stopped as it should. */
+  /** True if the actor stopped normally. */
   boolean clean;
 
-  /** Why it stops, if by a failure. */
+  /** The failure that stops the actor, if any. */
   @Nullable RuntimeException reason;
 
-  /** Whether the journal refused a commit as too old. */
+  /** True if the journal refused a commit as too old. */
   boolean fenced;
 
   // Of the registry:
 
-  /** What came since it was told to stop; still counted as {@link InFlightCounts}. */
+  /** Work received since the actor was told to stop; still counted in {@link InFlightCounts}. */
   final List<EntityMsg.Work> waiting = new ArrayList<>();
 
   volatile boolean leaving;
@@ -74,12 +74,12 @@ final class EntityHandle {
     this.usedAt = System.nanoTime();
   }
 
-  /** For how long there has been nothing to do, in nanoseconds. */
+  /** Returns the idle time in nanoseconds. */
   long idleNanos() {
     return System.nanoTime() - usedAt;
   }
 
-  /** Whether it can leave memory: nobody waits for it. */
+  /** Returns whether the entity can leave memory, as no caller waits for it. */
   boolean isIdle() {
     return asked.isEmpty() && inbox.isEmpty();
   }

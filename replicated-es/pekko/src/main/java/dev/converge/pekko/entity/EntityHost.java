@@ -10,47 +10,57 @@ import dev.converge.pekko.trace.WriteTraces;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
-/** What a live entity needs of its node. Thread-safe; nothing blocks but on {@link #blocking}. */
+/**
+ * The node services that a live entity needs. Thread-safe; nothing blocks but on {@link #blocking}.
+ */
 interface EntityHost {
-  /** This replica. */
+  /** Returns this replica's id. */
   ReplicaId self();
 
-  /** The node's clock. */
+  /** Returns the node's clock. */
   HybridClock clock();
 
-  /** The node's journal. */
+  /** Returns the node's journal. */
   ReplicaLog log();
 
-  /** Where checkpoints go. */
+  /** Returns the checkpoint store. */
   CheckpointStore checkpoints();
 
-  /** The spans of writes. */
+  /** Returns the spans of writes. */
   WriteTraces traces();
 
   /** See {@link dev.converge.pekko.replication.ReplicaState#level}. */
   int level();
 
-  /** How far all replicas are known to be; all rows that this rests on have been handed out. */
+  /**
+   * Returns the known progress of all replicas; all rows that it depends on have been dispatched.
+   */
   Frontier frontier();
 
-  /** Own events of that type behind this LSN must stay in memory: something waits for them. */
+  /**
+   * Returns the LSN after which local events of the type must stay in memory, as they are still
+   * awaited.
+   */
   long holdBehind(EntityType<?, ?, ?> type);
 
-  /** Whether an entity has conflicts that wait for a person: told when it has changed. */
+  /** Reports a change in whether an entity has conflicts that await a human decision. */
   void conflicts(String key, boolean open);
 
-  /** Whether an entity wants to be told of the frontier at once, and not only from time to time. */
+  /** Sets whether an entity gets frontier updates immediately rather than periodically. */
   void waitsForFrontier(EntityHandle slot, boolean waits);
 
-  /** Where to wait for the database. */
+  /** Returns the executor for blocking database calls. */
   Executor blocking();
 
-  /** A checkpoint is written when so many events have left memory since the last. */
+  /** Returns the number of newly released events that triggers a checkpoint. */
   long checkpointEvents();
 
-  /** And no sooner than after this time; and when it leaves memory, if they are a tenth of that. */
+  /**
+   * Returns the least time between checkpoints. An entity that leaves memory also writes one, given
+   * a tenth of {@link #checkpointEvents}.
+   */
   Duration checkpointInterval();
 
-  /** Steady time for the above. */
+  /** Returns the monotonic time that measures {@link #checkpointInterval}. */
   long nanoTime();
 }

@@ -50,7 +50,7 @@ public final class EntityMaintenance {
     return repair.repair(type, id);
   }
 
-  /** How the entities are. */
+  /** Returns the status of this node's entities. */
   public EntitiesStatus status() {
     EntityRuntime.Census census = hosting.census();
     Map<String, String> damaged = new TreeMap<>();
@@ -71,7 +71,7 @@ public final class EntityMaintenance {
         hosting.hookFailures());
   }
 
-  /** What an entity's state comes to. */
+  /** Returns the hash of an entity's state. */
   public <S> CompletionStage<Optional<StateHash>> stateHash(EntityType<?, ?, S> type, String id) {
     StateCodec<S> codec = type.states();
     if (codec == null) {

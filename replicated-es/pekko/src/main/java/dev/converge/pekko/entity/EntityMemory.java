@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 final class EntityMemory<S, E> {
   private static final Logger LOG = LoggerFactory.getLogger(EntityMemory.class);
 
-  /** How many events may wait for what they depend on; in a node none does. */
+  /** The capacity of the causal buffer, which within a node stays empty. */
   private static final int BUFFER = 10_000;
 
   private final String entity;
@@ -71,13 +71,13 @@ final class EntityMemory<S, E> {
     this.places = new EventPositions(start.fold().vector(), start.covered(), start.position());
   }
 
-  /** Before any event. */
+  /** Returns the checkpoint before any event. */
   static <S, E> EntityCheckpoint<S, E> nothing(EntityModel<S, E> model) {
     return new EntityCheckpoint<>(FoldCheckpoint.empty(model), VersionVector.empty(), 0);
   }
 
   /**
-   * An entity from a checkpoint and the rows behind it.
+   * Loads an entity from a checkpoint and the rows behind it.
    *
    * @param entity names it in errors
    * @param withoutTail whether to fold an event all the same for which the checkpoint is too new:
@@ -163,7 +163,7 @@ final class EntityMemory<S, E> {
     }
   }
 
-  /** Those that can be folded; the others are parked. */
+  /** Returns the events that can be folded, and parks the others. */
   private List<ReplicatedEvent<E>> known(List<Schema.Read<E>> fresh) {
     List<ReplicatedEvent<E>> events = new ArrayList<>(fresh.size());
     for (Schema.Read<E> read : fresh) {
@@ -231,7 +231,7 @@ final class EntityMemory<S, E> {
     place(fresh);
   }
 
-  /** Own events are minted and applied; where they stand is to be {@linkplain #take told}. */
+  /** Applies newly minted local events; their log positions {@linkplain #take arrive later}. */
   void minted(List<ReplicatedEvent<E>> events) {
     replica.applied(events);
     events.forEach(event -> places.add(event.dot(), event.time(), 0, 0));
@@ -296,7 +296,10 @@ final class EntityMemory<S, E> {
     return capped[0];
   }
 
-  /** What has left memory; every row that it does not cover is behind its position. */
+  /**
+   * Returns a checkpoint of the released events; every row that it does not cover comes after its
+   * position.
+   */
   EntityCheckpoint<S, E> checkpoint() {
     long position = places.startPosition();
     if (!parked.isEmpty()) {

@@ -12,24 +12,27 @@ import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
-/** What an entity's actor is told. All of it stays on the node, so answers are futures. */
+/** A message to an entity's actor. Messages never leave the node, so answers are futures. */
 public sealed interface EntityMsg {
-  /** What waits in the entity's {@link Inbox} until it is taken, in order. */
+  /** A request that is queued in the entity's {@link Inbox} and processed in order. */
   sealed interface Work extends EntityMsg {
-    /** Who waits. */
+    /** Returns the future that is completed with the result. */
     CompletableFuture<?> answer();
   }
 
   /** Work that may write. */
   sealed interface Write extends Work {
-    /** Completed after the commit. */
+    /** Returns the future that is completed after the commit. */
     @Override
     CompletableFuture<EntityAnswer<Object>> answer();
 
-    /** Its name, and what whoever sent it had seen. */
+    /** Returns the request's id and its sender's context. */
     LiveEntity.Request request();
 
-    /** Set when the journal had refused it as too old: it is tried once more. */
+    /**
+     * Returns the flag that is set when the journal refuses the write as too old; it is retried
+     * once.
+     */
     AtomicBoolean fenced();
   }
 
@@ -114,14 +117,14 @@ public sealed interface EntityMsg {
     }
   }
 
-  /** There is something in the inbox. */
+  /** A signal that the inbox has work. */
   record WorkCame() implements EntityMsg {}
 
   /** The frontier has moved, or it is time to look. */
   record FrontierMoved() implements EntityMsg {}
 
   /**
-   * What was to be stored is, or is not.
+   * The outcome of a journal write.
    *
    * @param error null if it is stored
    */
@@ -135,7 +138,7 @@ public sealed interface EntityMsg {
   record Loaded(EntityMemory<?, ?> memory) implements EntityMsg {}
 
   /**
-   * What had left memory was read from the journal.
+   * Released history, read back from the journal.
    *
    * @param tail of that entity's types
    */

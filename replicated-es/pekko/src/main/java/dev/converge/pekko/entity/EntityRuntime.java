@@ -69,7 +69,7 @@ public final class EntityRuntime implements EntityHost {
   private final ActorRef<Registry.Msg> registry;
   private final DispatchProgress handedOut;
 
-  /** Whether the registry was told that the frontier has moved, and has not looked yet. */
+  /** True while a frontier notification has been sent but not yet processed. */
   private final AtomicBoolean frontierTold = new AtomicBoolean();
 
   private final ConflictWatch conflicts;
@@ -133,7 +133,7 @@ public final class EntityRuntime implements EntityHost {
     }
   }
 
-  /** What moves from now on is told again. */
+  /** Returns the newest frontier and re-enables notifications. */
   private Frontier newestFrontier() {
     frontierTold.set(false);
     return handedOut.frontier();
@@ -151,7 +151,7 @@ public final class EntityRuntime implements EntityHost {
     conflicts.unseen(key);
   }
 
-  /** On the thread that commits. */
+  /** Dispatches committed rows to the live entities; runs on the commit thread. */
   private void committed(List<LogRow> rows) {
     Set<EntityHandle> touched = new LinkedHashSet<>();
     for (LogRow row : rows) {
@@ -205,7 +205,7 @@ public final class EntityRuntime implements EntityHost {
     }
   }
 
-  /** Whether an entity is erased; from memory. */
+  /** Returns whether an entity is erased; from memory. */
   boolean isErased(String key) {
     return parts.log().isErased(key);
   }
@@ -221,12 +221,12 @@ public final class EntityRuntime implements EntityHost {
     return answer.orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** The types that are hosted, by name. */
+  /** Returns the types that are hosted, by name. */
   Map<String, EntityType<?, ?, ?>> types() {
     return types;
   }
 
-  /** What the node's entities rest on. */
+  /** Returns the services that the node's entities depend on. */
   EntityEnvironment parts() {
     return parts;
   }
@@ -243,7 +243,9 @@ public final class EntityRuntime implements EntityHost {
     return settings;
   }
 
-  /** The keys of entities with conflicts that wait for a person, as far as they are known. */
+  /**
+   * Returns the keys of entities with conflicts that wait for a person, as far as they are known.
+   */
   public List<String> conflicted() {
     return conflicts.conflicted();
   }
@@ -269,14 +271,14 @@ public final class EntityRuntime implements EntityHost {
         .thenApply(brought -> brought.written().get(0));
   }
 
-  /** All that is stored was replaced: what is live leaves memory, and is read anew. */
+  /** Evicts live entities so that they reload, after an import replaced all stored data. */
   public void imported() {
     handedOut.begin(parts.log().held());
     whole.forgetAll();
     registry.tell(new Registry.Replaced());
   }
 
-  /** The dots of an entity that are in the journal. */
+  /** Returns the dots of an entity that are in the journal. */
   public CompletionStage<VersionVector> dots(String key) {
     return CompletableFuture.supplyAsync(
         () -> {
@@ -333,7 +335,7 @@ public final class EntityRuntime implements EntityHost {
     return done;
   }
 
-  /** An entity's journal is whole again. */
+  /** Signals that an entity's rows have been repaired. */
   CompletableFuture<Done> repaired(String key) {
     CompletableFuture<Done> done = new CompletableFuture<>();
     whole.forget(key);
@@ -401,17 +403,17 @@ public final class EntityRuntime implements EntityHost {
     return blocking;
   }
 
-  /** How many own events wait for their finality, or for their hook. */
+  /** Returns the number of local events waiting for finality or for their hook. */
   long hooksWaiting() {
     return hooks == null ? 0 : hooks.waiting();
   }
 
-  /** The events whose hook failed last time. */
+  /** Returns the events whose hook failed last time. */
   Map<String, String> hookFailures() {
     return hooks == null ? Map.of() : hooks.failures();
   }
 
-  /** Where users' callbacks run, that must not block. */
+  /** Returns the executor for user callbacks, which must not block. */
   Executor executor() {
     return executor;
   }
@@ -431,7 +433,7 @@ public final class EntityRuntime implements EntityHost {
     return System.nanoTime();
   }
 
-  /** How the live ones are. */
+  /** Statistics of the live entities. */
   record Census(
       int live, int notSettled, Map<String, Long> parked, Map<String, List<String>> late) {}
 

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is stored of one entity: checkpoints and rows. Blocks on the database; errors of it come
- * through as they are.
+ * Access to one entity's stored checkpoints and rows. Blocks on the database and propagates its
+ * errors unchanged.
  */
 final class EntityStorage<S, E> {
   private static final Logger LOG = LoggerFactory.getLogger(EntityStorage.class);
@@ -47,7 +47,7 @@ final class EntityStorage<S, E> {
     this.checkpoints = checkpoints;
   }
 
-  /** The entity, from the newest checkpoint that serves all rows behind it. */
+  /** Loads the entity, from the newest checkpoint that serves all rows behind it. */
   EntityMemory<S, E> load(ReplicaId self) {
     EntityCheckpoint<S, E> oldest = null;
     for (StoredCheckpoint stored : checkpoints.checkpoints(key)) {
@@ -86,8 +86,7 @@ final class EntityStorage<S, E> {
   }
 
   /**
-   * All of an entity, as far back as the journal and the checkpoints go, to be looked at, with what
-   * is final.
+   * Loads an entity for inspection, with finality, as far back as journal and checkpoints go.
    *
    * @param known what an earlier call gave, to go on from; it is changed
    * @param frontier the newest one, all rows of which are in the journal
@@ -107,7 +106,7 @@ final class EntityStorage<S, E> {
     return whole;
   }
 
-  /** With the rows that have come since; null if it does not go back far enough for them. */
+  /** Extends a fold with newer rows; returns null if it does not reach back far enough for them. */
   private @Nullable Whole<S, E> continued(Whole<S, E> known) {
     List<LoggedEvent> rows = rows(known.position());
     return known.memory().take(rows) == null
@@ -129,12 +128,12 @@ final class EntityStorage<S, E> {
     }
   }
 
-  /** Before the first event. */
+  /** Returns the checkpoint before any event. */
   EntityCheckpoint<S, E> nothing() {
     return EntityMemory.nothing(kind.model());
   }
 
-  /** The oldest checkpoint; null if none can be used. */
+  /** Returns the oldest checkpoint; null if none can be used. */
   @Nullable EntityCheckpoint<S, E> oldest() {
     EntityCheckpoint<S, E> oldest = null;
     for (StoredCheckpoint stored : checkpoints.checkpoints(key)) {
@@ -145,8 +144,8 @@ final class EntityStorage<S, E> {
   }
 
   /**
-   * The rows of the events from a checkpoint to a later place; null if the journal no longer has
-   * all of them. Reads no further than to the last of them.
+   * Returns the rows of the events from a checkpoint to a later place; null if the journal no
+   * longer has all of them. Reads no further than to the last of them.
    */
   @Nullable List<LoggedEvent> between(EntityCheckpoint<S, E> start, Place end) {
     List<LoggedEvent> found = new ArrayList<>();
@@ -176,7 +175,7 @@ final class EntityStorage<S, E> {
   }
 
   /**
-   * An entity from a checkpoint and these rows.
+   * Loads an entity from a checkpoint and these rows.
    *
    * @throws TailNeededException if the checkpoint is too new for one of them
    */
@@ -204,7 +203,7 @@ final class EntityStorage<S, E> {
     return new Tail<>(EntityMemory.nothing(kind.model()), rows(0));
   }
 
-  /** A checkpoint, or null if it cannot be used. */
+  /** Returns a checkpoint, or null if it cannot be used. */
   @Nullable EntityCheckpoint<S, E> usable(StoredCheckpoint stored) {
     if (kind.form() == null) {
       return null;

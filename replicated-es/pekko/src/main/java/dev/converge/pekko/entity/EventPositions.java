@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the events of one entity that are in memory stand: in their origins' logs (LSN), in this
- * node's journal (position), in time. So what is known of whole logs, {origin → LSN}, becomes dots
- * of the entity, and back. Of the events that have left memory, the last of each origin is known.
+ * The positions of an entity's in-memory events: in their origins' logs (LSN), in this node's
+ * journal (position), and in time. Converts between log vectors, {origin → LSN}, and the entity's
+ * dots. Of the released events, only the last of each origin is known.
  *
  * <p>Of one origin dots, LSNs, positions and times grow together. An LSN of 0 is not known yet; an
  * event behind which a known one follows counts as standing there. Single-threaded; a look-up costs
@@ -42,10 +42,10 @@ final class EventPositions {
     /** The last dot that has left memory. */
     long base;
 
-    /** Its LSN. */
+    /** The LSN of the last released event. */
     long baseLsn;
 
-    /** Those behind it. */
+    /** The positions of the events after the last released one. */
     final ArrayList<Place> places = new ArrayList<>();
 
     @Nullable Place at(long sequence) {
@@ -53,7 +53,7 @@ final class EventPositions {
       return index < 0 || index >= places.size() ? null : places.get((int) index);
     }
 
-    /** How many events have a known LSN up to this one. */
+    /** Counts the events with a known LSN of at most {@code lsn}. */
     int upTo(long lsn) {
       int low = 0;
       int high = places.size();
@@ -69,7 +69,7 @@ final class EventPositions {
       return low;
     }
 
-    /** How many events are at or before {@code time}. */
+    /** Counts the events at or before {@code time}. */
     int upTo(HybridTimestamp time) {
       int low = 0;
       int high = places.size();
@@ -97,7 +97,7 @@ final class EventPositions {
   }
 
   /**
-   * Of an entity whose first events are in a checkpoint.
+   * Creates the positions of an entity whose first events are in a checkpoint.
    *
    * @param released the dots of those
    * @param covered {origin → LSN}: of each origin the last of those
@@ -117,7 +117,7 @@ final class EventPositions {
     return lines.computeIfAbsent(replica, one -> new Line());
   }
 
-  /** The next event of its replica is in memory. */
+  /** Adds the next event of its replica. */
   void add(Dot dot, HybridTimestamp time, long lsn, long position) {
     Line line = line(dot.replica());
     if (dot.sequence() != line.base + line.places.size() + 1) {
@@ -127,7 +127,7 @@ final class EventPositions {
     learned(dot, lsn, position);
   }
 
-  /** The journal says where an event stands. One that has left memory is passed over. */
+  /** Records an event's position from the journal, unless the event has left memory. */
   void learned(Dot dot, long lsn, long position) {
     last = Math.max(last, position);
     Line line = line(dot.replica());
@@ -141,8 +141,8 @@ final class EventPositions {
   }
 
   /**
-   * Whether a row is of an event that is known: rows of one origin come in the order of its log. An
-   * own event that was minted here learns where it stands by this.
+   * Returns whether a row's event is already known; rows of one origin arrive in log order. Also
+   * records the position of a locally minted event.
    *
    * @param origin null if only the row's bytes say so
    */
@@ -165,12 +165,12 @@ final class EventPositions {
     return true;
   }
 
-  /** A row was read that is no event in memory. */
+  /** Advances past a row that is not an in-memory event. */
   void passed(long position) {
     last = Math.max(last, position);
   }
 
-  /** These events have left memory. */
+  /** Drops the positions of released events. */
   void release(VersionVector released) {
     released.forEach(
         (replica, sequence) -> {
@@ -184,7 +184,7 @@ final class EventPositions {
         });
   }
 
-  /** The entity's events that stand at or below these LSNs: all that are known to. */
+  /** Returns the entity's events known to be at or below these LSNs. */
   VersionVector dotsUpTo(VersionVector lsns) {
     VersionVector dots = VersionVector.empty();
     for (Map.Entry<ReplicaId, Line> entry : lines.entrySet()) {
@@ -197,7 +197,10 @@ final class EventPositions {
     return dots;
   }
 
-  /** The same, for what every replica has: events have left memory only if that is so. */
+  /**
+   * Works like {@link #dotsUpTo} for stable LSNs, and includes released events, which are always
+   * stable.
+   */
   VersionVector stableUpTo(VersionVector lsns) {
     VersionVector dots = dotsUpTo(lsns);
     for (Map.Entry<ReplicaId, Line> entry : lines.entrySet()) {
@@ -206,9 +209,7 @@ final class EventPositions {
     return dots;
   }
 
-  /**
-   * Just the events that stand at or below these LSNs; null if that takes a look at the journal.
-   */
+  /** Returns exactly the events at or below these LSNs; null if that needs a journal read. */
   @Nullable VersionVector exactlyUpTo(VersionVector lsns) {
     for (Map.Entry<ReplicaId, Line> entry : lines.entrySet()) {
       long lsn = lsns.get(entry.getKey());
@@ -219,7 +220,7 @@ final class EventPositions {
     return dotsUpTo(lsns);
   }
 
-  /** {origin → LSN}: of each replica the last of these events. Those not known are left out. */
+  /** Converts dots to {origin → LSN}, omitting unknown positions. */
   VersionVector lsnsOf(VersionVector dots) {
     VersionVector lsns = VersionVector.empty();
     for (Map.Entry<ReplicaId, Line> entry : lines.entrySet()) {
@@ -232,7 +233,7 @@ final class EventPositions {
     return lsns;
   }
 
-  /** {origin → LSN}: of each replica the last event that has left memory. */
+  /** Returns each replica's last released event as {origin → LSN}. */
   VersionVector covered() {
     VersionVector lsns = VersionVector.empty();
     for (Map.Entry<ReplicaId, Line> entry : lines.entrySet()) {
@@ -241,7 +242,7 @@ final class EventPositions {
     return lsns;
   }
 
-  /** All rows in memory are behind this place of the journal. */
+  /** Returns a journal position that precedes all rows in memory. */
   long startPosition() {
     long start = last;
     for (Line line : lines.values()) {
@@ -252,7 +253,7 @@ final class EventPositions {
     return start;
   }
 
-  /** The time of the first event after {@code time}; null if there is none. */
+  /** Returns the time of the first event after {@code time}; null if there is none. */
   @Nullable HybridTimestamp firstAfter(HybridTimestamp time) {
     HybridTimestamp first = null;
     for (Line line : lines.values()) {
@@ -272,7 +273,7 @@ final class EventPositions {
    */
   record Head(ReplicaId origin, HybridTimestamp time, long lsn) {}
 
-  /** The event that leaves memory next; null if there is none. */
+  /** Returns the event that leaves memory next; null if there is none. */
   @Nullable Head head() {
     Head head = null;
     for (Map.Entry<ReplicaId, Line> entry : lines.entrySet()) {
@@ -285,7 +286,7 @@ final class EventPositions {
     return head;
   }
 
-  /** Whether all these events are here, at or before {@code time}. */
+  /** Returns whether all these events are here, at or before {@code time}. */
   boolean areUpTo(VersionVector dots, HybridTimestamp time) {
     boolean[] are = {true};
     dots.forEach(

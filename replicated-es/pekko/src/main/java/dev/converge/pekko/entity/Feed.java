@@ -32,7 +32,7 @@ public final class Feed<S> implements Flow.Subscription {
   private volatile boolean cancelled;
   private boolean done;
 
-  /** A feed; {@link #begin} it before anything else. */
+  /** Creates a feed; {@link #begin} it before anything else. */
   public Feed(Flow.Subscriber<? super EntityAnswer<S>> subscriber, Executor executor) {
     this.subscriber = subscriber;
     this.executor = executor;
@@ -49,12 +49,12 @@ public final class Feed<S> implements Flow.Subscription {
         });
   }
 
-  /** Completed when nobody listens any more, or nothing comes any more. */
+  /** Returns a future that completes when the subscriber cancels or the feed ends. */
   public CompletableFuture<Done> ended() {
     return ended;
   }
 
-  /** The entity may have changed. On the entity's thread. */
+  /** Publishes the entity if it has changed. Called on the entity's thread. */
   void offer(EntityAnswer<S> answer) {
     EntityAnswer<S> before = last;
     last = answer;

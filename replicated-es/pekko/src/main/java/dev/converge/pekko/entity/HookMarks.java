@@ -7,13 +7,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Up to where the hooks of each log were called, as a node knows it: whoever takes its data over
- * goes on from there.
+ * The position in each log up to which a node knows that hooks have run; a node that takes over its
+ * data resumes there.
  */
 public final class HookMarks {
   private HookMarks() {}
 
-  /** {origin → LSN}, of the journal of a node that may run. Blocks on the database. */
+  /**
+   * Reads the marks, {origin → LSN}, from the journal of a node that may be running. Blocks on the
+   * database.
+   */
   public static VersionVector of(ReplicaLog log) {
     Map<ReplicaId, Long> done = new TreeMap<>();
     log.state(Hooks.OF_OTHERS)
@@ -33,7 +36,7 @@ public final class HookMarks {
     return VersionVector.of(done);
   }
 
-  /** What to store in a new journal, by name. */
+  /** Returns the named values to store in a new journal. */
   public static Map<String, byte[]> states(VersionVector done) {
     Map<String, Long> marks = new TreeMap<>();
     done.forEach((origin, lsn) -> marks.put(origin.toString(), lsn));

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * behind it, up to {@link #scanned}, exactly the entries are.
  */
 final class HookQueue {
-  /** How many entries are in memory; the others stay in the log. */
+  /** The most entries held in memory; the others stay in the log. */
   static final int CAPACITY = 1_000;
 
   private final TreeMap<Long, Waiting> entries = new TreeMap<>();
@@ -37,7 +37,7 @@ final class HookQueue {
     }
   }
 
-  /** A queue of what is behind {@code doneUpTo}. */
+  /** Creates a queue for the rows after {@code doneUpTo}. */
   HookQueue(long doneUpTo) {
     scanned = doneUpTo;
   }
@@ -46,17 +46,17 @@ final class HookQueue {
     return entries.size() < CAPACITY;
   }
 
-  /** Up to where the log was looked at. */
+  /** Returns the LSN up to which the log was scanned. */
   long scanned() {
     return scanned;
   }
 
-  /** The next row is none to act on, or rows up to this one are none. */
+  /** Skips the rows up to {@code lsn}, which need no hook. */
   void pass(long lsn) {
     scanned = Math.max(scanned, lsn);
   }
 
-  /** A row further on is to be acted on. */
+  /** Queues a later row for its hook. */
   void add(Entry entry) {
     if (entry.lsn() > scanned) {
       entries.put(entry.lsn(), new Waiting(entry));
@@ -65,7 +65,7 @@ final class HookQueue {
   }
 
   /**
-   * What is to be begun now: final, and of each entity only its first.
+   * Returns the entries to start now: those that are final and the first of their entity.
    *
    * @param now for those that failed
    * @param most how many at most
@@ -88,13 +88,13 @@ final class HookQueue {
     return due;
   }
 
-  /** It is done for good. */
+  /** Removes a completed entry. */
   void done(long lsn) {
     entries.remove(lsn);
   }
 
   /**
-   * It is to be tried again.
+   * Schedules a retry of a failed entry.
    *
    * @param now when it failed, in nanoseconds
    * @return after how many nanoseconds: twice as long each time, from 1 s to about a minute
@@ -110,7 +110,7 @@ final class HookQueue {
     return pause;
   }
 
-  /** Up to here nothing is left to be done. */
+  /** Returns the LSN up to which all entries are done. */
   long doneUpTo() {
     Map.Entry<Long, Waiting> first = entries.firstEntry();
     return first == null ? scanned : first.getKey() - 1;

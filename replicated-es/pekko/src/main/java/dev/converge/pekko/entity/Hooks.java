@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whose events' hooks this node calls: its own; and, if it is the smallest member, those of
- * replicas that were retired. Nodes ask each other now and then up to where that is done, and
- * remember it, so that whoever takes over begins there. Thread-safe.
+ * The runner of hooks for this node's events and, if it is the smallest member, for those of
+ * retired replicas. Nodes periodically exchange and store their progress, so that a successor
+ * resumes there. Thread-safe.
  */
 final class Hooks {
   private static final Logger LOG = LoggerFactory.getLogger(Hooks.class);
@@ -33,7 +33,7 @@ final class Hooks {
   private final OriginHooks own;
   private final Map<ReplicaId, OriginHooks> takenOver = new ConcurrentHashMap<>();
 
-  /** Up to where others are done, by origin. */
+  /** The progress of other nodes, by origin. */
   private final Map<String, Long> marks = new ConcurrentHashMap<>();
 
   /**
@@ -89,14 +89,14 @@ final class Hooks {
     takenOver.values().forEach(OriginHooks::turn);
   }
 
-  /** Each second. */
+  /** Runs due hooks and saves progress; called every second. */
   void tick() {
     turn();
     own.save(hosting::settleAgain);
     takenOver.values().forEach(hooks -> hooks.save(() -> {}));
   }
 
-  /** Up to where the own ones are done, durably. */
+  /** Returns the durable progress of the hooks for local events. */
   long ownDoneUpTo() {
     return own.doneUpTo();
   }
@@ -111,7 +111,7 @@ final class Hooks {
     return failures;
   }
 
-  /** Now and then: asks peers up to where they are, and takes over what nobody does. */
+  /** Asks peers for their progress and takes over orphaned logs; called periodically. */
   void look() {
     PeerRequests peers = hosting.parts().peers();
     CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
@@ -158,7 +158,7 @@ final class Hooks {
     }
   }
 
-  /** Under which name it is stored up to where those of a retired replica are done. */
+  /** Returns the name under which the progress for a retired replica is stored. */
   static String of(ReplicaId origin) {
     return STATE + "/" + origin;
   }

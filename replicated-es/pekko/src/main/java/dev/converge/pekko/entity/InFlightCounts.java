@@ -3,9 +3,9 @@ package dev.converge.pekko.entity;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * How much work is on its way through the {@link Registry}. While some is, what comes later for the
- * same entity takes the same way, so that the commands of one sender are dealt with in the order
- * they were sent in. Counted by stripes of keys: a collision costs a detour, not the order.
+ * Counts of the work in transit through the {@link Registry}. While there is any, later work for
+ * the same entity takes the same route, so that the commands of one sender are dealt with in the
+ * order they were sent in. Counted by stripes of keys: a collision costs a detour, not the order.
  *
  * <p>Thread-safe; all operations O(1).
  */
@@ -23,7 +23,7 @@ final class InFlightCounts {
     counts.incrementAndGet(stripe(key));
   }
 
-  /** Is in the entity's inbox now, or was refused. */
+  /** Records that work reached the entity's inbox or was refused. */
   void arrived(String key) {
     counts.decrementAndGet(stripe(key));
   }

@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * What waits for one entity: work, and rows that were committed. What comes during a commit is
- * taken together afterwards, and shares the next commit: a hot entity does many commands in one
+ * One entity's queue of work and committed rows. Work that arrives during a commit is taken
+ * together afterwards, and shares the next commit: a hot entity does many commands in one
  * transaction, an idle one answers at once.
  *
  * <p>One thread adds work, one adds rows, another takes. Bounded: at most {@value #CAPACITY} pieces
@@ -18,10 +18,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  * again.
  */
 public final class Inbox {
-  /** How much work may wait; what comes then is refused. */
+  /** The most work items that may wait; further ones are refused. */
   static final int CAPACITY = 1_000;
 
-  /** How many rows may wait. */
+  /** The most rows that may wait. */
   static final int ROWS = 20_000;
 
   /** The most that share one commit. */
@@ -35,12 +35,12 @@ public final class Inbox {
   private volatile boolean rowsLost;
   private volatile boolean closed;
 
-  /** What became of work. */
+  /** The result of adding work. */
   enum Added {
     YES,
-    /** There is no room. */
+    /** The inbox is full. */
     FULL,
-    /** Nobody will take it from here. */
+    /** The inbox no longer has a consumer. */
     CLOSED
   }
 
@@ -59,7 +59,7 @@ public final class Inbox {
     return closed && queue.remove(work) ? Added.CLOSED : Added.YES;
   }
 
-  /** Nothing is added any more; to be emptied after this. */
+  /** Rejects further additions; the caller must then drain the inbox. */
   void close() {
     closed = true;
   }
@@ -74,17 +74,19 @@ public final class Inbox {
     }
   }
 
-  /** Whether the entity must be told now that there is work: true once until the next take. */
+  /**
+   * Returns whether the entity must be told now that there is work: true once until the next take.
+   */
   boolean mustTell() {
     return told.compareAndSet(false, true);
   }
 
-  /** From now on the entity looks by itself: it need not be told. */
+  /** Suppresses notifications while the entity polls the inbox itself. */
   void attended() {
     told.set(true);
   }
 
-  /** The entity has to be told again. */
+  /** Re-enables notifications. */
   void unattended() {
     told.set(false);
   }
@@ -118,17 +120,17 @@ public final class Inbox {
     return taken;
   }
 
-  /** Whether there were too many rows, so that the journal is to be read again. */
+  /** Returns whether there were too many rows, so that the journal is to be read again. */
   boolean rowsLost() {
     return rowsLost;
   }
 
-  /** Whether no work waits. */
+  /** Returns whether no work waits. */
   boolean isEmpty() {
     return queue.isEmpty();
   }
 
-  /** Whether rows wait. */
+  /** Returns whether rows wait. */
   boolean hasRows() {
     return !rows.isEmpty();
   }

@@ -19,7 +19,7 @@ final class KeptFolds<F> {
 
   private final LongSupplier nanoTime;
 
-  /** By key. Guarded by itself. */
+  /** The cached folds by entity key. Guarded by itself. */
   private final Map<String, Kept<F>> kept = new HashMap<>();
 
   /** One entity. Guarded by itself, but for its time. */
@@ -66,14 +66,14 @@ final class KeptFolds<F> {
     }
   }
 
-  /** Something else is in the journal now. */
+  /** Clears the cache after the journal's contents were replaced. */
   void forgetAll() {
     synchronized (kept) {
       kept.clear();
     }
   }
 
-  /** The entity's rows have been mended, or are gone. Does not wait for who looks. */
+  /** Evicts an entity whose rows were repaired or removed. Does not wait for readers. */
   void forget(String key) {
     synchronized (kept) {
       kept.remove(key);

@@ -67,10 +67,13 @@ final class LiveEntity<C, E, S> {
   /** The needs for older events since events last left memory. */
   private final Set<TailWanted> needs = new HashSet<>();
 
-  /** What is known to be final. */
+  /** The time up to which events are known to be final. */
   private HybridTimestamp finalTime = HybridTimestamp.ZERO;
 
-  /** What the fold was told of that; behind {@link #finalTime} while nothing was to be settled. */
+  /**
+   * The final time last given to the fold; lags {@link #finalTime} while there is nothing to
+   * settle.
+   */
   private HybridTimestamp settledTime = HybridTimestamp.ZERO;
 
   LiveEntity(
@@ -113,7 +116,7 @@ final class LiveEntity<C, E, S> {
     needs.clear();
   }
 
-  /** What a command comes with; see {@link dev.converge.pekko.RunOptions}, and its span. */
+  /** A command's options (see {@link dev.converge.pekko.RunOptions}) and its span. */
   record Request(
       @Nullable OriginId name,
       @Nullable VersionVector seen,
@@ -139,7 +142,7 @@ final class LiveEntity<C, E, S> {
     return perform(request, (state, author) -> entity.onCommand(state, command, author));
   }
 
-  /** As {@link #run}, for a person's decision on a conflict. */
+  /** Works like {@link #run}, for a person's decision on a conflict. */
   Decided<S> decide(Dot conflict, Choice<C> choice, Request request) {
     return perform(
         request,
@@ -178,7 +181,9 @@ final class LiveEntity<C, E, S> {
         replica().state(), replica().vector(), List.of(records.get(0).dot()), records, null);
   }
 
-  /** The record that the entity is erased. It is not folded: with it this object is of no use. */
+  /**
+   * Creates the entity's erasure record. It is not folded, and this object is unusable afterwards.
+   */
   EventRecord erase(String reason) {
     if (memory.parked().hasOf(replica().self())) {
       throw new EntityUnavailableException(
@@ -241,7 +246,7 @@ final class LiveEntity<C, E, S> {
     }
   }
 
-  /** What the author of a request had seen; null for all that is here. */
+  /** Returns the causal context of a request's author; null means everything held here. */
   private @Nullable CausalContext context(Request request) {
     VersionVector seen = request.seen();
     if (seen == null) {
@@ -264,7 +269,7 @@ final class LiveEntity<C, E, S> {
     return context.vector().equals(replica().vector()) ? null : context;
   }
 
-  /** None before all replicas read them. */
+  /** Returns the event fields for a request; none until all replicas can read them. */
   private EventFields fields(Request request) {
     if (level.getAsInt() < LEVEL_OF_FIELDS) {
       return EventFields.NONE;
@@ -365,7 +370,7 @@ final class LiveEntity<C, E, S> {
     finalTime = finalTime.max(memory.parked().heldBack(frontier.finalTime()));
   }
 
-  /** Whether all of these events are here and final. */
+  /** Returns whether all of these events are here and final. */
   boolean isFinal(VersionVector version) {
     return memory.places().areUpTo(version, finalTime);
   }
@@ -374,23 +379,23 @@ final class LiveEntity<C, E, S> {
     return memory.parked().isEmpty() && memory.places().firstAfter(finalTime) == null;
   }
 
-  /** What it waits for from the frontier; null if nothing. */
+  /** Returns the frontier progress that the entity waits for, or null. */
   @Nullable Unsettled unsettled() {
     EventPositions.Head head = memory.places().head();
     return head == null ? null : new Unsettled(memory.places().firstAfter(settledTime), head);
   }
 
-  /** Whether a conflict waits for a person. */
+  /** Returns whether a conflict waits for a person. */
   boolean hasConflicts() {
     return !replica().openConflicts().isEmpty();
   }
 
-  /** The entity as it is. */
+  /** Returns the entity's current state as an answer. */
   EntityAnswer<S> answer() {
     return answer(replica().state(), replica().vector(), allFinal(), List.of(), null);
   }
 
-  /** What a command came to, once that is stored and its place is known. */
+  /** Builds the answer to a command once its events are stored and their positions known. */
   EntityAnswer<S> answer(Decided<S> decided, Request request) {
     boolean isFinal = memory.parked().isEmpty() && isFinal(decided.version());
     S state = Objects.requireNonNull(decided.state(), "a failure has no answer");
@@ -398,7 +403,10 @@ final class LiveEntity<C, E, S> {
     return answer(state, decided.version(), isFinal, decided.written(), lost);
   }
 
-  /** Why the first of these events does not count as it is; null if it does, or left memory. */
+  /**
+   * Returns why the first of these events did not take effect as written; null if it did, or has
+   * left memory.
+   */
   private @Nullable String lost(List<Dot> written) {
     return written.stream()
         .findFirst()
@@ -427,7 +435,7 @@ final class LiveEntity<C, E, S> {
         lost);
   }
 
-  /** Where these events stand; of those that left memory long ago, what is surely behind them. */
+  /** Returns the log positions of these events, or an upper bound for those released long ago. */
   private SessionToken placeOf(List<Dot> written, VersionVector seen) {
     VersionVector dots = VersionVector.empty();
     for (Dot dot : written) {
@@ -446,12 +454,12 @@ final class LiveEntity<C, E, S> {
     return replica().history(from, limit);
   }
 
-  /** How many events have left memory. */
+  /** Returns the number of released events. */
   long released() {
     return gone().events();
   }
 
-  /** The end of what has left memory. */
+  /** Returns the end of what has left memory. */
   Stretch.Place gone() {
     return Stretch.Place.behindReleased(replica());
   }

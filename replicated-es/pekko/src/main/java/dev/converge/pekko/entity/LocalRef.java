@@ -46,7 +46,7 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
   private final String key;
   private final String id;
 
-  /** A reference to the entity of an id. */
+  /** Creates a reference to the entity of an id. */
   public LocalRef(EntityRuntime hosting, EntityType<C, E, S> type, String id) {
     this.hosting = hosting;
     this.type = type;
@@ -137,8 +137,9 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
   }
 
   /**
-   * A replica may be retired, or its database replaced, while a write is stored. What was stored
-   * then may be behind the cut-off, and stand only once it has come back under the new incarnation.
+   * Checks that the replica was not retired, nor its database replaced, during the write. Such a
+   * write may lie beyond the cut-off, and counts only once it is recovered under the new
+   * incarnation.
    */
   private EntityAnswer<S> requireStanding(EntityAnswer<S> answer) {
     String why = hosting.parts().replicas().refusesWrites();
@@ -269,7 +270,7 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
     return hosting.parts().replicas().isGivenUp(seen.positions());
   }
 
-  /** Of what a client has seen, all that any node can still have. */
+  /** Returns the part of a client's token that some node can still have. */
   private VersionVector reachable(SessionToken seen) {
     return hosting.parts().replicas().reachable(seen.positions());
   }
@@ -341,10 +342,10 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
         .thenApply(this::typed);
   }
 
-  /** What is in memory of a page, and the end of what has left memory. */
+  /** The in-memory part of a page, and the end of the released history. */
   private record InMemory<E>(HistoryPage<E> page, Place gone) {}
 
-  /** A page that reaches back behind what is in memory. */
+  /** Returns a page that reaches back into released history. */
   private HistoryPage<E> old(int from, int limit, InMemory<E> live) {
     HistoryPage<E> old =
         hosting.lookAtOld(
@@ -412,7 +413,7 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
     return give(new EntityMsg.Look<>(question, answer), answer, deadline);
   }
 
-  /** The actor answers with its type's own objects; the reference gives them their types back. */
+  /** Restores the static type of the actor's answer, which holds the entity type's own objects. */
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
   private <A> A typed(Object answer) {
     return (A) answer;

@@ -15,10 +15,10 @@ import java.util.Set;
  * counted in ticks. Whoever owns it guards it.
  */
 final class LookQueue {
-  /** How many wait at most; and of how many it is known that they failed. */
+  /** The limit on waiting entities, and separately on remembered failures. */
   static final int CAPACITY = 10_000;
 
-  /** How many are looked at at once. */
+  /** The most entities checked at once. */
   static final int AT_ONCE = 100;
 
   private static final int FIRST_PAUSE = 2;
@@ -30,7 +30,7 @@ final class LookQueue {
   private final Set<String> underWay = new HashSet<>();
   private final Map<String, Failed> failed = new LinkedHashMap<>();
 
-  /** Whether more can be taken in. */
+  /** Returns whether more can be taken in. */
   boolean hasRoom() {
     return waiting.size() < CAPACITY && failed.size() < CAPACITY;
   }
@@ -45,7 +45,7 @@ final class LookQueue {
     }
   }
 
-  /** Those to look at now; of each is to be said how that {@link #ended}. */
+  /** Returns the entities to check now; report each outcome to {@link #ended}. */
   List<String> next(long tick) {
     failed.forEach(
         (key, last) -> {
@@ -64,7 +64,7 @@ final class LookQueue {
     return next;
   }
 
-  /** One was looked at, or could not be. */
+  /** Records the success or failure of a check. */
   void ended(String key, boolean isLookedAt, long tick) {
     underWay.remove(key);
     Failed last = failed.remove(key);
@@ -74,12 +74,14 @@ final class LookQueue {
     }
   }
 
-  /** Whether each was looked at once at least. O(those that were not yet), or O(all). */
+  /**
+   * Returns whether every entity was tried at least once. O(those that were not yet), or O(all).
+   */
   boolean hasTriedAll() {
     return failed.keySet().containsAll(waiting) && failed.keySet().containsAll(underWay);
   }
 
-  /** Those that could not be looked at. */
+  /** Returns the entities whose check failed. */
   List<String> failed() {
     return List.copyOf(failed.keySet());
   }

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 final class OldEvents<S, E> {
   private static final Logger LOG = LoggerFactory.getLogger(OldEvents.class);
 
-  /** At least so many events lie between two marks. */
+  /** The least number of events between two marks. */
   static final int SPACING = 1_000;
 
   /** Larger marks are farther apart, in proportion. */
@@ -125,7 +125,7 @@ final class OldEvents<S, E> {
     }
   }
 
-  /** Whether a stretch may need marks. */
+  /** Returns whether a stretch may need marks. */
   boolean isLong(Stretch<S, E> stretch) {
     return stretch.memory().replica().fold().size() / 2 >= least;
   }
@@ -166,7 +166,7 @@ final class OldEvents<S, E> {
     return Objects.requireNonNull(kind.form()).encode(checkpoint);
   }
 
-  /** The place of a checkpoint. */
+  /** Returns the place of a checkpoint. */
   static HistoryMark markOf(EntityCheckpoint<?, ?> checkpoint) {
     return new HistoryMark(
         checkpoint.fold().size(),
@@ -178,7 +178,7 @@ final class OldEvents<S, E> {
     return spacing(mark, least);
   }
 
-  /** How many events are to lie between this mark and the next, or the one before. */
+  /** Returns the number of events to leave between this mark and its neighbours. */
   static int spacing(byte[] mark, int least) {
     return (int) Math.max(least, (long) least * mark.length / MARK_BYTES);
   }

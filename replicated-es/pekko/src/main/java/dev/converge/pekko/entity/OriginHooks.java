@@ -40,7 +40,7 @@ final class OriginHooks {
   /** Guarded by this. */
   private final HookQueue queue;
 
-  /** By event; guarded by this. */
+  /** Failure messages by event; guarded by this. */
   private final Map<String, String> failures = new LinkedHashMap<>();
 
   private int running;
@@ -62,7 +62,7 @@ final class OriginHooks {
     this.saved = doneUpTo;
   }
 
-  /** What {@link #save} stored. */
+  /** Decodes the value that {@link #save} stored. */
   static @Nullable Long read(Optional<byte[]> stored) {
     return stored.isPresent() && stored.get().length == Long.BYTES
         ? ByteBuffer.wrap(stored.get()).getLong()
@@ -73,7 +73,7 @@ final class OriginHooks {
     return ByteBuffer.allocate(Long.BYTES).putLong(doneUpTo).array();
   }
 
-  /** Up to where it is done, durably. */
+  /** Returns the durably saved LSN up to which hooks have run. */
   long doneUpTo() {
     return saved;
   }
@@ -86,7 +86,7 @@ final class OriginHooks {
     return new LinkedHashMap<>(failures);
   }
 
-  /** A row of the origin was committed; they come in the order of its log. */
+  /** Handles a committed row of the origin; rows arrive in log order. */
   synchronized void committed(LogRow row) {
     if (row.lsn() == queue.scanned() + 1 && queue.hasRoom()) {
       scan(row);

@@ -14,18 +14,17 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** What became of events: from the entity in memory, else from a fold of old ones. */
+/** A look-up of event outcomes, from the live entity or else from a fold of old events. */
 public final class Outcomes {
   private final EntityRuntime hosting;
 
-  /** Of these entities. */
   public Outcomes(EntityRuntime hosting) {
     this.hosting = hosting;
   }
 
   /**
-   * The outcomes of some events of an entity; those that are not there are left out, as are all of
-   * an entity that is erased.
+   * Returns the outcomes of some events of an entity; those that are not there are left out, as are
+   * all of an entity that is erased.
    *
    * @param type the entity's
    */
@@ -47,7 +46,7 @@ public final class Outcomes {
   }
 
   /**
-   * What an entity in memory says.
+   * The part of the answer that a live entity gives.
    *
    * @param others those that have left memory
    * @param gone the end of what has

@@ -22,7 +22,7 @@ final class Parked {
 
   private record Range(long first, long last) {}
 
-  /** Whether an event depends on a parked one. */
+  /** Returns whether an event depends on a parked one. */
   boolean isBefore(EventRecord event) {
     return follows(event.dot().replica(), event.dot().sequence() - 1, event.context());
   }
@@ -48,13 +48,13 @@ final class Parked {
     firstPosition = Math.min(firstPosition, position);
   }
 
-  /** Whether an event is parked. */
+  /** Returns whether an event is parked. */
   boolean contains(Dot dot) {
     Range range = ranges.get(dot.replica());
     return range != null && dot.sequence() >= range.first() && dot.sequence() <= range.last();
   }
 
-  /** Whether one of a replica's own is. */
+  /** Returns whether any event of {@code replica} is parked. */
   boolean hasOf(ReplicaId replica) {
     return ranges.containsKey(replica);
   }
@@ -63,21 +63,21 @@ final class Parked {
     return ranges.isEmpty();
   }
 
-  /** How many. */
+  /** Returns the number of parked events. */
   long count() {
     return ranges.isEmpty()
         ? 0
         : ranges.values().stream().mapToLong(range -> range.last() - range.first() + 1).sum();
   }
 
-  /** Of what is final up to {@code time}, what is not behind a parked event. */
+  /** Caps a final time to just before the earliest parked event. */
   HybridTimestamp heldBack(HybridTimestamp time) {
     return earliest == null || earliest.compareTo(time) > 0
         ? time
         : HybridTimestamp.ofPacked(Math.max(0, earliest.packed() - 1));
   }
 
-  /** Their rows are at or behind this place of the journal. */
+  /** Returns a lower bound on the journal positions of parked events. */
   long firstPosition() {
     return firstPosition;
   }

@@ -47,7 +47,7 @@ final class PeerForms {
   @SuppressWarnings("ArrayRecordComponent") // read once
   record HashAnswer(@Nullable String version, byte @Nullable [] hash, int codecVersion) {}
 
-  /** By origin, up to where its hooks are done. */
+  /** The LSN up to which hooks have run, by origin. */
   record HooksAnswer(Map<String, Long> done) {}
 
   /**
@@ -94,7 +94,7 @@ final class PeerForms {
     }
   }
 
-  /** A vector as text; equal vectors have equal texts. */
+  /** Returns a vector as text; equal vectors have equal texts. */
   static String vector(VersionVector vector) {
     return SessionToken.of(vector).text();
   }
@@ -113,7 +113,7 @@ final class PeerForms {
         : new RowAnswer(null, null, null);
   }
 
-  /** The row, or null if the peer does not have it. */
+  /** Returns the row, or null if the peer does not have it. */
   static @Nullable LogRow row(ReplicaId origin, long lsn, RowAnswer answer) {
     return answer.key() == null || answer.event() == null || answer.after() == null
         ? null

@@ -5,7 +5,7 @@ import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityUnavailableException;
 import java.util.concurrent.CompletableFuture;
 
-/** Whom an entity tells of changes, and who waits for something to become true. */
+/** Notification of an entity's subscribers and of callers waiting for a condition. */
 final class Publishing<S> {
   private static final int MAX_WAITERS = 1_000;
 
@@ -48,7 +48,7 @@ final class Publishing<S> {
     }
   }
 
-  /** The entity may have changed. */
+  /** Rechecks waiters and updates subscribers after a possible change. */
   void changed(LiveEntity<?, ?, S> live) {
     if (!slot.waiters.isEmpty()) {
       slot.waiters.removeIf(waiter -> check(waiter, live));

@@ -38,10 +38,10 @@ import org.slf4j.LoggerFactory;
 public final class Registry extends AbstractBehavior<Registry.Msg> {
   private static final Logger LOG = LoggerFactory.getLogger(Registry.class);
 
-  /** How many messages wait for an entity that is leaving memory; further ones are refused. */
+  /** The most messages queued for an entity that is leaving memory; further ones are refused. */
   private static final int MAX_WAITING = 1_000;
 
-  /** How many are looked at for one that can leave, when there are too many. */
+  /** The most entities examined when looking for one to evict. */
   private static final int MAX_LOOKS = 100;
 
   private final BiFunction<String, EntityHandle, Behavior<EntityMsg>> entities;
@@ -50,24 +50,27 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   private final long idleNanos;
   private final Directory directory;
 
-  /** The same as in the directory, those first that were looked at longest ago. */
+  /** The directory's entities, least recently accessed first. */
   private final LinkedHashMap<String, EntityHandle> live = new LinkedHashMap<>(16, 0.75f, true);
 
   private final List<CompletableFuture<Done>> stopping = new ArrayList<>();
   private int leaving;
 
-  /** What the registry is told. */
+  /** A message to the registry. */
   public sealed interface Msg {}
 
   /**
-   * For the entity of that key.
+   * Work for the entity with the given key.
    *
    * @param key type and id
    * @param message what it shall get
    */
   public record Deliver(String key, EntityMsg.Work message) implements Msg {}
 
-  /** What is stored was replaced: all entities leave memory, and who waits is asked to wait on. */
+  /**
+   * A signal that stored data was replaced: all entities leave memory, and their waiters keep
+   * waiting.
+   */
   public record Replaced() implements Msg {}
 
   /**
@@ -94,16 +97,16 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
   private record Stopped(EntityHandle slot, ActorRef<EntityMsg> actor) implements Msg {}
 
-  /** What others see of the live entities. Thread-safe. */
+  /** A shared view of the live entities. Thread-safe. */
   public static final class Directory {
     final Map<String, EntityHandle> slots = new ConcurrentHashMap<>();
     final Map<String, String> damaged = new ConcurrentHashMap<>();
     final InFlightCounts underway = new InFlightCounts();
 
-    /** Those that are to be told of the frontier at once. */
+    /** The entities that need immediate frontier updates. */
     final Set<EntityHandle> waiting = ConcurrentHashMap.newKeySet();
 
-    /** The slot of a live entity, or null. */
+    /** Returns the slot of a live entity, or null. */
     @Nullable EntityHandle slot(String key) {
       return slots.get(key);
     }
@@ -125,7 +128,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   }
 
   /**
-   * A registry that makes the actor of a key, with its slot, by {@code entities}.
+   * Returns a registry that makes the actor of a key, with its slot, by {@code entities}.
    *
    * @param unseen is told of an entity that stopped before it had taken in all of its rows
    * @param idleTime after so long without work an entity leaves memory
@@ -300,7 +303,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     return this;
   }
 
-  /** What an actor that has stopped had not answered, to be dealt with by the next. */
+  /** Returns the work that a stopped actor left unanswered, for its successor. */
   private List<EntityMsg.Work> unanswered(EntityHandle slot) {
     List<EntityMsg.Work> again = new ArrayList<>();
     for (EntityMsg.Work work : slot.committing) {

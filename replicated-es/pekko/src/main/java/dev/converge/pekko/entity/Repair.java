@@ -82,7 +82,7 @@ final class Repair {
     }
   }
 
-  /** How many rows there are, damaged ones with them. */
+  /** Counts an entity's rows, including damaged ones. */
   private long count(String key) {
     long count = 0;
     for (long position = 0; ; ) {

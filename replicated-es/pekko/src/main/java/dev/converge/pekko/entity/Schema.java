@@ -11,7 +11,7 @@ import dev.converge.pekko.wire.WireException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a type's payloads become bytes and back, in which versions. Immutable.
+ * The versioned encoding of a type's payloads. Immutable.
  *
  * @param <E> the events
  */
@@ -27,7 +27,7 @@ final class Schema<E> implements CheckpointForm.Payloads<E> {
   record Read<E>(EventRecord record, @Nullable ReplicatedEvent<E> event, LoggedEvent row) {}
 
   /**
-   * The schema of a type.
+   * Creates the schema of a type.
    *
    * @param version the newest that this code knows, and the one that it writes
    */
@@ -68,7 +68,7 @@ final class Schema<E> implements CheckpointForm.Payloads<E> {
   }
 
   /**
-   * A row, with its hash checked.
+   * Decodes a row and verifies its hash.
    *
    * @param entity names the entity in errors
    * @throws UnreadableException if it is not what was written

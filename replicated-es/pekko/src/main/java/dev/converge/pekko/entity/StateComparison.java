@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
  * of its input, code that differs, damaged memory. It stays until the two are found equal again.
  */
 final class StateComparison {
-  /** How many differences are kept. */
+  /** The most differences kept. */
   private static final int MAX_DIFFERING = 1_000;
 
   private final Map<String, String> differing = new TreeMap<>();
   private String last = "";
 
-  /** What a comparison came to. */
+  /** The result of a comparison. */
   enum Outcome {
     /** Equal. */
     EQUAL,
@@ -33,7 +33,7 @@ final class StateComparison {
   }
 
   /**
-   * The key to compare next: the first behind the last one.
+   * Returns the key to compare next: the first behind the last one.
    *
    * @param page keys behind {@link #after}, sorted; empty to begin again with the next page
    */
@@ -46,7 +46,7 @@ final class StateComparison {
     return last;
   }
 
-  /** Behind which key the next page begins. */
+  /** Returns the key after which the next page begins. */
   String after() {
     return last;
   }

@@ -19,25 +19,25 @@ record Stretch<S, E>(EntityMemory<S, E> memory, Place end) {
    * @param dots their names
    */
   record Place(long events, VersionVector dots) {
-    /** Behind the events that have left memory. */
+    /** Returns the place just after the released events. */
     static Place behindReleased(EntityReplica<?, ?> replica) {
       return new Place(replica.fold().released(), replica.fold().releasedVector());
     }
   }
 
-  /** Which events somebody wants to see. */
+  /** A selection of events to read. */
   interface Wanted {
-    /** Whether a place is not behind any of them. */
+    /** Returns whether all wanted events come after {@code place}. */
     boolean isAfter(Place place);
 
     /**
-     * Whether a place is behind all of them.
+     * Returns whether all wanted events come before {@code place}.
      *
      * @param begin where the history begins; what is wanted of what comes before is lost
      */
     boolean isBefore(Place place, Place begin);
 
-    /** A page of a history. */
+    /** Returns a page of a history. */
     static Wanted page(int from, int limit) {
       return new Wanted() {
         @Override
@@ -68,12 +68,12 @@ record Stretch<S, E>(EntityMemory<S, E> memory, Place end) {
     }
   }
 
-  /** The place before them. */
+  /** Returns the place before the stretch's events. */
   Place begin() {
     return Place.behindReleased(memory.replica());
   }
 
-  /** Whether all that is wanted is among them, or at the end of what is known to be old. */
+  /** Returns whether all that is wanted is among them, or at the end of what is known to be old. */
   boolean has(Wanted wanted, Place gone) {
     Place begin = begin();
     return wanted.isAfter(begin) && (wanted.isBefore(end, begin) || end.events() >= gone.events());

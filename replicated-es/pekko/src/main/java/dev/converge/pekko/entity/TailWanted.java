@@ -6,14 +6,14 @@ import dev.converge.pekko.snapshot.EntityCheckpoint;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something cannot be done with what is in memory: an older checkpoint, and the rows behind it, are
- * to be read first.
+ * A request to load an older checkpoint and the rows after it, because the events in memory do not
+ * suffice.
  *
  * @param needed what the engine asks for, or null
  * @param seen {origin → LSN}: events around these places must be in memory again; or null
  */
 record TailWanted(@Nullable TailNeeded needed, @Nullable VersionVector seen) {
-  /** Whether a checkpoint is old enough. */
+  /** Returns whether a checkpoint is old enough. */
   boolean isMetBy(EntityCheckpoint<?, ?> checkpoint) {
     return (needed == null || needed.isMetBy(checkpoint.fold()))
         && (seen == null || seen.covers(checkpoint.covered()));

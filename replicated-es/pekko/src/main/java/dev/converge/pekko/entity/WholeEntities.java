@@ -13,9 +13,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What entities say of events that have left memory. A stretch of the history is folded for that;
- * all of it only where the type stores no states, or the journal has too little. Each is kept for a
- * while after somebody looked.
+ * Queries about events that have left memory. They fold a stretch of the history, or all of it if
+ * the type stores no states or the journal has too little. Each fold is cached for a while after
+ * use.
  *
  * <p>Thread-safe; blocks on the database.
  */
@@ -34,7 +34,7 @@ final class WholeEntities {
   record Whole<S, E>(EntityMemory<S, E> memory, long position) {}
 
   /**
-   * Of a node.
+   * Creates the instance for a node.
    *
    * @param spacing at least so many events lie between two marks in a history
    * @param later stores them, when who looked has got an answer
@@ -118,13 +118,13 @@ final class WholeEntities {
     stretches.forgetIdle();
   }
 
-  /** Something else is in the journal now. */
+  /** Clears the cache after the journal's contents were replaced. */
   void forgetAll() {
     whole.forgetAll();
     stretches.forgetAll();
   }
 
-  /** The entity's rows have been mended, or are gone. */
+  /** Evicts an entity whose rows were repaired or removed. */
   void forget(String key) {
     whole.forget(key);
     stretches.forget(key);

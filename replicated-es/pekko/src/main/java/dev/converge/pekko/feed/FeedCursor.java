@@ -10,13 +10,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far somebody has read. Valid at every node of the cluster, and over restarts. Immutable.
+ * A reader's position in the feed. Valid at every node of the cluster, and over restarts.
+ * Immutable.
  *
  * @param last the last event that was read; null before the first
  * @param whole {origin → LSN}: all of the log up to there was read; where reading goes on
  */
 public record FeedCursor(@Nullable FeedPlace last, VersionVector whole) {
-  /** Before the first event. */
+  /** The position before the first event. */
   public static final FeedCursor START = new FeedCursor(null, VersionVector.empty());
 
   private static final String FORM = "1";
@@ -25,14 +26,14 @@ public record FeedCursor(@Nullable FeedPlace last, VersionVector whole) {
     return last == null || last.compareTo(place) < 0;
   }
 
-  /** {origin → LSN}: the rows that whoever has it may have read. */
+  /** Returns the rows that the cursor's holder may have read: {origin → LSN}. */
   public VersionVector rows() {
     return last == null || last.lsn() == Long.MAX_VALUE
         ? whole
         : whole.merge(VersionVector.empty().with(last.origin(), last.lsn()));
   }
 
-  /** Opaque text without characters that a URL or a header would escape. O(origins). */
+  /** Returns opaque text without characters that a URL or a header would escape. O(origins). */
   public String text() {
     if (last == null) {
       return "start";

@@ -41,7 +41,7 @@ final class FinalOrder {
     }
   }
 
-  /** Of a log that is read to its end. */
+  /** The time bound of a log that has been read to its end. */
   private static final HybridTimestamp NEVER =
       new HybridTimestamp(HybridTimestamp.MAX_MILLIS, HybridTimestamp.MAX_COUNTER);
 
@@ -65,7 +65,7 @@ final class FinalOrder {
   }
 
   /**
-   * The next events.
+   * Returns the next events.
    *
    * @param held {origin → LSN}: read after {@code finalTime}, so that all that is final is in it
    * @param limit at most so many
@@ -93,7 +93,7 @@ final class FinalOrder {
     return page;
   }
 
-  /** The log that may have the earliest event that is final and was not read. */
+  /** Returns the log that may have the earliest event that is final and was not read. */
   private @Nullable Log furthestBehind() {
     Log least = null;
     for (Log log : logs.values()) {

@@ -22,15 +22,17 @@ public final class FinalRows {
   private static final int PAGE_ROWS = StretchTimes.STRETCH;
   private static final long PAGE_BYTES = 4L << 20;
 
-  /** What is asked of a journal beside its logs. Blocks on the database. */
+  /** Journal queries other than log reads. Blocks on the database. */
   public interface Holes {
-    /** The times of events from one log number to another, by {@code (lsn - 1) / stretch}. */
+    /**
+     * Returns the times of events from one log number to another, by {@code (lsn - 1) / stretch}.
+     */
     SortedMap<Long, TimeSpan> spans(ReplicaId origin, long from, long to, int stretch);
 
-    /** From where on a log has no holes; 1 if it has none at all. */
+    /** Returns the LSN from which a log has no holes from compaction; 1 if it has none at all. */
     long firstFullLsn(ReplicaId origin);
 
-    /** How many rows of a log there are between two log numbers, both left out. */
+    /** Counts a log's rows strictly between two log numbers. */
     long count(ReplicaId origin, long after, long before);
   }
 
@@ -45,7 +47,6 @@ public final class FinalRows {
   private final Holes holes;
   private final StretchTimes times;
 
-  /** Over a journal. */
   public FinalRows(ReplicaLog log, Holes holes) {
     this.log = log;
     this.holes = holes;
@@ -53,7 +54,7 @@ public final class FinalRows {
   }
 
   /**
-   * The next events behind a cursor.
+   * Returns the next events behind a cursor.
    *
    * @param finalTime up to where to read; what is held is asked for after it was known
    * @throws FeedGoneException if events behind the cursor have left the journal
@@ -70,12 +71,12 @@ public final class FinalRows {
     return page;
   }
 
-  /** Whether events that were there once have left the journal. */
+  /** Returns whether events that were there once have left the journal. */
   public boolean isTruncated() {
     return log.held().entries().keySet().stream().anyMatch(o -> holes.firstFullLsn(o) > 1);
   }
 
-  /** The cursor of somebody who has read all that is final. */
+  /** Returns the cursor after all final events. */
   public synchronized FeedCursor end(HybridTimestamp finalTime) {
     VersionVector whole = VersionVector.empty();
     FeedPlace last = null;

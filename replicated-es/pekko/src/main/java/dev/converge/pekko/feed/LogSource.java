@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The logs, as the feed reads them. May block on the database. */
 interface LogSource {
-  /** The next rows of a log behind {@code after}, in order; none if there are none. */
+  /** Returns the next rows of a log behind {@code after}, in order; none if there are none. */
   List<LogRow> rows(ReplicaId origin, long after);
 
   /**
-   * A time that no event of the log behind {@code after} is before; null if there is no event
-   * there. Close to the earliest of them, or more is read than is needed.
+   * Returns a lower bound on the times of the log's events after {@code after}; null if there are
+   * none. A loose bound causes needless reads.
    */
   @Nullable HybridTimestamp earliest(ReplicaId origin, long after);
 }

@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For each log the earliest and the latest time in each stretch of its rows, asked of the database
- * once for each stretch that is full. What tells whether an event behind some row may be earlier
- * than another log's. Single-threaded, mutable.
+ * A cache of the earliest and latest time in each stretch of each log; a full stretch is queried
+ * only once. It tells whether an event after some row may be earlier than another log's.
+ * Single-threaded, mutable.
  */
 final class StretchTimes {
   /** Rows of a log in a stretch. */
@@ -23,7 +23,7 @@ final class StretchTimes {
   private static final int ASK = 200;
 
   private static final class Log {
-    /** Of full stretches; null for one without events. */
+    /** The time spans of full stretches; null for one without events. */
     final List<@Nullable TimeSpan> full = new ArrayList<>();
 
     /** The earliest from each of them on, to the last of them. */
@@ -40,11 +40,11 @@ final class StretchTimes {
     this.query = query;
   }
 
-  /** What is asked of a database. */
+  /** The database query for time spans. */
   interface Query {
     /**
-     * The times of a log's events from one log number to another, by {@code (lsn - 1) / stretch};
-     * nothing for a stretch without events.
+     * Returns the times of a log's events from one log number to another, by {@code (lsn - 1) /
+     * stretch}; nothing for a stretch without events.
      */
     SortedMap<Long, TimeSpan> spans(ReplicaId origin, long from, long to, int stretch);
   }
@@ -65,7 +65,10 @@ final class StretchTimes {
     return full.compareTo(tail) <= 0 ? full : tail;
   }
 
-  /** A log number up to which no event is later than {@code time}; less than a stretch too low. */
+  /**
+   * Returns a log number up to which no event is later than {@code time}; less than a stretch too
+   * low.
+   */
   long noneLaterUpTo(ReplicaId origin, HybridTimestamp time, long held) {
     Log log = log(origin, held);
     for (int i = 0; i < log.full.size(); i++) {

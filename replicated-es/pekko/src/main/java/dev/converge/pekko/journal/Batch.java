@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What one transaction writes, as it is put together. Not thread-safe. */
+/** The writes collected for one transaction. Not thread-safe. */
 final class Batch {
   private final ErasedEntities erased;
   private final Map<String, @Nullable EventRecord> erasing = new LinkedHashMap<>();
@@ -25,28 +25,31 @@ final class Batch {
   private final List<Job.Prune> prunes = new ArrayList<>();
   private LogHead head;
 
-  /** Something else to be done in the transaction. */
+  /** Additional statements to run in the transaction. */
   interface Statements {
     void run(Connection connection) throws SQLException;
   }
 
-  /** A batch that begins at {@code head}. */
+  /** Creates a batch that begins at {@code head}. */
   public Batch(LogHead head, ErasedEntities erased) {
     this.head = head;
     this.erased = erased;
   }
 
-  /** Whether an entity is erased, or is by what the batch has so far. */
+  /** Returns whether an entity is erased, or is by what the batch has so far. */
   boolean isErased(String key) {
     return erased.contains(key) || erasing.containsKey(key);
   }
 
-  /** What the batch erases: by entity the first record of it, if one is among its rows. */
+  /**
+   * Returns the entities that the batch erases, each with its first erasure record if that is among
+   * the rows.
+   */
   Map<String, @Nullable EventRecord> erasing() {
     return erasing;
   }
 
-  /** A row as it may be written: of an erased entity only without contents. */
+  /** Returns the row to write, stripped of its contents if its entity is erased. */
   private PositionedRow admitted(PositionedRow row) {
     if (row.kind() != RowKind.EVENT) {
       return row;
@@ -79,7 +82,7 @@ final class Batch {
     values.put(name, value);
   }
 
-  /** Of an erased entity nothing is stored. */
+  /** Adds a snapshot, unless its entity is erased. */
   void save(Snapshot snapshot) {
     if (!isErased(snapshot.persistenceId())) {
       snapshots.add(snapshot);
@@ -126,7 +129,7 @@ final class Batch {
     return snapshots;
   }
 
-  /** Whether there is nothing to write, compared with {@code start}. */
+  /** Returns whether there is nothing to write, compared with {@code start}. */
   boolean isEmpty(LogHead start) {
     return head.equals(start)
         && rows.isEmpty()

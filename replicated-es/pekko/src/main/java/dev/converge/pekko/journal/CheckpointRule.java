@@ -9,9 +9,9 @@ import java.util.List;
  */
 public interface CheckpointRule {
   /**
-   * Whether the fold of this entity can start from this checkpoint for every event to come. It
-   * cannot if the checkpoint has dropped one of {@code aboveFloor}: an event to come may not have
-   * seen that, and would need it as a rival.
+   * Returns whether the fold of this entity can start from this checkpoint for every event to come.
+   * It cannot if the checkpoint has dropped one of {@code aboveFloor}: an event to come may not
+   * have seen that, and would need it as a rival.
    *
    * @param aboveFloor events that the checkpoint covers and that are not below the floor
    */

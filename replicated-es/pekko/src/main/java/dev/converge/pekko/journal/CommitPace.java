@@ -4,14 +4,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * When a thread that commits for many begins its next transaction. Each costs as much as dozens of
- * rows, so under load waiting makes all faster; who writes alone does not wait. For one thread.
+ * The pacing of group commits. A transaction costs as much as dozens of rows, so under load waiting
+ * speeds up all writers; a lone writer does not wait. Single-threaded.
  */
 public final class CommitPace {
-  /** Behind a transaction with so many writers the next one waits. */
+  /** The number of writers in a transaction from which the next one is delayed. */
   private static final int BUSY = 6;
 
-  /** So far apart they begin then. */
+  /** The interval between transaction starts under load. */
   private static final long APART_NANOS = 3_000_000;
 
   private long next = System.nanoTime();
@@ -29,7 +29,7 @@ public final class CommitPace {
     }
   }
 
-  /** A transaction begins, with what so many have written. */
+  /** Records the start of a transaction with this many writers. */
   public void begin(int writers) {
     long now = System.nanoTime();
     next = writers < BUSY ? now : now + APART_NANOS;

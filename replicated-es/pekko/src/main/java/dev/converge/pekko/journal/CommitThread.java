@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class CommitThread implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CommitThread.class);
 
-  /** How many jobs may wait; further ones are refused. */
+  /** The most jobs that may wait; further ones are refused. */
   private static final int MAX_WAITING = 20_000;
 
   /** The most that one transaction takes: enough to amortise a commit, short enough to wait for. */
@@ -38,7 +38,7 @@ final class CommitThread implements AutoCloseable {
 
   private static final long MAX_BYTES = 4L * 1024 * 1024;
 
-  /** How often a server is asked whether it is still what it was, while nobody writes. */
+  /** The interval at which an idle writer checks that the database server is still the same. */
   private static final long LOOK_MILLIS = 2_000;
 
   private final LogTransaction sql;
@@ -48,7 +48,7 @@ final class CommitThread implements AutoCloseable {
   private final List<RowListener> listeners = new CopyOnWriteArrayList<>();
   private final Thread thread;
 
-  /** What is committed, and was told. Only ever grows, unless the database goes back. */
+  /** The head that is committed and announced. Only ever grows, unless the database goes back. */
   private volatile LogHead head;
 
   private final CommitPace pace = new CommitPace();
@@ -56,13 +56,13 @@ final class CommitThread implements AutoCloseable {
   private final CompletableFuture<Throwable> ended;
   private final CompletableFuture<Void> wentBack = new CompletableFuture<>();
 
-  /** Why the database takes no writes, as it was last said; empty while it takes them. */
+  /** The last reported reason why the database refuses writes; empty while it accepts them. */
   private String trouble = "";
 
   private volatile boolean closed;
 
   /**
-   * A thread over transactions.
+   * Creates a thread over transactions.
    *
    * @param looks whether the database is looked at also while there is nothing to write
    * @param renew gets new connections: called when the database did not take something
@@ -189,7 +189,10 @@ final class CommitThread implements AutoCloseable {
     }
   }
 
-  /** Of a batch the database's own error: the driver's quotes the statement, with all its bytes. */
+  /**
+   * Unwraps the database's own error from a batch failure, whose message quotes the statement with
+   * all its bytes.
+   */
   private static SQLException cause(SQLException error) {
     SQLException next = error.getNextException();
     return error instanceof BatchUpdateException && next != null ? next : error;

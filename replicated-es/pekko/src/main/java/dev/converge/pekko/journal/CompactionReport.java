@@ -3,7 +3,7 @@ package dev.converge.pekko.journal;
 import java.util.Optional;
 
 /**
- * What a step of compaction did.
+ * The result of one compaction step.
  *
  * @param entities how many were looked at
  * @param compacted of how many rows went

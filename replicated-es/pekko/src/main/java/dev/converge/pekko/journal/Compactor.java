@@ -65,7 +65,7 @@ final class Compactor {
     this.index = index;
   }
 
-  /** Where a row stands, without what it says. */
+  /** A row's position, without its contents. */
   private record Key(long position, ReplicaId origin, int number, long lsn, HybridTimestamp time) {
     boolean mayLeave(Retention retention) {
       return retention.mayLeaveJournal(origin, lsn, time, true);
@@ -130,7 +130,10 @@ final class Compactor {
     }
   }
 
-  /** How many rows went; -1 if some could, but there is no checkpoint to start from instead. */
+  /**
+   * Compacts one entity and returns the number of rows removed; -1 if some could go but no
+   * checkpoint can replace them.
+   */
   private long compact(
       String id, Retention retention, CheckpointRule rule, @Nullable JournalArchive archive)
       throws SQLException {
@@ -165,9 +168,9 @@ final class Compactor {
   }
 
   /**
-   * The position of the oldest checkpoint to start from that covers all that may leave, or else of
-   * the newest one to start from; -1 if there is none. An older one has less that is recent in it,
-   * so a backup can go back further.
+   * Returns the position of the oldest checkpoint to start from that covers all that may leave, or
+   * else of the newest one to start from; -1 if there is none. An older one has less that is recent
+   * in it, so a backup can go back further.
    */
   private long base(String id, long last, List<Key> above, CheckpointRule rule)
       throws SQLException {

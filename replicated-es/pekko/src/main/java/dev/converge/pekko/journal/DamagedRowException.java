@@ -17,7 +17,7 @@ public final class DamagedRowException extends JournalException {
   private final long lsn;
 
   /**
-   * An error that names the row.
+   * Creates an error that names the row.
    *
    * @param origin null if the row is in no log
    * @param lsn 0 if the row is in no log
@@ -45,22 +45,22 @@ public final class DamagedRowException extends JournalException {
     this.lsn = lsn;
   }
 
-  /** Whose row it is; empty if it belongs to no entity. */
+  /** Returns the row's entity; empty if it belongs to none. */
   public String persistenceId() {
     return persistenceId;
   }
 
-  /** Where it stands in this node's journal. */
+  /** Returns the row's position in this node's journal. */
   public long position() {
     return position;
   }
 
-  /** Whose log it is in, if in any. */
+  /** Returns the replica whose log has the row, if any. */
   public Optional<ReplicaId> origin() {
     return Optional.ofNullable(origin);
   }
 
-  /** Its place in that log; 0 if that is not known. */
+  /** Returns the row's number in its log; 0 if unknown. */
   public long lsn() {
     return lsn;
   }

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Where a replica's database is.
+ * The location of a replica's database.
  *
  * @param dialect which database
  * @param url of JDBC, with the settings that our promises rest on
@@ -23,7 +23,7 @@ public record DatabaseAddress(
   /** Connections for reading entities, beside those that commit. */
   private static final int CONNECTIONS = 8;
 
-  /** What the log beside an SQLite file keeps after a transaction that was larger. */
+  /** The size to which SQLite's write-ahead log is truncated after a larger transaction. */
   public static final int LOG_BYTES = 32 << 20;
 
   private static final int PAGE_BYTES = 4_096;
@@ -35,12 +35,15 @@ public record DatabaseAddress(
 
   private static final Duration CONNECT = Duration.ofSeconds(5);
 
-  /** As the database does it by itself: H2 leaves flushing to the operating system. */
+  /**
+   * Creates an address with the database's default flushing; H2 leaves that to the operating
+   * system.
+   */
   DatabaseAddress(Dialect dialect, String url, String user, String password, Duration patience) {
     this(dialect, url, user, password, patience, false);
   }
 
-  /** The same, with commits on the disk when they return, or not. */
+  /** Returns a copy that does or does not flush commits to disk before they return. */
   public DatabaseAddress flushing(boolean isFlushed) {
     return new DatabaseAddress(dialect, url, user, password, patience, isFlushed);
   }
@@ -53,10 +56,10 @@ public record DatabaseAddress(
   private static final int IN_ROW = 1 << 30;
 
   /**
-   * The H2 database in {@code file}, which has no ending: H2 adds its own. What is committed
-   * survives the death of the process, at any moment, if everything is written by {@link
-   * WriteLock}. Space in the file is used again as that allows. Nothing is compacted when it is
-   * closed, because a kill at that moment takes the file back to where it was opened.
+   * Returns the address of the H2 database in {@code file}, which has no extension: H2 adds its
+   * own. Committed data survives the death of the process, at any moment, if everything is written
+   * by {@link WriteLock}. Space in the file is used again as that allows. Nothing is compacted when
+   * it is closed, because a kill at that moment takes the file back to where it was opened.
    */
   public static DatabaseAddress h2(Path file) {
     return new DatabaseAddress(
@@ -73,17 +76,17 @@ public record DatabaseAddress(
   }
 
   /**
-   * The SQLite database {@code file}. What is committed survives the death of the process, at any
-   * moment: it is in the log beside the file, {@code -wal}, which belongs to it. Not on a network
-   * file system. Deleted rows leave the file by and by.
+   * Returns the address of the SQLite database {@code file}. Committed data survives the death of
+   * the process, at any moment: it is in the log beside the file, {@code -wal}, which belongs to
+   * it. Not on a network file system. Deleted rows leave the file by and by.
    */
   public static DatabaseAddress sqlite(Path file) {
     return new DatabaseAddress(Dialect.SQLITE, SQLITE + file.toAbsolutePath(), "", "", PATIENCE);
   }
 
   /**
-   * A PostgreSQL database. It has to run with {@code fsync} and {@code synchronous_commit} on, as
-   * it does unless told otherwise.
+   * Returns the address of a PostgreSQL database. It has to run with {@code fsync} and {@code
+   * synchronous_commit} on, as it does unless told otherwise.
    *
    * @param url {@code jdbc:postgresql://host:port/name}; of several hosts, {@code
    *     jdbc:postgresql://a,b/name}, the one that takes writes is used
@@ -102,8 +105,8 @@ public record DatabaseAddress(
   }
 
   /**
-   * The same with a cache of so many KiB, for what is read at the start alone; H2 takes 64 MiB for
-   * each GiB of heap by itself. PostgreSQL has its cache elsewhere: the same address.
+   * Returns a copy with a cache of {@code kib} KiB, for data read only at start-up; H2 defaults to
+   * 64 MiB per GiB of heap. Other databases' addresses are returned unchanged.
    */
   public DatabaseAddress caching(int kib) {
     return dialect == Dialect.H2
@@ -112,26 +115,23 @@ public record DatabaseAddress(
         : this;
   }
 
-  /**
-   * A URL for people: without what may be secret, who signs in and the options behind the question
-   * mark.
-   */
+  /** Returns the URL for display, without credentials and query options, which may be secret. */
   public static String shown(String url) {
     return url.replaceFirst("//[^/]*@", "//").replaceFirst("[?].*", "");
   }
 
-  /** Where it is, without how to sign in. */
+  /** Returns the URL without credentials. */
   @Override
   public String toString() {
     return shown(url);
   }
 
-  /** The file of an SQLite database. */
+  /** Returns the file of an SQLite database. */
   public Path file() {
     return Path.of(url.substring(SQLITE.length()));
   }
 
-  /** The same with another patience, of at least 10 ms. */
+  /** Returns a copy with another timeout, of at least 10 ms. */
   public DatabaseAddress withPatience(Duration other) {
     return new DatabaseAddress(dialect, url, user, password, other, flushed);
   }

@@ -20,7 +20,7 @@ import java.sql.Statement;
  */
 public record DatabaseFile(Dialect dialect, Path folder, String name) {
   /**
-   * Checks the parts.
+   * Checks that the dialect is file-based.
    *
    * @throws IllegalArgumentException for a database that is no file
    */
@@ -31,8 +31,8 @@ public record DatabaseFile(Dialect dialect, Path folder, String name) {
   }
 
   /**
-   * What opens it; creates the folder. An SQLite file takes over what an H2 file of that name has,
-   * when it is opened.
+   * Creates the folder and returns the database's address. An SQLite file takes over what an H2
+   * file of that name has, when it is opened.
    *
    * @param isFlushed whether commits are forced to the disk
    * @throws JournalException if there can be no such folder, its name cannot be in an address, or
@@ -65,7 +65,7 @@ public record DatabaseFile(Dialect dialect, Path folder, String name) {
     return folder.resolve(name + (dialect == Dialect.H2 ? CarriedFile.H2_ENDING : ".db"));
   }
 
-  /** Whether it is there, or something that it takes over. */
+  /** Returns whether the file exists, or an H2 file that it will take over. */
   public boolean exists() {
     return Files.exists(path()) || (dialect == Dialect.SQLITE && CarriedFile.isWaiting(path()));
   }

@@ -5,7 +5,7 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** In what the databases differ. */
+/** The differences between the supported databases. */
 public enum Dialect {
   /** H2, a file of the node's own. */
   H2 {
@@ -70,12 +70,12 @@ public enum Dialect {
     }
   };
 
-  /** Whether it is a file that only this process has open. */
+  /** Returns whether it is a file that only this process has open. */
   public boolean isFile() {
     return this != POSTGRESQL;
   }
 
-  /** A statement that creates something, from one with the type names of H2. */
+  /** Translates a DDL statement written with H2's type names. */
   public abstract String ddl(String ofH2);
 
   /**
@@ -84,12 +84,14 @@ public enum Dialect {
    */
   abstract void unlimited(Connection connection) throws SQLException;
 
-  /** The same query, which locks the rows that it finds until its transaction ends. */
+  /** Makes a query lock the rows that it finds until its transaction ends. */
   String locking(String select) {
     return select + " FOR UPDATE";
   }
 
-  /** The condition that a column is one of the numbers of one parameter, see {@link #array}. */
+  /**
+   * Returns the condition that a column is one of the numbers of one parameter, see {@link #array}.
+   */
   String among(String column) {
     return column + " = ANY(?)";
   }

@@ -12,10 +12,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the newest rows of each entity stand, in memory, until enough of them have gathered to be
- * written to the table {@code entity_run} as sorted runs: the idea of the log-structured merge-tree
- * (O'Neil et al., 1996). An index that took each row at once would touch a page of the file for
- * each, and cost more than all the rest of a commit.
+ * The positions of each entity's newest rows, kept in memory until enough of them have gathered to
+ * be written to the table {@code entity_run} as sorted runs: the idea of the log-structured
+ * merge-tree (O'Neil et al., 1996). An index that took each row at once would touch a page of the
+ * file for each, and cost more than all the rest of a commit.
  *
  * <pre>
  * fresh     rows of the last commits
@@ -26,23 +26,23 @@ import org.jspecify.annotations.Nullable;
  * at most two times {@link #FULL} rows. One thread adds; any may read or remove.
  */
 public final class EntityIndex {
-  /** So many rows become runs together. */
+  /** The number of rows that are turned into runs together. */
   static final int FULL = 16_384;
 
-  /** So many entities' runs are written with one commit. */
+  /** The number of entities whose runs are written in one commit. */
   private static final int SLICE = 256;
 
   private volatile ConcurrentNavigableMap<String, Places> fresh = sorted();
   private volatile ConcurrentNavigableMap<String, Places> freezing = sorted();
 
-  /** The same as {@code fresh}, for the thread that adds: found without a search. */
+  /** A hash index of {@code fresh}, which spares the adding thread a search. */
   private final Map<String, Places> freshByKey = new HashMap<>();
 
   private int freshRows;
   private long freshTo;
   private long freezingTo;
 
-  /** Up to where the slices before were written; null if nothing is freezing. */
+  /** The last key of the slices written so far; null if nothing is freezing. */
   private @Nullable String writtenTo;
 
   private static <T> ConcurrentNavigableMap<String, T> sorted() {
@@ -99,14 +99,14 @@ public final class EntityIndex {
   }
 
   /**
-   * What to write with the next commit.
+   * The runs to write with the next commit.
    *
    * @param runs ascending positions of each entity
    * @param end null if more slices follow; else all up to this position is in runs with this one
    */
   record Slice(Map<String, long[]> runs, @Nullable Long end) {}
 
-  /** A row was committed. */
+  /** Indexes a committed row. */
   void add(String key, long position) {
     Places places = freshByKey.get(key);
     if (places == null) {
@@ -119,7 +119,7 @@ public final class EntityIndex {
     freshTo = Math.max(freshTo, position);
   }
 
-  /** All rows were dropped. */
+  /** Resets the state after all rows were dropped. */
   void clear() {
     fresh = sorted();
     freshByKey.clear();
@@ -129,7 +129,7 @@ public final class EntityIndex {
     writtenTo = null;
   }
 
-  /** What is to be written with the next commit, if anything; {@link #written} when it was. */
+  /** Returns the slice to write with the next commit, if any; call {@link #written} afterwards. */
   @Nullable Slice next() {
     if (writtenTo == null) {
       if (freshRows < FULL) {
@@ -154,7 +154,7 @@ public final class EntityIndex {
     return new Slice(runs, rest.hasNext() ? null : freezingTo);
   }
 
-  /** That slice is committed. */
+  /** Records that a slice is committed. */
   void written(Slice slice) {
     if (slice.end() != null) {
       freezing = sorted();
@@ -178,7 +178,7 @@ public final class EntityIndex {
     return merged(first, last);
   }
 
-  /** The union of two ascending lists. */
+  /** Returns the union of two ascending lists. */
   static long[] merged(long[] a, long[] b) {
     if (a.length == 0 || b.length == 0) {
       return a.length == 0 ? b : a;
@@ -191,14 +191,14 @@ public final class EntityIndex {
     return Arrays.stream(all).sorted().distinct().toArray();
   }
 
-  /** The highest position of an entity that may be in no run yet; 0 if there is none. */
+  /** Returns the highest position of an entity that may be in no run yet; 0 if there is none. */
   long highest(String key) {
     Places newest = fresh.get(key);
     Places older = freezing.get(key);
     return Math.max(newest == null ? 0 : newest.last(), older == null ? 0 : older.last());
   }
 
-  /** The first key from this one on with such rows; null if there is none. */
+  /** Returns the first key from this one on with such rows; null if there is none. */
   @Nullable String keyFrom(String from) {
     TreeSet<String> keys = new TreeSet<>(IdOrder.BY_CODE_POINT);
     for (ConcurrentNavigableMap<String, Places> part : List.of(fresh, freezing)) {

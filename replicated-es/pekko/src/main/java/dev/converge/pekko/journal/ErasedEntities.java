@@ -15,18 +15,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which entities are erased, in memory and in the table {@code erased_entity}: some 300 bytes each.
- * The thread that commits adds; any may look.
+ * The set of erased entities, in memory and in the table {@code erased_entity}: about 300 bytes
+ * each. Only the commit thread adds; any thread may read.
  *
  * <p>What an entity's rows say is not handed out from the moment that it stands here, also while
  * they are still being overwritten.
  */
 final class ErasedEntities {
-  /** How far the erasure is. The numbers are part of the storage format. */
+  /** The progress of an erasure. The numbers are part of the storage format. */
   enum Stage {
     /** Rows and checkpoints may still be there. */
     DECIDED(0),
-    /** They are not; an archive may still have what left the journal before. */
+    /** The contents are gone from the journal; an archive may still have rows compacted earlier. */
     IN_JOURNAL(1),
     /** Nothing is left. */
     DONE(2);
@@ -69,7 +69,7 @@ final class ErasedEntities {
     return entry == null ? null : entry.record();
   }
 
-  /** Those at a stage, sorted. */
+  /** Returns the entities at a stage, sorted. */
   Set<String> at(Stage stage) {
     Set<String> keys = new TreeSet<>();
     entries.forEach(
@@ -81,7 +81,7 @@ final class ErasedEntities {
     return keys;
   }
 
-  /** The first of two records in the order of all events; the same at every replica. */
+  /** Returns the first of two records in the order of all events; the same at every replica. */
   static @Nullable EventRecord first(@Nullable EventRecord a, @Nullable EventRecord b) {
     return a == null || b == null ? (a == null ? b : a) : FIRST.compare(a, b) <= 0 ? a : b;
   }
@@ -136,7 +136,7 @@ final class ErasedEntities {
     }
   }
 
-  /** What was {@link #write written} is committed. */
+  /** Records that the {@link #write written} erasures are committed. */
   void written(Map<String, @Nullable EventRecord> erasing) {
     if (erasing.isEmpty()) {
       return;
@@ -150,7 +150,7 @@ final class ErasedEntities {
     told.run();
   }
 
-  /** All rows were dropped. */
+  /** Resets the state after all rows were dropped. */
   void clear() {
     entries.clear();
   }
@@ -164,7 +164,7 @@ final class ErasedEntities {
         key);
   }
 
-  /** It is committed that an entity has come to a stage. */
+  /** Records an entity's committed advance to a stage. */
   void reached(String key, Stage stage) {
     entries.computeIfPresent(key, (same, entry) -> new Entry(entry.record(), stage));
   }

@@ -71,7 +71,10 @@ final class Eraser implements AutoCloseable {
     }
   }
 
-  /** O(rows of the entity). What comes from now on is stored without contents. */
+  /**
+   * Removes an entity's contents in O(its rows). Rows that arrive later are stored without
+   * contents.
+   */
   private void erase(String key) throws SQLException {
     writing.transaction(
         connection -> {
@@ -117,7 +120,7 @@ final class Eraser implements AutoCloseable {
     erased.reached(key, stage);
   }
 
-  /** The archive has nothing of these entities any more. */
+  /** Records that no archive holds events of these entities any more. */
   void archived(Set<String> keys) throws SQLException {
     for (String key : keys) {
       reach(key, Stage.DONE);

@@ -46,17 +46,17 @@ public record ExportedPage(
       return row.lsn();
     }
 
-    /** Of an event; zero for other rows. */
+    /** Returns the event's time; zero for other rows. */
     public HybridTimestamp time() {
       return row.time();
     }
 
-    /** {origin → LSN}: what it comes after in other logs. */
+    /** Returns the row's dependencies in other logs: {origin → LSN}. */
     public VersionVector after() {
       return row.after();
     }
 
-    /** The persistence id of the entity; empty for a row that belongs to none. */
+    /** Returns the persistence id of the entity; empty for a row that belongs to none. */
     public String key() {
       return row.key();
     }
@@ -65,7 +65,7 @@ public record ExportedPage(
       return row.kind() == RowKind.EVENT;
     }
 
-    /** Whether it is the record that lets a replica join. */
+    /** Returns whether it is the record that lets a replica join. */
     public boolean isJoin() {
       return row.kind() == RowKind.JOIN;
     }
@@ -85,7 +85,7 @@ public record ExportedPage(
       }
     }
 
-    /** The same in another place of the journal. */
+    /** Returns a copy at another journal position. */
     public Row movedTo(long position) {
       return new Row(row.movedTo(position));
     }
@@ -107,7 +107,7 @@ public record ExportedPage(
   }
 
   /**
-   * As the journal takes it.
+   * Converts the page to the journal's import form.
    *
    * @param now wall milliseconds
    */

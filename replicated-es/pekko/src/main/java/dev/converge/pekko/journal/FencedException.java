@@ -8,7 +8,6 @@ package dev.converge.pekko.journal;
 public final class FencedException extends JournalException {
   private static final long serialVersionUID = 1L;
 
-  /** An error with its message. */
   public FencedException(String message) {
     super(message, null);
   }

@@ -17,10 +17,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Where a PostgreSQL database keeps the tables of a replica's former incarnations: in schemas
- * beside the present one, {@code public_attic_17} for the tables of incarnation 17 that were in
- * {@code public}. What has given all it had is {@code public_done_17}, and may be dropped. Blocks
- * on the database.
+ * The PostgreSQL schemas with the tables of a replica's former incarnations. They lie beside the
+ * present one, {@code public_attic_17} for the tables of incarnation 17 that were in {@code
+ * public}. A fully recovered one becomes {@code public_done_17}, and may be dropped. Blocks on the
+ * database.
  */
 public final class FormerSchemas {
   private static final String ATTIC = "_attic_";
@@ -30,7 +30,7 @@ public final class FormerSchemas {
 
   private final DatabaseAddress address;
 
-  /** The attic of the replica that is there, or will be. */
+  /** Creates access to the former schemas of the present or future replica at {@code address}. */
   public FormerSchemas(DatabaseAddress address) {
     this.address = address;
   }
@@ -104,7 +104,7 @@ public final class FormerSchemas {
   }
 
   /**
-   * The incarnations of which something may have to be brought back, the oldest first.
+   * Returns the incarnations that may still have events to recover, oldest first.
    *
    * @throws JournalException if the server does not say
    */
@@ -132,7 +132,7 @@ public final class FormerSchemas {
   }
 
   /**
-   * Nothing is to be brought back of that incarnation any more; its database is closed.
+   * Marks an incarnation as fully recovered; its database must be closed.
    *
    * @return the schema that may be dropped
    * @throws JournalException if the server does not do it; it is asked again at the next start
@@ -153,7 +153,7 @@ public final class FormerSchemas {
         });
   }
 
-  /** The same database, another schema. */
+  /** Returns the address of another schema in the same database. */
   private DatabaseAddress in(String schema) {
     String url = address.url();
     int question = url.indexOf('?');

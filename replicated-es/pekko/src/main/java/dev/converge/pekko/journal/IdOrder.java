@@ -20,7 +20,7 @@ public final class IdOrder implements Comparator<String> {
 
   /** Ids that are sorted by code unit. */
   interface ByUnit<E extends Exception> {
-    /** The first one from this on; null if there is none. */
+    /** Returns the first id at or after {@code id}; null if there is none. */
     @Nullable String from(String id) throws E;
   }
 
@@ -39,8 +39,8 @@ public final class IdOrder implements Comparator<String> {
   }
 
   /**
-   * The first id from {@code from} on in this order, of ids that are sorted by code unit. One
-   * look-up, and some more for each character of the ids from U+D800 on.
+   * Returns the first id from {@code from} on in this order, of ids that are sorted by code unit.
+   * One look-up, and some more for each character of the ids from U+D800 on.
    */
   static <E extends Exception> @Nullable String firstFrom(String from, ByUnit<E> ids) throws E {
     String least = from;
@@ -68,7 +68,7 @@ public final class IdOrder implements Comparator<String> {
     }
   }
 
-  /** The first by unit that goes on with a greater code point than {@code unit} begins. */
+  /** Returns the first by unit that goes on with a greater code point than {@code unit} begins. */
   private static <E extends Exception> @Nullable String behind(
       String prefix, char unit, ByUnit<E> ids) throws E {
     if (unit < Character.MAX_VALUE) {
@@ -90,7 +90,10 @@ public final class IdOrder implements Comparator<String> {
         : null;
   }
 
-  /** The least by unit behind all that begin with that; null if the end of it is special too. */
+  /**
+   * Returns the least by unit behind all that begin with that; null if the end of it is special
+   * too.
+   */
   private static @Nullable String behindAll(String prefix) {
     int last = prefix.length() - 1;
     return last < 0 || prefix.charAt(last) >= FIRST_SURROGATE
@@ -98,7 +101,10 @@ public final class IdOrder implements Comparator<String> {
         : prefix.substring(0, last) + (char) (prefix.charAt(last) + 1);
   }
 
-  /** Of the ids that share the first units with {@code found}, the first by unit. */
+  /**
+   * Returns the first id, by code unit, among those that share their first units with {@code
+   * found}.
+   */
   private static <E extends Exception> String leastLike(String found, int shared, ByUnit<E> ids)
       throws E {
     String least = found;

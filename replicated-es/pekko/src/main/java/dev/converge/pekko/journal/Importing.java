@@ -75,7 +75,7 @@ sealed interface Importing extends Job {
       return sum;
     }
 
-    /** Whose numbers the rows need. */
+    /** Returns the replicas whose numbers the rows need. */
     TreeSet<ReplicaId> named() {
       TreeSet<ReplicaId> named = new TreeSet<>(page.fullFrom().keySet());
       for (PositionedRow row : page.rows()) {
@@ -110,7 +110,7 @@ sealed interface Importing extends Job {
   }
 
   /**
-   * From here on it is held.
+   * The end of an import, after which its rows count as held.
    *
    * @param nextPosition behind all that came
    */

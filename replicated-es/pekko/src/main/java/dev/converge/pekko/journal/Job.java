@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
-/** What is queued for the thread that commits. Each has an outcome of its own. */
+/** A job queued for the commit thread. Each has an outcome of its own. */
 sealed interface Job
     permits Write,
         Importing,
@@ -22,15 +22,15 @@ sealed interface Job
         Job.Save,
         Job.Mark,
         Job.Prune {
-  /** What it is, in errors. */
+  /** Describes the job for error messages. */
   String what();
 
-  /** About how many bytes it writes. */
+  /** Estimates the bytes that the job writes. */
   long bytes();
 
   /**
-   * Whether it has to be on the disk when it is said to be done, also where events need not be: the
-   * others rely on it that a replica keeps its promises and votes, through a loss of power too.
+   * Returns whether the job must be flushed before it completes, even if events need not be: peers
+   * rely on promises and votes surviving a power loss.
    */
   default boolean isForced() {
     return false;
@@ -44,10 +44,10 @@ sealed interface Job
    */
   Runnable plan(Batch batch);
 
-  /** Who waits. */
+  /** Returns the future that is completed with the result. */
   CompletableFuture<?> done();
 
-  /** It did not take place. */
+  /** Fails a job that was not carried out. */
   default void fail(RuntimeException why) {
     done().completeExceptionally(why);
   }

@@ -25,7 +25,7 @@ public final class JournalBinding implements Extension {
 
   private JournalBinding() {}
 
-  /** The binding of {@code system}. */
+  /** Returns the binding of {@code system}. */
   public static JournalBinding of(ActorSystem system) {
     return ID.get(system);
   }

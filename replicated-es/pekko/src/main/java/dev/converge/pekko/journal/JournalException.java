@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 public class JournalException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** An error with its cause, if there is one. */
   public JournalException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }

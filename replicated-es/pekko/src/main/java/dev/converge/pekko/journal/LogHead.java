@@ -16,7 +16,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where all logs of a node end. One row of the database holds the own part, and every transaction
+ * The ends of all logs of a node. One row of the database holds the own part, and every transaction
  * that writes locks that row first, so the order of positions and of log numbers is the order of
  * the commits, and there are no gaps.
  *
@@ -36,29 +36,29 @@ record LogHead(
     HybridTimestamp promise) {
 
   /**
-   * What one step does.
+   * The result of one step: the new head and the rows to write.
    *
    * @param head the head afterwards
    * @param rows to be written, in order
    */
   record Step(LogHead head, List<PositionedRow> rows) {}
 
-  /** The head of empty logs. */
+  /** Returns the head of empty logs. */
   static LogHead start(ReplicaId self) {
     return new LogHead(self, 1, 1, VersionVector.empty(), HybridTimestamp.ZERO);
   }
 
-  /** {origin → LSN} of all logs. */
+  /** Returns the ends of all logs: {origin → LSN}. */
   VersionVector held() {
     return others.with(self, nextLsn - 1);
   }
 
-  /** The same with more of another log. */
+  /** Returns a copy in which another replica's log reaches {@code lsn}. */
   LogHead holding(ReplicaId origin, long lsn) {
     return new LogHead(self, nextPosition, nextLsn, others.with(origin, lsn), promise);
   }
 
-  /** The promise as it can be given now. */
+  /** Returns the promise as it can be given now. */
   Promise asPromise() {
     return new Promise(nextLsn - 1, promise);
   }
@@ -170,7 +170,7 @@ record LogHead(
         "row " + row.lsn() + " of " + row.origin() + " cannot be stored now: " + why);
   }
 
-  /** One own row that is no event. */
+  /** Appends one local row that is not an event. */
   Step append(BiFunction<Promise, VersionVector, LogEntry> make) {
     LogEntry entry = make.apply(asPromise(), held());
     if (entry instanceof LogEntry.Event) {
@@ -182,7 +182,7 @@ record LogHead(
         List.of(PositionedRow.of(row, HybridTimestamp.ZERO)));
   }
 
-  /** The head once all of another replica's rows were taken in. */
+  /** Returns the head once all of another replica's rows were taken in. */
   LogHead imported(VersionVector theirs, long next) {
     if (theirs.get(self) > 0) {
       throw new IllegalArgumentException(
@@ -191,7 +191,7 @@ record LogHead(
     return new LogHead(self, Math.max(nextPosition, next), nextLsn, theirs, promise);
   }
 
-  /** The head once {@code time} is promised too; promises never go back. */
+  /** Returns the head once {@code time} is promised too; promises never go back. */
   LogHead promising(HybridTimestamp time) {
     return new LogHead(self, nextPosition, nextLsn, others, promise.max(time));
   }

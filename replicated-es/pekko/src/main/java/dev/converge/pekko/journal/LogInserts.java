@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a transaction writes, as statements. Used by one thread. */
+/** The SQL statements that a transaction writes with. Used by one thread. */
 final class LogInserts {
   private static final String INSERT =
       "INSERT INTO \"event_log\" (" + StoredRow.COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)";
@@ -187,7 +187,10 @@ final class LogInserts {
         name);
   }
 
-  /** Only the thread that commits writes here, and it holds the lock: this cannot race. */
+  /**
+   * Updates a row or inserts it. This cannot race: only the commit thread writes here, under the
+   * lock.
+   */
   private static void upsert(
       Connection connection, String update, String insert, @Nullable Object... values)
       throws SQLException {

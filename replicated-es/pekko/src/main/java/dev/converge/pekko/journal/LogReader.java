@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is read from a replica's database: an entity's rows by their positions, and an origin's rows
- * by their log numbers. Page by page, so that neither memory nor a transaction grows with the
- * journal. A damaged row ends a page, and is an error when it is the first.
+ * A reader of a replica's database: an entity's rows by their positions, and an origin's rows by
+ * their log numbers. Page by page, so that neither memory nor a transaction grows with the journal.
+ * A damaged row ends a page, and is an error when it is the first.
  *
  * <p>Thread-safe; every method blocks on the database.
  */
@@ -36,10 +36,10 @@ final class LogReader {
   private static final int PAGE = 500;
   private static final int BEHIND_PAGE = 5_000;
 
-  /** So many rows of others for each of an entity's own are passed over in a walk. */
+  /** The most unrelated rows that a range scan may skip for each row of the entity. */
   private static final int DENSE = 3;
 
-  /** How many rows are asked for before it is known how large they are. */
+  /** The number of rows requested before their size is known. */
   private static final int FIRST_ROWS = 50;
 
   static final String RANGE = "\"position\" BETWEEN ? AND ? ORDER BY \"position\"";
@@ -74,14 +74,14 @@ final class LogReader {
     this.erased = erased;
   }
 
-  /** Whether an entity is erased: what is read of it then has no contents. */
+  /** Returns whether an entity is erased: what is read of it then has no contents. */
   boolean isErased(String key) {
     return erased.contains(key);
   }
 
   /**
-   * An entity's rows of positions {@code from} to {@code to}, in ascending order; at most {@code
-   * limit}, and one page. Not verified. Costs a look-up of the runs, and one for each row.
+   * Returns an entity's rows of positions {@code from} to {@code to}, in ascending order; at most
+   * {@code limit}, and one page. Not verified. Costs a look-up of the runs, and one for each row.
    */
   List<StoredRow> rows(String key, long from, long to, long limit) throws SQLException {
     long next = from;
@@ -101,7 +101,7 @@ final class LogReader {
     return List.of();
   }
 
-  /** Where an entity's rows up to a position stand, without what they say. */
+  /** Returns the positions of an entity's rows up to {@code to}, without contents. */
   List<StoredRow> keys(String key, long to) throws SQLException {
     List<StoredRow> keys = new ArrayList<>();
     try (Connection connection = source.getConnection()) {
@@ -128,7 +128,7 @@ final class LogReader {
         .toList();
   }
 
-  /** The condition for rows at given positions, which are its one parameter. */
+  /** Returns the condition for rows at given positions, which are its one parameter. */
   static String at(Dialect dialect) {
     return dialect.among("\"position\"") + " ORDER BY \"position\"";
   }
@@ -250,7 +250,7 @@ final class LogReader {
     return stored(origin, lsn).map(row -> row.toLogRow(new DependencyCodec(), replicas));
   }
 
-  /** One row of a log, not verified. */
+  /** Reads one row of a log, not verified. */
   Optional<StoredRow> stored(ReplicaId origin, long lsn) throws SQLException {
     Integer number = replicas.all().get(origin);
     if (number == null) {
@@ -296,7 +296,7 @@ final class LogReader {
     return found;
   }
 
-  /** The rows before the first damaged one; if that is the first of all, its error. */
+  /** Returns the rows before the first damaged one; if that is the first of all, its error. */
   private List<LogRow> inLogs(List<StoredRow> rows) {
     DependencyCodec afterForm = new DependencyCodec();
     List<LogRow> good = new ArrayList<>(rows.size());
@@ -344,8 +344,8 @@ final class LogReader {
   }
 
   /**
-   * A page cannot be read. If a row of it is to blame, it is named: the keys are read without what
-   * the rows say, and then row by row.
+   * Finds the row to blame for an unreadable page, if any, by reading the keys alone and then each
+   * row.
    */
   private List<StoredRow> oneByOne(
       Connection connection, SQLException why, String condition, Object... values)
@@ -372,7 +372,7 @@ final class LogReader {
     }
   }
 
-  /** An entity's highest position; 0 if it has no rows. */
+  /** Returns an entity's highest position; 0 if it has no rows. */
   long highest(String key) throws SQLException {
     long newest = index.highest(key);
     if (newest > 0) {
@@ -388,7 +388,7 @@ final class LogReader {
     }
   }
 
-  /** For each log with holes, from which LSN on it has none. */
+  /** Returns the LSN from which each log with holes is complete. */
   Map<ReplicaId, Long> fullFrom() throws SQLException {
     Map<ReplicaId, Long> logs = new TreeMap<>();
     try (Connection connection = source.getConnection();
@@ -405,7 +405,7 @@ final class LogReader {
     return logs;
   }
 
-  /** What was last put under a name. */
+  /** Returns the value last stored under a name. */
   Optional<byte[]> value(String name) throws SQLException {
     try (Connection connection = source.getConnection();
         PreparedStatement query =
@@ -419,9 +419,9 @@ final class LogReader {
   }
 
   /**
-   * Persistence ids of events or snapshots that start with {@code prefix} and come after {@code
-   * after}, in {@link IdOrder}. From one to the next by the index: O(limit · log rows), however
-   * many events they have.
+   * Returns the persistence ids of events or snapshots that start with {@code prefix} and come
+   * after {@code after}, in {@link IdOrder}. From one to the next by the index: O(limit · log
+   * rows), however many events they have.
    */
   List<String> persistenceIds(String prefix, String after, int limit) throws SQLException {
     List<String> ids = new ArrayList<>();
@@ -439,7 +439,10 @@ final class LogReader {
     return ids;
   }
 
-  /** The first id that can come behind: looked for by {@code >}, all rows of this one are read. */
+  /**
+   * Returns the smallest possible id after {@code id}; a search with {@code >} would read all rows
+   * of {@code id}.
+   */
   private static String behind(String id) {
     return id + '\u0001';
   }

@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import javax.sql.DataSource;
 
-/** What is asked of a log's rows without reading what they say. Thread-safe; blocks. */
+/** Queries on a log's rows that do not read their contents. Thread-safe; blocks. */
 final class LogTimes {
   private final Dialect dialect;
   private final DataSource source;

@@ -49,7 +49,10 @@ final class LogTransaction {
 
   static final String SET_INDEXED = "UPDATE \"log_head\" SET \"indexed_to\" = ? WHERE \"id\" = 1";
 
-  /** Of SQLite, what the classes of SQLSTATE below are: too big, a constraint, another type. */
+  /**
+   * SQLite's equivalents of the SQLSTATE classes below: too big, constraint violation, type
+   * mismatch.
+   */
   private static final Set<Integer> OF_ONE_ROW =
       Set.of(
           SQLiteErrorCode.SQLITE_TOOBIG.code,
@@ -65,12 +68,12 @@ final class LogTransaction {
   private final ErasedEntities erased;
   private long owner;
 
-  /** What was committed last, as far as this object knows. */
+  /** The last head known to be committed. */
   private LogHead known;
 
   private long commits;
 
-  /** Whether a commit failed in a way that leaves open what the database has. */
+  /** True if a commit failed with an unknown outcome. */
   private boolean doubtful;
 
   private boolean takenOver;
@@ -82,14 +85,14 @@ final class LogTransaction {
   /** Connections that were used before. A new one may lead to another server. */
   private final Set<Connection> connections = Collections.newSetFromMap(new WeakHashMap<>());
 
-  /** Whether runs may be there already that were not known to be written. */
+  /** True if the database may already contain runs that are not known to be written. */
   private boolean writesAgain = true;
 
   /** Rows that were committed without this object having known, and that nobody was told of yet. */
   private final List<LogRow> missed = new ArrayList<>();
 
   /**
-   * What became of jobs.
+   * The outcome of a transaction's jobs.
    *
    * @param head the head after the transaction
    * @param written rows of logs in this transaction, in order
@@ -197,7 +200,7 @@ final class LogTransaction {
     return head;
   }
 
-  /** What is committed, as far as it is known. */
+  /** Returns the last head known to be committed. */
   LogHead known() {
     return known;
   }
@@ -366,7 +369,7 @@ final class LogTransaction {
     }
   }
 
-  /** If the commit itself fails, nobody knows whether it took place; the database does. */
+  /** Commits; if the commit itself fails, only the database can tell whether it took place. */
   private void commitSurely(
       Connection connection, WriteLock.Turn turn, LogHead head, boolean forced)
       throws SQLException {
@@ -405,12 +408,12 @@ final class LogTransaction {
     }
   }
 
-  /** Whether it is not known if the last commit took place. The next one will find out. */
+  /** Returns whether the outcome of the last commit is unknown. The next commit resolves that. */
   boolean isDoubtful() {
     return doubtful;
   }
 
-  /** Whether another process owns the database now. */
+  /** Returns whether another process owns the database now. */
   boolean isTakenOver() {
     return takenOver;
   }
@@ -425,8 +428,8 @@ final class LogTransaction {
   }
 
   /**
-   * Whether the database lacked commits that it had confirmed. From then on nothing is written but
-   * named values: log numbers and positions would be given again.
+   * Returns whether the database lacked commits that it had confirmed. From then on nothing is
+   * written but named values: log numbers and positions would be given again.
    */
   boolean hasGoneBack() {
     return wentBack;
@@ -442,8 +445,9 @@ final class LogTransaction {
   }
 
   /**
-   * Whether an error may be the fault of a single row, so that it is worth to try the others
-   * without it. The classes of SQLSTATE: data, integrity, limits; SQLite has codes of its own.
+   * Returns whether an error may be the fault of a single row, so that it is worth to try the
+   * others without it. The classes of SQLSTATE: data, integrity, limits; SQLite has codes of its
+   * own.
    */
   static boolean mayBeOfOneRow(SQLException error) {
     for (@Nullable SQLException e = error; e != null; e = e.getNextException()) {

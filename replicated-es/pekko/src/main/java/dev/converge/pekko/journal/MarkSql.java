@@ -36,7 +36,7 @@ public final class MarkSql {
         RowCheck.of(content));
   }
 
-  /** Those of an entity, by how many events lie before them. */
+  /** Returns an entity's marks, ordered by the number of events before them. */
   static List<HistoryMark> marks(Connection connection, String persistenceId) throws SQLException {
     try (PreparedStatement query =
         connection.prepareStatement(
@@ -53,7 +53,7 @@ public final class MarkSql {
     }
   }
 
-  /** What was stored with a mark; null if it is gone, or damaged. */
+  /** Returns the content stored with a mark; null if it is missing or damaged. */
   static byte @Nullable [] content(Connection connection, String persistenceId, long events)
       throws SQLException {
     try (PreparedStatement query =

@@ -37,8 +37,8 @@ final class MessageRows {
   }
 
   /**
-   * An actor's messages in a range, in ascending order, at most {@code limit}. Deleted ones are
-   * left out. Not verified.
+   * Returns an actor's messages in a range, in ascending order, at most {@code limit}. Deleted ones
+   * are left out. Not verified.
    */
   List<StoredRow> rows(String persistenceId, long from, long to, int limit) throws SQLException {
     try (Connection connection = source.getConnection();
@@ -57,7 +57,7 @@ final class MessageRows {
     }
   }
 
-  /** An actor's highest sequence number, deleted messages included; 0 if it has none. */
+  /** Returns an actor's highest sequence number, deleted messages included; 0 if it has none. */
   long highestSequence(String persistenceId) throws SQLException {
     try (Connection connection = source.getConnection()) {
       return highest(connection, persistenceId);

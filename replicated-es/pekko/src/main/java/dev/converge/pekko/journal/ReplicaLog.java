@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * calls, also {@link #putState} and {@link #promise(HybridTimestamp)} after {@link #store}.
  */
 public interface ReplicaLog {
-  /** This replica. */
+  /** Returns this replica's id. */
   ReplicaId self();
 
   /**
@@ -36,12 +36,12 @@ public interface ReplicaLog {
   }
 
   /**
-   * {origin → LSN}: what is committed here, own log included. From memory; never goes back, unless
-   * the database does.
+   * Returns the committed end of each log, including the local one: {origin → LSN}. From memory;
+   * never goes back, unless the database does.
    */
   VersionVector held();
 
-  /** The newest own promise, with the own LSN that it was given at. From memory. */
+  /** Returns the newest own promise, with the own LSN that it was given at. From memory. */
   Promise promise();
 
   /**
@@ -81,30 +81,30 @@ public interface ReplicaLog {
   CompletionStage<LogRow> append(BiFunction<Promise, VersionVector, LogEntry> make);
 
   /**
-   * A page of an origin's log: rows behind {@code after}, in order; at least one if there is one,
-   * then as many as the limits allow. Rows that were compacted away are left out.
+   * Returns a page of an origin's log: rows behind {@code after}, in order; at least one if there
+   * is one, then as many as the limits allow. Rows that were compacted away are left out.
    */
   List<LogRow> log(ReplicaId origin, long after, int maxRows, long maxBytes);
 
-  /** One row; empty if it is not held, or was compacted away. */
+  /** Reads one row; empty if it is not held, or was compacted away. */
   Optional<LogRow> row(ReplicaId origin, long lsn);
 
   /**
-   * A page of an entity's rows in the order of their positions, behind {@code afterPosition}. For
-   * repair, and for an entity that reads its tail again.
+   * Returns a page of an entity's rows in the order of their positions, behind {@code
+   * afterPosition}. For repair, and for an entity that reads its tail again.
    */
   List<LogRow> entityRows(String key, long afterPosition, int maxRows);
 
   /**
-   * Whether an entity is erased: a record of that, or a row without contents, is committed here.
-   * From memory. From then on no row of it that is read here has contents, and writes of it fail
-   * with an {@link ErasedException}.
+   * Returns whether an entity is erased: a record of that, or a row without contents, is committed
+   * here. From memory. From then on no row of it that is read here has contents, and writes of it
+   * fail with an {@link ErasedException}.
    */
   default boolean isErased(String key) {
     return false;
   }
 
-  /** The first record that an entity is erased; empty while none has come. From memory. */
+  /** Returns the first record that an entity is erased; empty while none has come. From memory. */
   default Optional<EventRecord> erasure(String key) {
     return Optional.empty();
   }
@@ -145,14 +145,15 @@ public interface ReplicaLog {
   CompletionStage<Void> importPage(byte[] body);
 
   /**
-   * All pages have come: in one transaction they become what is stored here, and these values are
-   * {@linkplain #putState put}. Listeners are not told. Fails if own rows are here.
+   * Finishes an import: one transaction makes the pages this journal's contents and {@linkplain
+   * #putState puts} the given values. Listeners are not notified. Fails if the journal has local
+   * rows.
    *
    * @param held of the last page
    */
   CompletionStage<Void> importEnd(VersionVector held, Map<String, byte[]> states);
 
-  /** What was last {@link #putState put} under that name. */
+  /** Returns the value last {@link #putState put} under that name. */
   Optional<byte[]> state(String name);
 
   /** Stores a small value durably, in place of the one before. */

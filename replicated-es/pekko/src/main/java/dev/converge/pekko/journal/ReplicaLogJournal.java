@@ -38,7 +38,7 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
   private final RowCodec codec;
   private final Executor blocking;
 
-  /** By persistence id the last write that is not through, if there is one. */
+  /** The last unfinished write of each persistence id. */
   private final Map<String, CompletionStage<?>> underway = new ConcurrentHashMap<>();
 
   /** A database call with a result. */
@@ -167,8 +167,9 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
   }
 
   /**
-   * Pekko asks this first of an actor that starts. Its former life may have ended while a write was
-   * under way, which is waited for: otherwise it would count later, behind the new life's back.
+   * Reads the highest sequence number, which Pekko requests first when an actor starts. Waits for
+   * any pending write of the actor's previous instance, which would otherwise take effect unnoticed
+   * by the new one.
    */
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long from) {
@@ -193,7 +194,9 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
         });
   }
 
-  /** Nothing blocks in the journal's actor: Pekko runs it on a dispatcher of few threads. */
+  /**
+   * Runs a database call outside the plugin's actor, whose dispatcher has too few threads to block.
+   */
   private <T> Future<T> query(CompletionStage<JournalDatabase> ready, Query<T> query) {
     return FutureConverters.asScala(
         ready.thenApplyAsync(

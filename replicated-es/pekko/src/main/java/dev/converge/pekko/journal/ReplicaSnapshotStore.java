@@ -155,7 +155,9 @@ public final class ReplicaSnapshotStore extends SnapshotStore {
         });
   }
 
-  /** Nothing blocks in the plugin's actor: Pekko runs it on a dispatcher of few threads. */
+  /**
+   * Runs a database call outside the plugin's actor, whose dispatcher has too few threads to block.
+   */
   private <T> Future<T> call(Call<T> call) {
     return FutureConverters.asScala(
         database.thenApplyAsync(

@@ -6,9 +6,9 @@ import java.util.List;
 /** Learns what has been committed, own rows and others', in the order of the commits. */
 public interface RowListener {
   /**
-   * These rows are in the journal, at the positions that they carry; {@link ReplicaLog#held} has
-   * them already. Called by the thread that commits, before whoever wrote them is answered: must
-   * not block, and must not throw.
+   * Receives rows that are now in the journal at their positions, and included in {@link
+   * ReplicaLog#held}. Called on the commit thread before the writers are answered: must not block
+   * or throw.
    */
   void committed(List<LogRow> rows);
 }

@@ -31,7 +31,10 @@ final class RowRepair {
     this.reader = reader;
   }
 
-  /** What reading each damaged row of an entity says. O(its events), all of which are hashed. */
+  /**
+   * Returns the read error of each damaged row of an entity. O(its events), all of which are
+   * hashed.
+   */
   List<DamagedRowException> damaged(String persistenceId) throws SQLException {
     List<DamagedRowException> found = new ArrayList<>();
     long next = 0;

@@ -70,7 +70,7 @@ final class SnapshotSql {
     }
   }
 
-  /** {position → wall milliseconds}. */
+  /** Returns the creation times of snapshots: {position → wall milliseconds}. */
   private static Map<Long, Long> created(Connection connection, String persistenceId)
       throws SQLException {
     try (PreparedStatement query =
@@ -130,7 +130,7 @@ final class SnapshotSql {
   }
 
   /**
-   * The newest snapshot of an actor in a range, as far as it is readable.
+   * Returns the newest snapshot of an actor in a range, as far as it is readable.
    *
    * @throws DamagedRowException if it is not what was stored
    * @return null if there is none

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What is read from the table of snapshots, and deleted by actors. Thread-safe; blocks. */
+/** Reads from the snapshot table, and deletions requested by actors. Thread-safe; blocks. */
 final class Snapshots {
   private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
 
@@ -25,7 +25,7 @@ final class Snapshots {
   }
 
   /**
-   * The newest snapshot of an actor in a range; null if there is none.
+   * Returns the newest snapshot of an actor in a range; null if there is none.
    *
    * @throws DamagedRowException if it is not what was stored
    */
@@ -36,14 +36,14 @@ final class Snapshots {
     }
   }
 
-  /** The positions of an entity's checkpoints, newest first. */
+  /** Returns the positions of an entity's checkpoints, newest first. */
   List<Long> positions(String persistenceId) throws SQLException {
     try (Connection connection = source.getConnection()) {
       return SnapshotSql.checkpoints(connection, persistenceId);
     }
   }
 
-  /** All readable checkpoints of an entity, newest first. */
+  /** Returns all readable checkpoints of an entity, newest first. */
   List<StoredCheckpoint> checkpoints(String persistenceId) throws SQLException {
     try (Connection connection = source.getConnection()) {
       List<StoredCheckpoint> found = new ArrayList<>();

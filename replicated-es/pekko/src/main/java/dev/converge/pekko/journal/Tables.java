@@ -26,9 +26,9 @@ public final class Tables implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Tables.class);
 
   /**
-   * Behind a table's definition: its rows are kept in the order of its primary key, where SQLite
-   * would keep them in that of their coming, and the key beside them. So rows that are next to each
-   * other by key are written, read and deleted together.
+   * A suffix for a table definition that clusters rows by primary key; by default SQLite keeps them
+   * in insertion order with a separate key index. So rows that are next to each other by key are
+   * written, read and deleted together.
    */
   public static final String BY_KEY = " /* by key */";
 
@@ -37,7 +37,7 @@ public final class Tables implements AutoCloseable {
   private final TablesOwner owner = new TablesOwner();
   private final SpaceReturn space;
 
-  /** What a transaction does. */
+  /** The body of a transaction. */
   public interface Work<T> {
     /** Runs it, on a connection without auto-commit that is not to be kept. */
     T run(Connection connection) throws SQLException;
@@ -87,7 +87,7 @@ public final class Tables implements AutoCloseable {
   }
 
   /**
-   * The address of the H2 file {@code name} in {@code folder}.
+   * Returns the address of the H2 file {@code name} in {@code folder}.
    *
    * @param isFlushed whether commits are forced to the disk
    */
@@ -135,8 +135,8 @@ public final class Tables implements AutoCloseable {
   }
 
   /**
-   * Whether the database lacked commits that it had confirmed, as after a failover of its server to
-   * one that was behind, since the last call. What is not in memory is lost.
+   * Returns whether the database lacked commits that it had confirmed, as after a failover of its
+   * server to one that was behind, since the last call. What is not in memory is lost.
    *
    * @param isAsked whether to ask a server now; else what the last writes have found
    * @throws FencedException as above
@@ -164,7 +164,7 @@ public final class Tables implements AutoCloseable {
     }
   }
 
-  /** The same, for all there is: the server may be silent for long. */
+  /** Runs a read of all data, during which the server may be silent for a long time. */
   public <T> T readAll(Work<T> work) throws SQLException {
     return read(
         connection -> {
@@ -175,7 +175,7 @@ public final class Tables implements AutoCloseable {
         });
   }
 
-  /** The pool does not see that a connection in steady use is dead. */
+  /** Evicts the pool's connections, since the pool misses that a busy connection is dead. */
   private void renew() {
     HikariPoolMXBean bean = pool.getHikariPoolMXBean();
     if (bean != null) {

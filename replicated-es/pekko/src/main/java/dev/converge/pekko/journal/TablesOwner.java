@@ -7,9 +7,8 @@ import java.sql.SQLException;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Who may write to {@link Tables} at a server, and how many transactions there were: one row, which
- * each of them locks first. A process that was the owner before is refused, as by the journal.
- * Thread-safe.
+ * The owner and commit count of {@link Tables} on a server: one row, which each transaction locks
+ * first. A process that was the owner before is refused, as by the journal. Thread-safe.
  */
 final class TablesOwner {
   static final String TABLE =
@@ -21,7 +20,7 @@ final class TablesOwner {
 
   private long owner;
 
-  /** Those that are known to be confirmed. */
+  /** The number of commits known to be confirmed. */
   private long commits;
 
   private boolean hasLost;
@@ -81,12 +80,12 @@ final class TablesOwner {
     }
   }
 
-  /** That transaction is confirmed. */
+  /** Records that a transaction is confirmed. */
   synchronized void committed(long number) {
     commits = Math.max(commits, number);
   }
 
-  /** Whether the database lacked commits that it had confirmed, since the last call. */
+  /** Returns whether the database lacked commits that it had confirmed, since the last call. */
   synchronized boolean takeLost() {
     boolean lost = hasLost;
     hasLost = false;

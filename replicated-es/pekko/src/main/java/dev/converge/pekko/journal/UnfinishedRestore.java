@@ -25,20 +25,20 @@ public final class UnfinishedRestore {
     return journal.putState(STATE, new byte[] {1});
   }
 
-  /** What takes the mark away, by name: to be stored with the last of the rows. */
+  /** Returns the named values that clear the mark, to be stored with the last rows. */
   public static Map<String, byte[]> end() {
     return Map.of(STATE, new byte[0]);
   }
 
-  /** Whether the journal has the mark. */
+  /** Returns whether the journal has the mark. */
   public static boolean isIn(ReplicaLog journal) {
     return journal.state(STATE).filter(mark -> mark.length > 0).isPresent();
   }
 
   /**
-   * Whether a backup may be put there: there is no journal and no store, or only what an earlier
-   * attempt has left. Looks without opening, as that would take the database over from a node that
-   * runs.
+   * Returns whether a backup may be put there: there is no journal and no store, or only what an
+   * earlier attempt has left. Looks without opening, as that would take the database over from a
+   * node that runs.
    *
    * @throws JournalException if the database cannot be read
    */

@@ -51,7 +51,7 @@ final class Admissions {
     this.isAlive = isAlive;
   }
 
-  /** Somebody wants to come in. */
+  /** Handles a request to join. */
   Answer asked(ReplicaId joiner, List<EpochChange> former) {
     if (!former.isEmpty()) {
       epochs.offer(new MembershipInput.Came(joiner, new MembershipMessage.Decided(former)));
@@ -137,7 +137,7 @@ final class Admissions {
         });
   }
 
-  /** A page of all that is here, for a replica that was let in. */
+  /** Returns a page of all that is here, for a replica that was let in. */
   CompletionStage<byte[]> export(ReplicaId joiner, byte[] question) {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     if (!epochs.set().contains(joiner)) {
@@ -158,7 +158,7 @@ final class Admissions {
   }
 
   /**
-   * Somebody brings what a present epoch is based on, from the database of a retired incarnation.
+   * Accepts rows of the current epoch's base, supplied from a retired incarnation's database.
    *
    * @return what is held afterwards
    */

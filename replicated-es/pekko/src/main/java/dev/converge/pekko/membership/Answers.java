@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What this node answers when others ask it. */
+/** The handlers for requests from other nodes. */
 final class Answers {
   private final MembershipContext shell;
   private final Peers peers;

@@ -15,7 +15,7 @@ final class BaseFetch {
   private final MembershipContext shell;
   private final Epochs epochs;
 
-  /** When each peer was asked last. */
+  /** The time of the last request to each peer. */
   private final Map<String, Long> asked = new HashMap<>();
 
   BaseFetch(MembershipContext shell, Epochs epochs) {

@@ -12,7 +12,10 @@ public final class BootId {
 
   private BootId() {}
 
-  /** The present boot's name, where the operating system gives it one (Linux does), else null. */
+  /**
+   * Returns the present boot's name, where the operating system gives it one (Linux does), else
+   * null.
+   */
   public static @Nullable String read() {
     try {
       String id = Files.readString(LINUX, StandardCharsets.US_ASCII).trim();

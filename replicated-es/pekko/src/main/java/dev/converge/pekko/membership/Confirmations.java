@@ -15,18 +15,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has what, as they said it themselves, and who waits for that. A call costs O(waiting ·
- * members).
+ * The positions that each replica has itself confirmed, and the callers waiting for them. A call
+ * costs O(waiting · members).
  */
 final class Confirmations {
   private static final Duration SWEEP = Duration.ofMillis(50);
 
-  /** What is known of the set while one waits. */
+  /** The view of the replica set that waits are checked against. */
   interface Known {
-    /** Whether a replica is a member; all are, while no set is formed. */
+    /** Returns whether a replica is a member; all are, while no set is formed. */
     boolean isMember(ReplicaId replica);
 
-    /** What a majority has, so that no retirement can cut it off. */
+    /** Returns the positions that a majority has, which no retirement can cut off. */
     VersionVector safe();
   }
 
@@ -45,17 +45,17 @@ final class Confirmations {
         () -> waits.forEach(wait -> wait.done().completeExceptionally(MembershipContext.over())));
   }
 
-  /** At a handshake: what it has now, which may be less than it had before a loss of power. */
+  /** Replaces a replica's positions at a handshake; they may have decreased after a power loss. */
   void met(ReplicaId replica, VersionVector vector) {
     held.put(replica, vector);
   }
 
-  /** A replica said what it has. */
+  /** Merges a replica's confirmation. */
   void told(ReplicaId from, VersionVector vector) {
     held.merge(from, vector, VersionVector::merge);
   }
 
-  /** What a replica last said; nothing if it never did. */
+  /** Returns a replica's last confirmed positions; empty if there are none. */
   VersionVector heldBy(ReplicaId replica) {
     return held.getOrDefault(replica, VersionVector.empty());
   }
@@ -81,7 +81,7 @@ final class Confirmations {
     return done;
   }
 
-  /** Something may have changed: completes what can be. */
+  /** Completes the waits that are now satisfied. */
   void settle() {
     waits.removeIf(this::settles);
   }

@@ -8,9 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether the end of what was acknowledged may be missing in the database: in a file, when the
- * machine was started anew while a process wrote, and writes are not flushed; at a server, when it
- * is on another timeline than the process before had written to.
+ * A check for whether the database may lack its last acknowledged commits: a file, if writes are
+ * unflushed and the machine rebooted while a process wrote; a server, if its timeline differs from
+ * the one that the previous process wrote to.
  */
 final class DiskCheck {
   private static final String STATE = "boot";
@@ -20,7 +20,7 @@ final class DiskCheck {
   /** Begins the names of timelines; those of boots do not begin with it. */
   private static final String SERVER = "server ";
 
-  /** What was found. */
+  /** The result of the check. */
   enum Finding {
     /** All is there. */
     SURE,
@@ -40,7 +40,7 @@ final class DiskCheck {
     this.shell = shell;
   }
 
-  /** At a start; may block. */
+  /** Runs the check at start-up; may block. */
   Finding check() {
     Last last = shell.log.state(STATE).map(DiskCheck::decode).orElse(new Last(null, true));
     Finding finding = find(last);
@@ -67,7 +67,7 @@ final class DiskCheck {
     return timeline == null ? shell.settings.bootId() : SERVER + timeline;
   }
 
-  /** All is there, and more is written from now on. Cheap if that is known. */
+  /** Records that the database is complete and writing has begun. Cheap if already recorded. */
   void writes() {
     isSure = true;
     String now = now();
@@ -83,12 +83,12 @@ final class DiskCheck {
     }
   }
 
-  /** The database has gone back: the next start has to find that, whatever server it is at. */
+  /** Records that the database lost commits, so that the next start detects it on any server. */
   CompletionStage<Void> wentBack() {
     return shell.log.putState(STATE, encode(SERVER, false));
   }
 
-  /** Nothing more is written. */
+  /** Records a clean shutdown. */
   CompletionStage<Void> closing() {
     return isSure
         ? shell.log.putState(STATE, encode(now(), true))

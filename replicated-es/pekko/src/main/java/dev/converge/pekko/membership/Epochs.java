@@ -33,7 +33,7 @@ final class Epochs {
   private static final int MAX_WAITING = 10_000;
   private static final Logger LOG = LoggerFactory.getLogger(Epochs.class);
 
-  /** Who hears what the machine decided. */
+  /** A listener for the state machine's decisions. */
   interface Listener {
     void fenced(Collection<ReplicaId> replicas);
 
@@ -49,7 +49,7 @@ final class Epochs {
 
     void diverged(ReplicaId peer, EpochChange here, EpochChange there);
 
-    /** Whether this replica may take part in decisions. */
+    /** Returns whether this replica may take part in decisions. */
     boolean takesPart();
   }
 
@@ -64,7 +64,7 @@ final class Epochs {
   private boolean busy;
   private boolean retired;
 
-  /** With the state that is stored. */
+  /** Starts from the stored state. */
   Epochs(MembershipContext shell, Membership.Durable stored, Listener listener) {
     this.shell = shell;
     this.listener = listener;
@@ -170,7 +170,7 @@ final class Epochs {
     }
   }
 
-  /** Whether they differ in nothing but what the journal knows. */
+  /** Returns whether they differ in nothing but what the journal knows. */
   private static boolean isStored(Membership.Durable a, Membership.Durable b) {
     return a.promised().equals(b.promised())
         && Objects.equals(a.vote(), b.vote())
@@ -223,7 +223,9 @@ final class Epochs {
     }
   }
 
-  /** Whoever is behind is told what was decided; whoever is ahead is asked. */
+  /**
+   * Sends the decided changes to a peer that is behind, or requests them from one that is ahead.
+   */
   void meet(ReplicaId from, long there) {
     long here = set().epoch();
     if (there >= 0 && there < here) {
@@ -241,7 +243,7 @@ final class Epochs {
     return !closing.contains(peer) && !membership.fenced().contains(peer);
   }
 
-  /** What belongs to the present epoch. */
+  /** Returns the log positions that belong to the current epoch. */
   VersionVector base() {
     List<EpochChange> changes = membership.durable().changes();
     return changes.isEmpty() ? VersionVector.empty() : changes.get(changes.size() - 1).base();

@@ -42,12 +42,12 @@ final class Floors {
     this.stable = stable;
   }
 
-  /** What own events count as seen. Thread-safe. */
+  /** Returns the positions that local events count as seen. Thread-safe. */
   VersionVector own() {
     return own;
   }
 
-  /** An event is stored; floors alone are no reason for a floor. */
+  /** Records a stored event; floor rows alone do not trigger a new floor. */
   void stored(ReplicaId origin, long lsn) {
     events = events.with(origin, lsn);
   }
@@ -62,7 +62,7 @@ final class Floors {
     return false;
   }
 
-  /** To be called once in an interval, while writes are accepted. */
+  /** Advances the floor; call it once per interval while writes are accepted. */
   void tick() {
     long now = shell.nanos();
     samples.add(new Sample(now, stable.get()));

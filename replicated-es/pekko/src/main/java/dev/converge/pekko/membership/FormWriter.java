@@ -32,7 +32,7 @@ final class FormWriter {
     void run() throws IOException;
   }
 
-  /** The bytes of what {@code body} writes. */
+  /** Returns the bytes of what {@code body} writes. */
   static byte[] write(int form, Consumer<FormWriter> body) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(128);
     try (CBORGenerator g = FACTORY.createGenerator(out)) {
@@ -79,7 +79,7 @@ final class FormWriter {
     return text(replica.name()).number(replica.incarnation());
   }
 
-  /** A value that may be missing. */
+  /** Writes an optional value. */
   <T> FormWriter maybe(@Nullable T value, BiConsumer<FormWriter, T> form) {
     flag(value != null);
     if (value != null) {

@@ -13,8 +13,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the first set of replicas comes about. An immutable state and its step function; what is in
- * {@link Durable} is stored before the effects of a step are carried out.
+ * The protocol that forms the first replica set. An immutable state and its step function; what is
+ * in {@link Durable} is stored before the effects of a step are carried out.
  *
  * <p>Incarnations are made with the databases, so who is in the first set is not known from the
  * configuration. One node, the <em>founder</em>, the smallest name in the configuration, makes the
@@ -51,7 +51,7 @@ record Formation(
     NavigableSet<ReplicaId> pledges) {
 
   /**
-   * What has to survive a crash.
+   * The state that must survive a crash.
    *
    * @param pledged the founder that this node follows
    * @param formed the first set; from then on {@code Membership} keeps it
@@ -78,10 +78,10 @@ record Formation(
     }
   }
 
-  /** Who answers to a configured name. */
+  /** The replica that answers to a configured name. */
   record Peer(ReplicaId id, Greeting greeting) {}
 
-  /** What it reacts to. */
+  /** An input to the state machine. */
   sealed interface Input {
     /** The process starts. */
     record Started() implements Input {}
@@ -99,12 +99,12 @@ record Formation(
     record Tick() implements Input {}
   }
 
-  /** What it asks of its shell. */
+  /** An effect for the shell to carry out. */
   sealed interface Effect {
     /** Send it; it may be lost. */
     record Say(String peer, Message message) implements Effect {}
 
-    /** This is the first set. */
+    /** The decision on the first set. */
     record Form(ReplicaSet first) implements Effect {}
 
     /** Others have formed a set without this incarnation: join it. */
@@ -200,7 +200,7 @@ record Formation(
     return new Formation(self, configured, durable, peers, more).found();
   }
 
-  /** What a founder does with what it knows. */
+  /** Takes the founder's next step, if this node is the founder and nothing is missing. */
   private Step<Formation, Effect> found() {
     if (!isFounder() || waitsFor() != null) {
       return stay(this);
@@ -225,7 +225,7 @@ record Formation(
         : new Step<>(with(new Durable(self, null, false)), asks);
   }
 
-  /** Why no set is formed yet, for people; null if nothing stands in the way. */
+  /** Explains why no set is formed yet; null if nothing prevents it. */
   @Nullable String waitsFor() {
     for (String name : configured) {
       Peer peer = peers.get(name);
@@ -253,7 +253,7 @@ record Formation(
         : "this node follows " + pledged + ", which is no longer configured";
   }
 
-  /** Whether every configured peer has said that it belongs to no set. */
+  /** Returns whether every configured peer has said that it belongs to no set. */
   boolean isKnownToBeFirst() {
     return configured.stream()
         .allMatch(name -> name.equals(self.name()) || peers.containsKey(name));

@@ -21,15 +21,15 @@ final class FormationDriver {
   private static final int MAX_WAITING = 1_000;
   private static final Logger LOG = LoggerFactory.getLogger(FormationDriver.class);
 
-  /** Who hears what becomes of it. */
+  /** A listener for the outcome of formation. */
   interface Listener {
-    /** This node belongs to a set; it is stored. */
+    /** Signals that this node's membership in a set is stored. */
     void formed(Membership.Durable durable);
 
     /** Others have formed a set: this node has to join it. */
     void joins();
 
-    /** Whether writes are accepted may have changed. */
+    /** Signals a possible change in whether writes are accepted. */
     void changed();
   }
 
@@ -128,7 +128,7 @@ final class FormationDriver {
     take(new Formation.Input.Heard(peer, greeting));
   }
 
-  /** Null if writes are accepted, else why not. */
+  /** Returns the reason why writes are refused; null if they are accepted. */
   @Nullable String refusesWrites() {
     boolean isEmpty = shell.log.held().get(shell.self()) == 0;
     return isEmpty && !graceIsOver && !formation.isKnownToBeFirst()
@@ -139,7 +139,7 @@ final class FormationDriver {
         : null;
   }
 
-  /** What the first set waits for, for people. */
+  /** Describes what formation is waiting for. */
   String status() {
     String waitsFor = formation.waitsFor();
     return waitsFor != null

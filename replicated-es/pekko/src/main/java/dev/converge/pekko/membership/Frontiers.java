@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is final, stable, and below all floors. Made anew at a start, from what is stored; then told
- * what happens. Single-threaded.
+ * The final, stable and floor frontiers. Rebuilt from storage at start-up and then updated
+ * incrementally. Single-threaded.
  */
 final class Frontiers {
   private static final Logger LOG = LoggerFactory.getLogger(Frontiers.class);
@@ -28,7 +28,7 @@ final class Frontiers {
   private final StableFrontier floors = new StableFrontier();
   private final Map<ReplicaId, Long> cutOffs = new HashMap<>();
 
-  /** As it stands with what is stored here. */
+  /** Restores the frontiers from the stored state. */
   Frontiers(Membership membership, Marks marks, VersionVector held, Promise own) {
     Membership.Durable durable = membership.durable();
     this.members = new MemberFrontiers(durable.self(), durable.first());

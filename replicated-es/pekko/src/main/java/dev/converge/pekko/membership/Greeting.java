@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a node says of itself when it meets another.
+ * A node's description of itself in a handshake.
  *
  * @param state whether it belongs to a set of replicas
  * @param first the members of epoch 0 of that set, which is the set's name; empty without one
@@ -23,7 +23,7 @@ record Greeting(
     Map<String, String> addresses) {
   private static final int FORM = 1;
 
-  /** Whether a node belongs to a set of replicas. */
+  /** A node's membership status. */
   enum State {
     UNFORMED(1),
     JOINING(2),

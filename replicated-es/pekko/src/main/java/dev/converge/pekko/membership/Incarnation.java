@@ -238,7 +238,9 @@ final class Incarnation {
     publish();
   }
 
-  /** Nothing is acknowledged from now on; first it is stored that this is the end. */
+  /**
+   * Ends this incarnation: stops acknowledging writes, and stores that fact before anything else.
+   */
   void over(long after) {
     over = true;
     refusal = MembershipContext.over().getMessage();
@@ -255,8 +257,8 @@ final class Incarnation {
   }
 
   /**
-   * The database lacks what it had confirmed. All that the entities have in memory may rest on
-   * that, so the node starts again; that start asks the others what they have of this replica.
+   * Restarts the node after the database lost confirmed commits, on which entities in memory may
+   * depend. The next start asks the peers what they have of this replica.
    */
   void wentBack() {
     if (over) {
@@ -319,7 +321,7 @@ final class Incarnation {
         : unformed != null ? Greeting.State.UNFORMED : Greeting.State.JOINING;
   }
 
-  /** Who belongs to the set that this replica is in; nobody if there is none. */
+  /** Returns the members of this replica's set; empty if there is none. */
   private Collection<ReplicaId> members() {
     return member == null ? List.of() : member.set().members();
   }
@@ -376,7 +378,7 @@ final class Incarnation {
     return now != null && now.isGivenUp(rows);
   }
 
-  /** The newest at any moment: who mints an event relies on that. */
+  /** Returns the floor, always up to date, as minting an event requires. */
   VersionVector ownFloor() {
     Member now = member;
     return now == null ? VersionVector.empty() : now.ownFloor();
@@ -400,7 +402,7 @@ final class Incarnation {
     return confirmations;
   }
 
-  /** How far an upgrade is, for people. */
+  /** Returns the progress of an upgrade, for operators. */
   ReplicasStatus.Forms forms() {
     return level.status(members());
   }
@@ -413,7 +415,7 @@ final class Incarnation {
     return disk;
   }
 
-  /** What people should know of how this replica comes to belong to a set. */
+  /** Returns notes for operators on the progress of forming or joining a set. */
   List<String> notes() {
     List<String> notes = new ArrayList<>();
     if (unformed != null) {

@@ -10,7 +10,7 @@ import dev.converge.pekko.wire.WireException;
 import java.util.List;
 import java.util.Map;
 
-/** What a replica that joins and those that let it in say to each other. */
+/** The messages between a joining replica and the members that admit it. */
 final class JoinForms {
   static final String JOIN = "join";
   static final String EXPORT = "export";
@@ -44,7 +44,7 @@ final class JoinForms {
     }
   }
 
-  /** What it is answered. */
+  /** The reply to a join request. */
   sealed interface Answer {
     /**
      * "Not yet".

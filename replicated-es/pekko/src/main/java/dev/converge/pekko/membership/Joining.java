@@ -20,20 +20,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How this replica, new to a set that others have formed, comes in: asks one peer after the other,
- * until one has its join record and gives it all that it holds.
+ * The procedure for joining an existing set: asks one peer after another until one has this
+ * replica's join record and exports all its data.
  */
 final class Joining {
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final int MAX_ROWS = 1_000;
   private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
 
-  /** Who hears how it ends. */
+  /** A listener for the outcome of the join. */
   interface Listener {
-    /** All is stored: from now on this replica is a member. */
+    /** Signals that the import is stored and this replica is a member. */
     void joined(JoinRecord record, Membership.Durable membership, Marks marks);
 
-    /** Nobody will ever let this incarnation in. */
+    /** Signals that this incarnation can never be admitted. */
     void tooLate();
   }
 
@@ -63,7 +63,7 @@ final class Joining {
     ask();
   }
 
-  /** How far it is, for people. */
+  /** Describes the progress of the join. */
   String status() {
     return status;
   }

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * @param said what replicas said that they write and read; of one name only the last
  */
 record Level(int number, Map<ReplicaId, Forms> said) {
-  /** Nobody was heard. */
+  /** The level before any peer was heard. */
   static final Level FIRST = new Level(Forms.FIRST.written(), Map.of());
 
   private static final int FORM = 1;
@@ -25,7 +25,7 @@ record Level(int number, Map<ReplicaId, Forms> said) {
     said = Collections.unmodifiableMap(new TreeMap<>(said));
   }
 
-  /** A replica said what it writes and reads. */
+  /** Records the forms that a replica writes and reads. */
   Level heard(ReplicaId from, Forms forms) {
     if (forms.equals(said.get(from))) {
       return this;
@@ -37,8 +37,8 @@ record Level(int number, Map<ReplicaId, Forms> said) {
   }
 
   /**
-   * What this replica says. If the level is held back, it owns up only to the form that is written
-   * already, here or elsewhere, so that the others wait, too.
+   * Returns the forms that this replica advertises. If the level is held back, it claims to read
+   * only the form already written here or elsewhere, so that the others wait too.
    *
    * @param newest the highest form that it reads
    */
@@ -51,7 +51,7 @@ record Level(int number, Map<ReplicaId, Forms> said) {
   }
 
   /**
-   * What follows for a set.
+   * Returns the level that results for a set of members.
    *
    * @param members of which this replica is one; nobody if no set is formed
    * @param own what this replica says

@@ -20,7 +20,7 @@ final class LevelKeeper {
 
   private final MembershipContext shell;
 
-  /** With all that was heard, also of replicas that are no members. */
+  /** The level with all reports heard, including those of non-members. */
   private Level known = Level.FIRST;
 
   private Level stored = Level.FIRST;
@@ -42,12 +42,12 @@ final class LevelKeeper {
     own = next.own(shell.settings.holdsLevel(), Forms.NEWEST);
   }
 
-  /** What this replica writes and reads. Thread-safe. */
+  /** Returns the forms that this replica writes and reads. Thread-safe. */
   Forms own() {
     return own;
   }
 
-  /** A replica said what it writes and reads. */
+  /** Records the forms that a replica writes and reads. */
   void heard(ReplicaId from, Forms forms) {
     Level next = known.heard(from, forms);
     if (!next.equals(known)) {
@@ -55,7 +55,7 @@ final class LevelKeeper {
     }
   }
 
-  /** To be called once in a while, with the members of the set. */
+  /** Recomputes the level for the members and stores any change; called periodically. */
   void tick(Collection<ReplicaId> members) {
     Level next = known.among(members, shell.self(), own);
     if (stores || next.equals(stored)) {
@@ -81,7 +81,7 @@ final class LevelKeeper {
         });
   }
 
-  /** What people should know: who is refused. */
+  /** Returns notes for operators on refused replicas. */
   List<String> notes() {
     List<String> notes = new ArrayList<>();
     known
@@ -101,7 +101,7 @@ final class LevelKeeper {
     return notes;
   }
 
-  /** For people. */
+  /** Returns the progress of an upgrade, for operators. */
   ReplicasStatus.Forms status(Collection<ReplicaId> members) {
     Map<ReplicaId, Integer> read = new TreeMap<>();
     for (ReplicaId member : members) {

@@ -24,11 +24,11 @@ final class Lifetime {
   private static final Duration AFTER_ERROR = Duration.ofMillis(500);
   private static final Logger LOG = LoggerFactory.getLogger(Lifetime.class);
 
-  /** Who hears whether writes are accepted. */
+  /** A listener for whether writes are accepted. */
   interface Listener {
     void acceptsWrites(boolean accepts);
 
-    /** This incarnation is over. */
+    /** Signals the end of this incarnation. */
     void over(long after);
   }
 
@@ -87,14 +87,14 @@ final class Lifetime {
     next();
   }
 
-  /** More is committed. */
+  /** Handles newly committed rows. */
   void stored() {
     if (life.phase() == ReplicaLife.Phase.FETCHING) {
       step(new LifeInput.Stored(shell.log.held()));
     }
   }
 
-  /** The row comes after others that are not here. */
+  /** Records that a row depends on rows that are missing here. */
   void waits(LogRow row) {
     if (life.phase() == ReplicaLife.Phase.FETCHING
         && !row.origin().equals(life.self())
@@ -103,7 +103,7 @@ final class Lifetime {
     }
   }
 
-  /** These have left: they need not be asked any more, and their logs end. */
+  /** Stops waiting for retired replicas and records where their logs end. */
   void gone(EpochChange change) {
     change.retired().forEach(gone -> losses.closed(gone, change.cutOff(gone)));
     TreeSet<ReplicaId> awaited = new TreeSet<>(life.awaited());
@@ -112,7 +112,7 @@ final class Lifetime {
     }
   }
 
-  /** As one that fetches: it goes on to what it has to wait for, if there is anything. */
+  /** Re-enters the fetching phase, and advances to whatever is still awaited. */
   private void await(NavigableSet<ReplicaId> awaited) {
     life =
         new ReplicaLife(
@@ -170,17 +170,17 @@ final class Lifetime {
     return life.isActive();
   }
 
-  /** Whether an own row that was lost here may be stored again. */
+  /** Returns whether an own row that was lost here may be stored again. */
   boolean mayStoreOwn(long lsn) {
     return life.phase() == ReplicaLife.Phase.FETCHING && lsn <= life.wanted().get(life.self());
   }
 
-  /** Who has not said yet what it has of what may be missing here. */
+  /** Returns the replicas that have not yet reported on the rows possibly missing here. */
   Collection<ReplicaId> awaited() {
     return life.awaited();
   }
 
-  /** What is waited for, for people; empty if nothing is. */
+  /** Describes what the replica is waiting for; empty if nothing. */
   String waitsFor() {
     return switch (life.phase()) {
       case CHECKING ->

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the link asks of an incarnation and tells it, handed to whatever part of it there is at the
- * time. On the loop.
+ * An adapter that routes the link's calls to whichever part of the incarnation currently exists.
+ * Runs on the loop.
  */
 record LinkAdapter(MembershipContext shell, Incarnation incarnation) implements MembershipSide {
   private static final Logger LOG = LoggerFactory.getLogger(LinkAdapter.class);

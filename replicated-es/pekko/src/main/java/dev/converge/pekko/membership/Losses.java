@@ -6,17 +6,17 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * How far of each log a loss of power can have taken rows from here. Of a closed log nothing more
- * was stored, and so nothing confirmed, than there was when that was flushed; and no row that comes
- * after one that was never here. Without this bound a replica would wait for rows that it may not
- * store, while nobody can open the log without it. Mutable, single-threaded.
+ * An upper bound, for each log, on the rows that a power loss can have removed here. Of a closed
+ * log nothing more was stored, and so nothing confirmed, than there was when that was flushed; and
+ * no row that comes after one that was never here. Without this bound a replica would wait for rows
+ * that it may not store, while nobody can open the log without it. Mutable, single-threaded.
  */
 final class Losses {
   /** {origin → LSN}: nothing behind it can have been here. */
   private final Map<ReplicaId, Long> ends = new HashMap<>();
 
   /**
-   * The log is closed.
+   * Records that a log is closed at {@code end}.
    *
    * @param end the last row of it that can have been here
    */
@@ -25,7 +25,7 @@ final class Losses {
   }
 
   /**
-   * A row can be stored as soon as those are here that it comes after.
+   * Records that a row cannot be stored until its dependencies arrive.
    *
    * @return whether that shows that it cannot have been here; then nothing of its log behind it
    */
@@ -44,7 +44,7 @@ final class Losses {
     return end == null || lsn <= end;
   }
 
-  /** What of that can have been here. O(origins). */
+  /** Returns the part of {@code rows} that can have been stored here. O(origins). */
   VersionVector among(VersionVector rows) {
     if (ends.isEmpty()) {
       return rows;

@@ -28,7 +28,10 @@ import org.slf4j.LoggerFactory;
  * no member has. After a crash half way it starts again: what is back already is found by its name.
  */
 final class LostEventRecovery {
-  /** In a former incarnation's database: that it is over, and behind which own row. */
+  /**
+   * The name of the value that marks an incarnation as ended, with the local row after which it
+   * ended.
+   */
   static final String OVER = "over";
 
   /** The former incarnation's rows behind the cut-off that the set of replicas knows. */

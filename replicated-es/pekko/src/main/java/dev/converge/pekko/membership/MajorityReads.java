@@ -122,7 +122,7 @@ final class MajorityReads {
       }
     }
 
-    /** Nobody answered in time: those who may still wait ask again. */
+    /** Ends a round that timed out, and asks again for the readers that can still wait. */
     void end() {
       if (!ended) {
         ended = true;
@@ -135,17 +135,17 @@ final class MajorityReads {
 
   private record Held(ReplicaId replica, VersionVector vector) {}
 
-  /** What this replica answers. */
+  /** Encodes this replica's answer. */
   static byte[] encode(ReplicaId self, VersionVector held) {
     return FormWriter.write(FORM, out -> out.replica(self).vector(held));
   }
 
-  /** Who says that it holds something, and so takes part in decisions. */
+  /** Returns the replica that answered, and therefore takes part in decisions. */
   static ReplicaId replicaOf(byte[] bytes) {
     return decode(bytes).replica();
   }
 
-  /** What it holds, {origin → LSN}. */
+  /** Returns the positions in an answer: {origin → LSN}. */
   static VersionVector vectorOf(byte[] bytes) {
     return decode(bytes).vector();
   }

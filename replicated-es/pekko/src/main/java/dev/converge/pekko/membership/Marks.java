@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What rows that are no events have said so far: who joined, and each replica's newest floor.
+ * A summary of the non-event rows so far: the joins and each replica's newest floor.
  * Single-threaded, mutable. Stored now and then, so that a start reads few rows.
  */
 final class Marks {
@@ -53,7 +53,7 @@ final class Marks {
     return null;
   }
 
-  /** The record that lets a replica in; null if it has not come. O(joins). */
+  /** Returns the record that lets a replica in; null if it has not come. O(joins). */
   @Nullable JoinRecord recordOf(ReplicaId joiner) {
     for (JoinRecord join : joins) {
       if (join.joiner().equals(joiner)) {
@@ -63,24 +63,24 @@ final class Marks {
     return null;
   }
 
-  /** In the order in which they came. */
+  /** Returns the join records in arrival order. */
   List<JoinRecord> joins() {
     return joins;
   }
 
-  /** {replica → what it counts as seen}. */
+  /** Returns each replica's floor. */
   Map<ReplicaId, VersionVector> floors() {
     return floors;
   }
 
-  /** What a replica counts as seen in all that it writes from now on. */
+  /** Returns the positions that all future events of a replica count as seen. */
   VersionVector floorOf(ReplicaId replica) {
     VersionVector floor = floors.getOrDefault(replica, VersionVector.empty());
     JoinRecord join = recordOf(replica);
     return join == null ? floor : floor.merge(join.holds());
   }
 
-  /** The place in this node's journal up to which rows are in here. */
+  /** Returns the place in this node's journal up to which rows are in here. */
   long position() {
     return position;
   }

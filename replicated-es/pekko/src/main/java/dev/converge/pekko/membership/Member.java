@@ -31,15 +31,15 @@ import org.slf4j.LoggerFactory;
 final class Member implements Epochs.Listener, Lifetime.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(Member.class);
 
-  /** Who hears what others need to know. */
+  /** A listener for changes that concern other components. */
   interface Listener {
-    /** The set, the frontier, or whether writes are accepted may have changed. */
+    /** Signals that the set, the frontier, or whether writes are accepted may have changed. */
     void changed();
 
-    /** Somebody may be waiting for what is held, or safe. */
+    /** Rechecks the waits for held or safe positions. */
     void settle();
 
-    /** This incarnation is over. */
+    /** Signals the end of this incarnation. */
     void over(long after);
   }
 
@@ -146,7 +146,7 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     shell.later(shell.settings.floorInterval(), this::raiseFloor);
   }
 
-  /** Once in a while. */
+  /** Runs the periodic work. */
   void tick() {
     if (accepts) {
       proposals.tick();
@@ -165,9 +165,9 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
   }
 
   /**
-   * Whether this replica waits for somebody who can never answer, while the others can decide
-   * without it. Without that, two failures at once (this disk may lack its end, that one is lost)
-   * would wait for each other.
+   * Returns whether this replica waits for somebody who can never answer, while the others can
+   * decide without it. Without that, two failures at once (this disk may lack its end, that one is
+   * lost) would wait for each other.
    */
   private boolean isStuck() {
     TreeSet<ReplicaId> gone = new TreeSet<>(lifetime.awaited());
@@ -313,7 +313,7 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     }
   }
 
-  /** The handshake with a peer is through. */
+  /** Handles a completed handshake with a peer. */
   void met(
       ReplicaId replica,
       long epoch,
@@ -421,7 +421,7 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     return floors.own();
   }
 
-  /** The time of the latest event that was stored since the start. */
+  /** Returns the time of the latest event that was stored since the start. */
   HybridTimestamp latest() {
     return latest;
   }
@@ -458,7 +458,7 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     return notes;
   }
 
-  /** Null if writes are accepted, else why not. */
+  /** Returns the reason why writes are refused; null if they are accepted. */
   @Nullable String refusesWrites() {
     String waits = lifetime.waitsFor();
     return accepts ? null : waits.isEmpty() ? "this replica starts" : waits;

@@ -16,8 +16,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * What all parts of this package share: the loop that they run on, and what is around them. All is
- * dropped once {@link #end} was called: the incarnation is over, or the node stops.
+ * The context shared within this package: the loop and the node's services. All tasks are dropped
+ * after {@link #end}, when the incarnation is over or the node stops.
  */
 final class MembershipContext {
   final ReplicaLog log;
@@ -73,7 +73,7 @@ final class MembershipContext {
     loop.execute(unlessOver(task));
   }
 
-  /** As {@link #run}; if all is over, the answer fails. */
+  /** Works like {@link #run}, but fails {@code answer} if the context has ended. */
   void runOrFail(CompletableFuture<?> answer, Runnable task) {
     loop.execute(
         () -> {
@@ -94,7 +94,7 @@ final class MembershipContext {
     loop.later(delay, unlessOver(task));
   }
 
-  /** After about that long, with chance in it, so that nodes do not act in step. */
+  /** Schedules a task with jitter, so that nodes do not act in step. */
   void laterAbout(Duration delay, Runnable task) {
     long nanos = delay.toNanos();
     later(Duration.ofNanos(nanos / 2 + (long) (random.nextDouble() * nanos)), task);

@@ -4,7 +4,6 @@ package dev.converge.pekko.membership;
 public final class MembershipException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** With what stands in the way. */
   public MembershipException(String message) {
     super(message);
   }

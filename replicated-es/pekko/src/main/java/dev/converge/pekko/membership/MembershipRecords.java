@@ -13,7 +13,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the rows of logs say to a member of the set, beside their being there. */
+/** The interpretation of log rows' contents for a member of the set. */
 final class MembershipRecords {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipRecords.class);
 
@@ -29,7 +29,7 @@ final class MembershipRecords {
     this.frontiers = frontiers;
   }
 
-  /** When an event was made; zero if its row is damaged. */
+  /** Returns an event's creation time; zero if its row is damaged. */
   static HybridTimestamp timeOf(LogRow row, LogEntry.Event event) {
     try {
       EventRecord known = event.known();
@@ -41,7 +41,7 @@ final class MembershipRecords {
     }
   }
 
-  /** A join or a floor. */
+  /** Handles a join or floor row. */
   void take(LogRow row) {
     try {
       JoinRecord join = marks.take(row);

@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/** What the shells of two nodes say to each other; any message may be lost, doubled or late. */
+/** A membership message between two nodes; it may be lost, duplicated or late. */
 sealed interface Message {
   int FORM = 1;
 
@@ -31,7 +31,7 @@ sealed interface Message {
   /** About the next epoch; to that incarnation alone. */
   record About(ReplicaId to, MembershipMessage message) implements Message {}
 
-  /** The bytes of {@code message}. */
+  /** Returns the bytes of {@code message}. */
   static byte[] encode(Message message) {
     return FormWriter.write(
         FORM,

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What becomes of a replica whose database may be an older copy of what it was, as after a failover
+ * The handling of a replica whose database may be an older copy of what it was, as after a failover
  * of its server to a standby that was behind. If a peer has more of its log than it has itself,
  * then commits are lost, its votes perhaps among them, and numbers that clients have seen. So it
  * goes on as a new incarnation, if the others can decide that without it. If they cannot (of two
@@ -44,7 +44,7 @@ final class OldCopy {
     this.over = over;
   }
 
-  /** A peer says what it has. */
+  /** Handles a peer's report of its positions. */
   void take(LifeInput.PeerHas has, ReplicaSet set, Quorum quorum) {
     boolean isOlder = has.lsn() > shell.log.held().get(shell.self());
     if (isDecided || (!asks && !isOlder)) {

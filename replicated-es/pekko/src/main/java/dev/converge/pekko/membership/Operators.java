@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What people see, and how they name replicas. */
+/** Status for operators, and resolution of the replica names that they give. */
 final class Operators {
   private final MembershipContext shell;
   private final Peers peers;
@@ -27,7 +27,7 @@ final class Operators {
   }
 
   /**
-   * The members that somebody names.
+   * Resolves names to members.
    *
    * @throws MembershipException if one of them is none
    */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Whom this node has met, how it stands with them, and where they are found. */
+/** The peers that this node has met, with their status and addresses. */
 final class Peers {
   private static final String STATE = "addresses";
   private static final int FORM = 1;
@@ -74,13 +74,13 @@ final class Peers {
     return new Greeting(state.get(), first.get(), configured, addresses);
   }
 
-  /** A peer said how it stands with it. */
+  /** Records a peer's greeting. */
   void heard(ReplicaId peer, Greeting greeting) {
     met.put(peer.name(), new Formation.Peer(peer, greeting));
     learn(peer.name(), greeting.addresses());
   }
 
-  /** Where replicas are found, as one of them says; of itself it knows best. */
+  /** Learns addresses from a peer, which is the authority on its own. */
   void learn(String from, Map<String, String> more) {
     boolean changed = false;
     for (Map.Entry<String, String> e : more.entrySet()) {
@@ -123,12 +123,12 @@ final class Peers {
             LOG.warn("addresses cannot be stored: {}; they are learned again", error.toString()));
   }
 
-  /** Who last answered to a name, and how it stood with it then. */
+  /** Returns the replica that last answered to a name, with its greeting. */
   Formation.@Nullable Peer met(String name) {
     return met.get(name);
   }
 
-  /** Whether that very incarnation belongs to the same set of replicas as this one. */
+  /** Returns whether this exact incarnation belongs to the same set of replicas as this one. */
   boolean isOfSameSet(ReplicaId peer) {
     Formation.Peer known = met.get(peer.name());
     return known != null
@@ -137,7 +137,7 @@ final class Peers {
         && known.greeting().first().equals(first.get());
   }
 
-  /** Whether that very incarnation lives. */
+  /** Returns whether this exact incarnation lives. */
   boolean isAlive(ReplicaId replica) {
     return shell.link.isReachable(replica.name())
         && shell.link.replicaOf(replica.name()).filter(replica::equals).isPresent();
@@ -159,7 +159,7 @@ final class Peers {
     shell.link.send(peer, Message.encode(message));
   }
 
-  /** Null, with a line in the log, if it cannot be read. */
+  /** Decodes a greeting; logs a warning and returns null if it is unreadable. */
   static @Nullable Greeting decode(String peer, byte[] greeting) {
     try {
       return Greeting.decode(greeting);

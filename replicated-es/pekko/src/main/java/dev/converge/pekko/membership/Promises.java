@@ -28,13 +28,15 @@ final class Promises {
     this.promised = promised;
   }
 
-  /** Whether promises are made: this replica belongs to a set, and accepts writes. */
+  /**
+   * Enables or disables promises, which are made while this replica is a member and accepts writes.
+   */
   void setActive(boolean yes) {
     active = yes;
     plan(shell.settings.promiseInterval());
   }
 
-  /** An event of that time is stored here. */
+  /** Schedules a promise after an event with this time was stored. */
   void stored(HybridTimestamp time) {
     if (time.compareTo(latest) > 0) {
       latest = time;

@@ -20,12 +20,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What operators and joiners want of the set, until they have it: proposes one change after the
- * other, makes room for the proposals of others, and takes back what came to nothing, so that no
- * log stays closed.
+ * The pending membership requests of operators and joiners. Proposes one change at a time, yields
+ * to other proposers, and withdraws failed proposals so that no log stays closed.
  */
 final class Proposals {
-  /** What somebody wants. */
+  /** A pending request. */
   private final class Wish {
     private final Set<ReplicaId> retired;
     private final @Nullable ReplicaId joiner;
@@ -91,7 +90,7 @@ final class Proposals {
                 }));
   }
 
-  /** An operator wants replicas to leave. */
+  /** Requests the retirement of replicas on behalf of an operator. */
   CompletionStage<ReplicaSet> retire(Set<ReplicaId> replicas, boolean force, Duration limit) {
     CompletableFuture<ReplicaSet> done = new CompletableFuture<>();
     wishes.add(0, new Wish(replicas, null, force, done, limit));
@@ -99,7 +98,7 @@ final class Proposals {
     return done;
   }
 
-  /** A new incarnation wants to be let in; asks again from time to time. */
+  /** Registers or renews a new incarnation's join request, which it repeats periodically. */
   void join(ReplicaId joiner) {
     Duration limit = shell.settings.patience().multipliedBy(2);
     for (Wish wish : wishes) {
@@ -143,13 +142,13 @@ final class Proposals {
     return stranded;
   }
 
-  /** Somebody else proposes: two that overtake each other for ever would decide nothing. */
+  /** Backs off for another proposer, since two that keep overtaking each other decide nothing. */
   void makeRoom() {
     long step = shell.settings.retryInterval().toNanos() * 4;
     quietUntil = shell.nanos() + step + (long) (shell.random.nextDouble() * step);
   }
 
-  /** An epoch began. */
+  /** Completes the requests that a new epoch fulfils. */
   void began() {
     lingers = false;
     for (Wish wish : List.copyOf(wishes)) {
@@ -183,7 +182,7 @@ final class Proposals {
     makeRoom();
   }
 
-  /** To be called once in a while. */
+  /** Expires requests and advances proposals; called periodically. */
   void tick() {
     expire();
     long now = shell.nanos();
@@ -213,7 +212,7 @@ final class Proposals {
     epochs.offer(new MembershipInput.Propose(change));
   }
 
-  /** Whether logs stay closed, or votes open, though nobody seems to propose anything. */
+  /** Returns whether logs stay closed, or votes open, though nobody seems to propose anything. */
   private boolean lingers(boolean coordinating) {
     Membership.Durable durable = epochs.membership().durable();
     if (!coordinating && durable.fenced().isEmpty() && durable.vote() == null) {
@@ -242,7 +241,7 @@ final class Proposals {
     }
   }
 
-  /** What is open, for people. */
+  /** Describes the pending requests. */
   List<String> open() {
     List<String> open = new ArrayList<>();
     for (Wish wish : wishes) {
@@ -260,7 +259,7 @@ final class Proposals {
     return replicas.isEmpty() ? "nobody" : replicas.toString();
   }
 
-  /** Why the last proposal was not possible; empty if none was refused. */
+  /** Returns the reason why the last proposal was refused; empty if none was. */
   String lastRefusal() {
     return lastRefusal;
   }

@@ -17,7 +17,7 @@ final class RelayedPromises {
   private final Map<ReplicaId, Promise> oldest = new HashMap<>();
   private final Map<ReplicaId, Promise> newest = new HashMap<>();
 
-  /** A promise was heard of, from anybody. */
+  /** Records a promise, whichever peer relayed it. */
   void heard(ReplicaId replica, Promise promise, VersionVector held) {
     Promise known = vouched.get(replica);
     if (known != null && promise.time().compareTo(known.time()) <= 0) {
@@ -31,7 +31,7 @@ final class RelayedPromises {
     }
   }
 
-  /** More is held. */
+  /** Accepts the promises whose logs are now held. */
   void stored(VersionVector held) {
     for (ReplicaId replica : oldest.keySet().toArray(new ReplicaId[0])) {
       Promise first = oldest.get(replica);
@@ -48,12 +48,15 @@ final class RelayedPromises {
     }
   }
 
-  /** {replica → its newest promise whose log is held}. */
+  /** Returns each replica's newest promise whose log is held. */
   Map<ReplicaId, Promise> promises() {
     return vouched;
   }
 
-  /** The newest heard of, held or not: the newest reading of that replica's clock. */
+  /**
+   * Returns each replica's newest promise, whether or not its log is held: its latest known clock
+   * reading.
+   */
   Map<ReplicaId, Promise> newest() {
     Map<ReplicaId, Promise> all = new TreeMap<>(vouched);
     newest.forEach(

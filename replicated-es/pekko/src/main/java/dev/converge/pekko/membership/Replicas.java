@@ -39,7 +39,7 @@ public final class Replicas implements ReplicaState {
   private final MajorityReads reads;
 
   /**
-   * A node's part in its set of replicas; {@link #start} begins.
+   * Creates a node's part in its set of replicas; {@link #start} begins.
    *
    * @param loop runs all of it
    * @param blocking for what blocks on the database, a few tasks at a time
@@ -96,7 +96,7 @@ public final class Replicas implements ReplicaState {
         });
   }
 
-  /** What the link between nodes is to be given. */
+  /** Returns the interface to pass to the peer link. */
   public MembershipSide side() {
     return new LinkAdapter(shell, incarnation);
   }
@@ -248,7 +248,7 @@ public final class Replicas implements ReplicaState {
   }
 
   /**
-   * The database lacks commits that it had confirmed. Nothing more is accepted, and {@link
+   * Handles a database that has lost confirmed commits. Nothing more is accepted, and {@link
    * ReplicasHost#comeBack} is called; the next start gets back what the others have, or goes on as
    * a new incarnation.
    */
@@ -257,15 +257,15 @@ public final class Replicas implements ReplicaState {
   }
 
   /**
-   * Whether the incarnation that this database belongs to is over: it is to be moved to the attic,
-   * and an empty one put in its place. Blocks on the database.
+   * Returns whether the incarnation that this database belongs to is over: it is to be moved to the
+   * attic, and an empty one put in its place. Blocks on the database.
    */
   public static boolean isOver(ReplicaLog log) {
     return log.state(LostEventRecovery.OVER).isPresent();
   }
 
   /**
-   * The same, for the database of a node that does not run: the next start begins with it.
+   * Marks the database of a stopped node as restored from an older copy, for its next start.
    *
    * @throws MembershipException if the set of replicas has no other member, so that there is nobody
    *     to be behind
@@ -303,7 +303,7 @@ public final class Replicas implements ReplicaState {
     shell.run(() -> incarnation.peers().forget(name));
   }
 
-  /** How it stands. */
+  /** Returns the current status of the set. */
   public CompletionStage<ReplicasStatus> status() {
     CompletableFuture<ReplicasStatus> answer = new CompletableFuture<>();
     shell.runOrFail(

@@ -9,24 +9,26 @@ import dev.converge.pekko.wire.EventRecord;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What the set of replicas needs of the node around it. Called on the thread of the loop; nothing
- * may block.
+ * The operations that membership needs from its node. Called on the thread of the loop; nothing may
+ * block.
  */
 public interface ReplicasHost {
   /**
-   * This incarnation is over, and {@link Replicas} does nothing more. Ends what runs on the
-   * database, moves it to the attic, makes an empty one with a new incarnation, and starts again
-   * with the moved one among the attics. After a crash on the way it is called again.
+   * Replaces an ended incarnation, for which {@link Replicas} does nothing more. Ends what runs on
+   * the database, moves it to the attic, makes an empty one with a new incarnation, and starts
+   * again with the moved one among the attics. After a crash on the way it is called again.
    */
   void comeBack();
 
-  /** All that is stored here was replaced by a member's: entities read it anew. */
+  /** Signals that an import replaced all stored data, so entities must reload. */
   void imported();
 
-  /** All that this former incarnation had to give is with the others; its attic may be deleted. */
+  /**
+   * Signals that the peers have all of a former incarnation's data, so its attic may be deleted.
+   */
   void atticDone(ReplicaId former);
 
-  /** The dots of an entity that are stored here. */
+  /** Returns the dots of an entity that are stored here. */
   CompletionStage<VersionVector> dots(String key);
 
   /**

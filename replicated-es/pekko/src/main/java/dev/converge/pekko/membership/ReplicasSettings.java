@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node takes part in its set of replicas. Immutable; make one from {@link #DEFAULT}.
+ * A node's membership settings. Immutable; make one from {@link #DEFAULT}.
  *
  * @param grace how long an empty database asks its peers whether it is expected, before it accepts
  *     writes on its own
@@ -35,7 +35,7 @@ public record ReplicasSettings(
     boolean flushed,
     @Nullable String address,
     boolean holdsLevel) {
-  /** That do not hold back an upgrade. */
+  /** Creates settings that do not hold back an upgrade. */
   public ReplicasSettings(
       Duration grace,
       Duration promiseInterval,
@@ -61,7 +61,7 @@ public record ReplicasSettings(
         false);
   }
 
-  /** For nodes on a local network; without a boot id and an address. */
+  /** The defaults for nodes on a local network; without a boot id and an address. */
   public static final ReplicasSettings DEFAULT =
       new ReplicasSettings(
           Duration.ofSeconds(3),
@@ -95,27 +95,27 @@ public record ReplicasSettings(
         holds);
   }
 
-  /** The same with another pause between promises. */
+  /** Returns a copy with another interval between promises. */
   public ReplicasSettings promisingEvery(Duration interval) {
     return with(interval, bootId, flushed, address, holdsLevel);
   }
 
-  /** The same, on a disk that has what was acknowledged also after a loss of power, or not. */
+  /** Returns a copy that states whether acknowledged writes survive a power loss. */
   public ReplicasSettings flushed(boolean isFlushed) {
     return with(promiseInterval, bootId, isFlushed, address, holdsLevel);
   }
 
-  /** The same, on this boot of the machine. */
+  /** Returns a copy with the machine's boot id. */
   public ReplicasSettings onBoot(@Nullable String id) {
     return with(promiseInterval, id, flushed, address, holdsLevel);
   }
 
-  /** The same, found at this address. */
+  /** Returns a copy with the address at which this node is reached. */
   public ReplicasSettings at(@Nullable String hostAndPort) {
     return with(promiseInterval, bootId, flushed, hostAndPort, holdsLevel);
   }
 
-  /** The same, holding back newer forms, or not. */
+  /** Returns a copy that does or does not hold back newer forms. */
   public ReplicasSettings holdingLevel(boolean holds) {
     return with(promiseInterval, bootId, flushed, address, holds);
   }

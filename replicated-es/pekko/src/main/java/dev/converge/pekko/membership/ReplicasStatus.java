@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How it stands with the set of replicas, as one node sees it at one moment.
+ * A snapshot of the replica set's status, as one node sees it.
  *
  * @param self this replica
  * @param epoch -1 while no set is formed
@@ -37,7 +37,6 @@ public record ReplicasStatus(
     List<String> open,
     List<String> notes,
     Forms forms) {
-  /** Copies the lists. */
   public ReplicasStatus {
     members = List.copyOf(members);
     heldBackBy = List.copyOf(heldBackBy);
@@ -46,7 +45,7 @@ public record ReplicasStatus(
     notes = List.copyOf(notes);
   }
 
-  /** In a set whose members are all of the first release. */
+  /** Creates the status of a set whose members all run the first release. */
   public ReplicasStatus(
       ReplicaId self,
       long epoch,
@@ -75,14 +74,13 @@ public record ReplicasStatus(
   }
 
   /**
-   * In which forms the members write what others read.
+   * The format versions that the members write and read.
    *
    * @param written the highest one that is written: all members read it
    * @param isHeld whether this node holds back a higher one
    * @param read the highest that each member says it reads, this one as it is
    */
   public record Forms(int written, boolean isHeld, Map<ReplicaId, Integer> read) {
-    /** Copies the map. */
     public Forms {
       read = Map.copyOf(read);
     }
@@ -99,7 +97,6 @@ public record ReplicasStatus(
    */
   public record Member(
       ReplicaId replica, boolean reachable, Map<ReplicaId, Long> lagRows, long promiseAgeMillis) {
-    /** Copies the map. */
     public Member {
       lagRows = Map.copyOf(lagRows);
     }

@@ -28,7 +28,7 @@ public final class RestoredSet {
   }
 
   /**
-   * What to store with the last of the rows, by name.
+   * Returns the named values to store with the last rows.
    *
    * @param self the node's new incarnation
    * @param held {origin → LSN}: what is taken in

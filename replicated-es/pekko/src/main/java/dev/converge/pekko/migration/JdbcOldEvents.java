@@ -33,7 +33,7 @@ public final class JdbcOldEvents implements OldEvents {
   /** Turns stored bytes into the old event. */
   public interface PayloadReader {
     /**
-     * The event of a row.
+     * Returns the event of a row.
      *
      * @param serializer the id of the serializer that wrote it
      * @param manifest what that serializer noted
@@ -66,7 +66,9 @@ public final class JdbcOldEvents implements OldEvents {
     this.table = '"' + table + '"';
   }
 
-  /** The serializers that an actor system is configured with, as the old application's was. */
+  /**
+   * Returns the serializers that an actor system is configured with, as the old application's was.
+   */
   public static PayloadReader serializersOf(ActorSystem system) {
     Serialization serialization = SerializationExtension.get(system);
     return (serializer, manifest, payload) ->

@@ -43,7 +43,7 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
   private final NodeClock clock;
   private @Nullable Entity present;
 
-  /** A target in that database. */
+  /** Creates a target in that database. */
   public JournalTarget(JournalDatabase database, EntityType<?, E, S> type, NodeClock clock) {
     this.database = database;
     this.type = type;
@@ -51,7 +51,7 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
     clock.observe(database.promise().time());
   }
 
-  /** What is stored of the entity that events are appended to. */
+  /** The stored state of the entity being appended to. */
   private final class Entity {
     private final String id;
     private final ReplicatedEntity<?, E, S> code;
@@ -61,7 +61,7 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
     private HybridTimestamp latest = HybridTimestamp.ZERO;
     private S state;
 
-    /** Something that no migration has written; null if there is nothing. */
+    /** A description of data that no migration wrote; null if there is none. */
     private @Nullable String foreign;
 
     Entity(String id) {

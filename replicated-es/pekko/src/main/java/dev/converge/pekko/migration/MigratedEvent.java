@@ -15,12 +15,12 @@ import java.nio.charset.StandardCharsets;
  * @param <E> the replicated entity's events
  */
 public record MigratedEvent<E>(OriginId request, long writtenMillis, E event) {
-  /** What the names of all migrated events begin with. */
+  /** The prefix of the names of all migrated events. */
   static final String NAMED = "migrated:";
 
   /**
-   * The time that the event gets: when the old one was written, if that is later than everything
-   * that it must be younger than, else the present.
+   * Returns the time that the event gets: when the old one was written, if that is later than
+   * everything that it must be younger than, else the present.
    *
    * <p>An old event's own time keeps the history readable, and puts it before what is written from
    * now on. But a replica that has promised to write nothing as old cannot give it any more; then
@@ -39,7 +39,7 @@ public record MigratedEvent<E>(OriginId request, long writtenMillis, E event) {
     return sameMoment && floor.next().compareTo(now) < 0 ? floor.next() : now;
   }
 
-  /** The name of an old event; long persistence ids are shortened by their hash. */
+  /** Returns the name of an old event; long persistence ids are shortened by their hash. */
   static OriginId nameOf(String persistenceId, long sequence) {
     String name = NAMED + persistenceId + ":" + sequence;
     return new OriginId(

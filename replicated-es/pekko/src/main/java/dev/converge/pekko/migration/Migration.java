@@ -34,25 +34,22 @@ public final class Migration<E> {
   private final Duration patience;
 
   /**
-   * What an old event becomes.
+   * A mapping from old events to new ones.
    *
    * @param <E> the replicated entity's events
    */
   public interface Mapping<E> {
     /**
-     * The entity that an old one becomes, e.g. {@code 17} for {@code Cart|17}; empty: it is left
-     * out.
+     * Maps an old persistence id to an entity id, such as {@code Cart|17} to {@code 17}; empty
+     * skips the entity. {@code 17} for {@code Cart|17}; empty: it is left out.
      */
     Optional<String> id(String persistenceId);
 
-    /**
-     * The event that an old one becomes; empty: it is left out. Must give the same whenever it is
-     * asked.
-     */
+    /** Converts an old event; empty skips it. Must be deterministic. */
     Optional<E> event(OldEvent old);
 
     /**
-     * For old entities named by a type and a bar, as Pekko's {@code PersistenceId} makes them.
+     * Extracts the id after the type and the bar, in the form of Pekko's {@code PersistenceId}.
      *
      * @param type what stands before the bar
      */
@@ -64,7 +61,7 @@ public final class Migration<E> {
   }
 
   /**
-   * How far it is.
+   * The progress of a migration.
    *
    * @param entities old entities looked at
    * @param read old events read
@@ -84,7 +81,7 @@ public final class Migration<E> {
   }
 
   /**
-   * A migration.
+   * Creates a migration.
    *
    * @param patience how long the target may take for a page
    */

@@ -4,19 +4,19 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 
 /**
- * What the events of an old application become, for {@code ./converge migrate}: found by {@link
+ * A converter of an old application's events, for {@code ./converge migrate}: found by {@link
  * ServiceLoader} on the class path, by the name of the entity type. Has a constructor without
  * arguments.
  *
  * @param <E> the events of the replicated entity
  */
 public interface MigrationAdapter<E> {
-  /** The name of the entity type that old entities become. */
+  /** Returns the name of the entity type that old entities become. */
   String type();
 
   /**
-   * The event that an old one becomes; empty: it is left out. Must give the same whenever it is
-   * asked: a migration that was interrupted begins again.
+   * Converts an old event; empty skips it. Must be deterministic, because an interrupted migration
+   * starts again.
    *
    * @param old its {@link OldEvent#event} is an {@link OldPayload}
    * @throws RuntimeException if it cannot be read; the migration stops there and says why
@@ -24,7 +24,7 @@ public interface MigrationAdapter<E> {
   Optional<E> event(OldEvent old);
 
   /**
-   * The id of the entity that an old one becomes; empty: it is left out.
+   * Maps an old persistence id to an entity id; empty skips the entity.
    *
    * @param prefix what the migrated persistence ids start with, such as {@code Cart|}
    */

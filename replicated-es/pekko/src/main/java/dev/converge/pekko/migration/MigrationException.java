@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 public final class MigrationException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** With what is wrong. */
   public MigrationException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }

@@ -1,17 +1,19 @@
 package dev.converge.pekko.migration;
 
 /**
- * Where a migration stands, kept so that it goes on after a stop. It may be lost: then everything
- * is read again, and counts once all the same.
+ * The saved position from which a stopped migration resumes. If it is lost, everything is read
+ * again and still counts once.
  */
 public interface MigrationProgress {
-  /** All entities up to this persistence id are done; empty at the beginning. */
+  /** Returns the persistence id up to which all entities are done; empty at the beginning. */
   String doneUpTo();
 
-  /** All entities up to {@code persistenceId} are done: remember that, or some of the times. */
+  /**
+   * Records that all entities up to {@code persistenceId} are done; not every call has to be saved.
+   */
   void done(String persistenceId);
 
-  /** Is told after each page of events, and may show it. By default nothing. */
+  /** Receives the progress after each page of events, for display. Does nothing by default. */
   default void report(Migration.Report soFar) {}
 
   /** Forgets everything. */

@@ -1,9 +1,8 @@
 package dev.converge.pekko.migration;
 
 /**
- * What an old journal has of an event, not read yet: for an adapter that knows the old form by
- * itself, without the old application's serializers. Immutable by agreement: nobody writes into the
- * array.
+ * An undecoded event from an old journal, for an adapter that reads the old format without the old
+ * application's serializers. The array must not be modified.
  *
  * @param serializer the id of the serializer that wrote it
  * @param manifest what that serializer noted

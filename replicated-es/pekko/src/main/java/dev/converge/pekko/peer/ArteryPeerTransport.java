@@ -33,7 +33,7 @@ public final class ArteryPeerTransport implements PeerTransport {
   private record Link(ActorSystem system, ActorRef actor, Map<String, ActorSelection> selections) {}
 
   /**
-   * A transport that is not attached yet.
+   * Creates a transport that is not attached yet.
    *
    * @param self this node's configured name
    * @param addresses peer name to {@code host:port}, where an actor system of the same name as the

@@ -3,9 +3,9 @@ package dev.converge.pekko.peer;
 import java.util.OptionalLong;
 
 /**
- * How far a peer's wall clock is off, from the times in its messages. What a message takes on its
- * way makes the peer look behind, so of the last {@value #SAMPLES} the one that looks most ahead
- * counts: the quickest (the idea of NTP's clock filter, RFC 5905). Single-threaded. Milliseconds.
+ * An estimate of a peer's clock skew from the times in its messages. Transit delay makes the peer
+ * look behind, so of the last {@value #SAMPLES} samples the one furthest ahead counts, as the
+ * quickest (the idea of NTP's clock filter, RFC 5905). Single-threaded. Milliseconds.
  */
 final class ClockWatch {
   private static final int SAMPLES = 8;
@@ -20,7 +20,7 @@ final class ClockWatch {
   }
 
   /**
-   * A message came that was sent at {@code theirs}.
+   * Adds a sample from a message sent at {@code theirs}.
    *
    * @return whether the peer's clock came to be off, or right again, with this one
    */
@@ -41,7 +41,7 @@ final class ClockWatch {
     return isOff;
   }
 
-  /** Positive if the peer's clock is ahead; empty if nothing was heard. */
+  /** Returns the skew, positive if the peer's clock is ahead; empty without samples. */
   OptionalLong skew() {
     if (count == 0) {
       return OptionalLong.empty();

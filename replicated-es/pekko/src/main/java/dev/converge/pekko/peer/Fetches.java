@@ -13,8 +13,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to ask of whom, besides what comes by itself: rows whose origin is out of reach, gaps, what
- * other rows come after, and what the set of replicas wants.
+ * A planner of requests for rows that are not pushed: rows of unreachable origins, gaps,
+ * dependencies of other rows, and rows that membership needs.
  *
  * <p>A log that its origin can send itself gets a while for that. Then, or at once if the origin is
  * out of reach, one of those who say that they hold the rows is asked, and the next one if nothing
@@ -25,9 +25,9 @@ final class Fetches {
   /** The most logs in one request. */
   static final int MAX_LOGS = 64;
 
-  /** What is wanted of one log. */
+  /** The fetch state of one log. */
   private static final class Want {
-    /** Up to where the log has come, and when it got there. */
+    /** The log's current end, and when it was reached. */
     long end = -1;
 
     long since;
@@ -40,7 +40,7 @@ final class Fetches {
   /** A peer that is up. */
   record Source(ReplicaId replica, VersionVector held) {}
 
-  /** What to ask of a peer. */
+  /** A fetch to send to a peer. */
   record Request(String peer, PeerMessage.Fetch fetch) {}
 
   private record Target(long upTo, @Nullable String askFirst, boolean isGoal) {
@@ -75,24 +75,24 @@ final class Fetches {
     this.maxRows = settings.limits().pageRows();
   }
 
-  /** These rows are wanted of that peer, until they are held or the peer is lost. */
+  /** Requests these rows from the peer until they are held or the peer is lost. */
   void goal(String peer, VersionVector upTo) {
     goals.merge(peer, upTo, VersionVector::merge);
     upTo.forEach((origin, lsn) -> wants.remove(origin));
   }
 
-  /** A peer begins anew, and knows nothing of what was asked. */
+  /** Forgets the pending request to a peer that has restarted. */
   void restarted(String peer) {
     pending.remove(peer);
   }
 
-  /** A peer is gone. */
+  /** Drops the goals and the pending request of a lost peer. */
   void lost(String peer) {
     goals.remove(peer);
     pending.remove(peer);
   }
 
-  /** A peer has sent all that it sends to the last request. */
+  /** Records that a peer has finished answering the last request. */
   void answered(String peer, long now) {
     Pending done = pending.remove(peer);
     if (done == null) {
@@ -111,7 +111,7 @@ final class Fetches {
   }
 
   /**
-   * What to ask now.
+   * Returns the requests to send now.
    *
    * @param sources the peers that are up
    */
@@ -232,7 +232,7 @@ final class Fetches {
     return Math.min(timing.fetchAgain() << Math.min(attempts, 16), timing.fetchAtMost());
   }
 
-  /** One that has it, and is not asked for something else: another one at each attempt. */
+  /** Chooses a peer that has the rows and no pending request, rotating with each attempt. */
   private @Nullable String choose(
       ReplicaId origin, long end, Target target, int attempts, Map<String, Source> sources) {
     String first = target.askFirst();

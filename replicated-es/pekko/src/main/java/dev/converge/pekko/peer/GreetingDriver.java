@@ -97,7 +97,7 @@ final class GreetingDriver {
             link.greeting()));
   }
 
-  /** A Hello came. */
+  /** Handles a received Hello. */
   void greeted(Peer peer, Hello hello) {
     Holding yours = hello.yours();
     if (hello.answers() == session && yours != null && yours.origin().equals(self)) {
@@ -153,7 +153,10 @@ final class GreetingDriver {
         });
   }
 
-  /** Up to {@code same} the logs are the same, at {@code other} they are not. */
+  /**
+   * Searches for the point where the logs diverge: they agree up to {@code same} and differ at
+   * {@code other}.
+   */
   private void search(
       Peer peer, Hello hello, Holding yours, long same, long other, long comparison) {
     if (other - same <= 1) {
@@ -215,8 +218,8 @@ final class GreetingDriver {
   }
 
   /**
-   * Whether a row of the own log is what the peer has; so it counts if one of them is gone, or if
-   * the own one is erased: the peer's is then, too, or will be as soon as it has heard of it.
+   * Compares a row of the local log with the peer's copy. They count as equal if either is gone, or
+   * if the local one is erased, since the peer's then is or will be too.
    */
   private void isSame(Peer peer, long lsn, byte[] theirs, long comparison, Consumer<Boolean> then) {
     server.row(

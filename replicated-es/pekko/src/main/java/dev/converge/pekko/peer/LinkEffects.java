@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@link LinkMachine} wants done. Nothing here may block. What is called back, is called on
- * the thread of the replication's loop (through {@link #execute}), never from within the call.
+ * The side effects of {@link LinkMachine}. No method may block. Callbacks run on the replication
+ * loop (through {@link #execute}), never from within the call.
  */
 interface LinkEffects extends Executor {
   /** Sends a message, or loses it. */
@@ -35,6 +35,6 @@ interface LinkEffects extends Executor {
    */
   void store(List<LogRow> rows, Consumer<@Nullable Throwable> then);
 
-  /** Something is wrong that does not mend itself. */
+  /** Reports a fault that will not resolve itself. */
   void report(LinkReport report);
 }

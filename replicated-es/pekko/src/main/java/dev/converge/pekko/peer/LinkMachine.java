@@ -47,12 +47,12 @@ final class LinkMachine {
   /** Names a life of a node in fields of the log. */
   static final String SESSION_FIELD = "sync_session_id";
 
-  /** From so many own rows in a commit on, more are on their way. */
+  /** The number of local rows in a commit from which more are expected soon. */
   private static final int MANY = 6;
 
   /**
-   * So far apart, in milliseconds, own rows are sent then: a peer's commit costs as much as dozens
-   * of rows, so larger lots make all nodes faster.
+   * The send interval under load, in milliseconds: a peer's commit costs as much as dozens of rows,
+   * so larger batches speed up all nodes.
    */
   private static final long GATHERING = 10;
 
@@ -84,11 +84,11 @@ final class LinkMachine {
 
   private long gathersSince;
 
-  /** Up to where a peer that was met has the own log, while that is more than is here; else 0. */
+  /** A peer's position in the local log while it exceeds the one held here; otherwise 0. */
   private long elsewhere;
 
   /**
-   * A link without peers.
+   * Creates a link without peers.
    *
    * @param session of this life of the node; not 0
    */
@@ -142,14 +142,14 @@ final class LinkMachine {
     }
   }
 
-  /** What was under way with that life of the peer comes to nothing. */
+  /** Abandons all exchanges with the peer's ended session. */
   private void ended(Peer peer) {
     peer.comparison++;
     peer.sender.stop();
     questions.lost(peer.name);
   }
 
-  /** What was sent to that peer lately may be lost; what is said now arrives, if it is there. */
+  /** Handles a new route to a peer: recent messages may be lost, but new ones can arrive. */
   void newWay(String name) {
     Peer peer = peers.get(name);
     if (peer != null) {
@@ -158,7 +158,7 @@ final class LinkMachine {
     }
   }
 
-  /** Time has passed; to be called at the settings' interval. */
+  /** Runs the timers; call it at the configured interval. */
   void tick() {
     long now = millis.getAsLong();
     sendable = last;
@@ -204,7 +204,7 @@ final class LinkMachine {
     }
   }
 
-  /** A message came. Strangers and old sessions are passed over. */
+  /** Handles a received message, ignoring unknown senders and old sessions. */
   void received(PeerEnvelope envelope) {
     Peer peer = peers.get(envelope.from().name());
     if (peer == null) {
@@ -263,7 +263,10 @@ final class LinkMachine {
                 + "; there is no link until the older one is upgraded"));
   }
 
-  /** A line with the peer's present life as a field: its own first line has the same. */
+  /**
+   * Starts a log entry with the peer's current life as a field, matching the peer's own first log
+   * line.
+   */
   private static LoggingEventBuilder about(Peer peer, Level level) {
     return LOG.atLevel(level)
         .addKeyValue(SESSION_FIELD, Long.toHexString(peer.peering.lastSession()));
@@ -319,9 +322,9 @@ final class LinkMachine {
   }
 
   /**
-   * Whether a peer has own rows that are not here, and that nobody knew of: the database has gone
-   * back, or began as an older copy. What is sent was committed here, so nothing that is on its way
-   * to the disk looks like that, but for rows that come back from those who have them.
+   * Returns whether a peer has own rows that are not here, and that nobody knew of: the database
+   * has gone back, or began as an older copy. What is sent was committed here, so nothing that is
+   * on its way to the disk looks like that, but for rows that come back from those who have them.
    */
   private boolean isLost(long ownLsn) {
     long held = log.held().get(self);
@@ -381,7 +384,7 @@ final class LinkMachine {
     store(now);
   }
 
-  /** Somebody waits for peers to have what was committed. */
+  /** Sends delayed rows at once, because a caller is waiting for replication. */
   void hurry() {
     if (sendable < last) {
       sendGathered(millis.getAsLong());
@@ -396,7 +399,7 @@ final class LinkMachine {
     }
   }
 
-  /** The set of replicas, promises, or what may be stored have changed. */
+  /** Reacts to a change in the replica set, the promises, or the rows that may be stored. */
   void changed() {
     receiver.changed();
     peers.values().forEach(peer -> peer.tellNextTick = true);
@@ -453,7 +456,7 @@ final class LinkMachine {
     }
   }
 
-  /** What that peer may be told. */
+  /** Builds the status message that this peer may receive. */
   Told state(Peer peer) {
     ReplicaId replica = peer.peering.replica();
     return new Told(
@@ -465,7 +468,7 @@ final class LinkMachine {
         wallMillis.getAsLong());
   }
 
-  /** A peer has answered, and up to {@code same} what it has of the own log is the same as here. */
+  /** Completes the handshake with a peer whose copy of the local log matches up to {@code same}. */
   void met(Peer peer, Hello hello, long ownLsn, long same, boolean isSame) {
     ReplicaId replica = peer.peering.replica();
     if (replica == null) {

@@ -3,7 +3,7 @@ package dev.converge.pekko.peer;
 import dev.converge.crdt.clock.ReplicaId;
 
 /**
- * Something between two nodes that does not mend itself.
+ * A fault between two nodes that will not resolve itself.
  *
  * @param kind what it is
  * @param peer with whom, by configured name
@@ -12,7 +12,7 @@ import dev.converge.crdt.clock.ReplicaId;
  * @param detail the evidence, and what to do
  */
 public record LinkReport(Kind kind, String peer, ReplicaId origin, long lsn, String detail) {
-  /** What may be wrong. */
+  /** The kind of fault. */
   public enum Kind {
     /** Two rows at one place of one log say different things. Neither is merged into the other. */
     CONTRADICTION,

@@ -1,8 +1,8 @@
 package dev.converge.pekko.peer;
 
 /**
- * How the link between nodes behaves. The defaults are for nodes up to some hundred milliseconds
- * apart.
+ * The settings of the link between nodes. The defaults are for nodes up to some hundred
+ * milliseconds apart.
  *
  * @param timing when things are done
  * @param limits how much of them
@@ -11,12 +11,12 @@ public record LinkSettings(Timing timing, Limits limits) {
   /** The defaults. */
   public static final LinkSettings DEFAULT = new LinkSettings(Timing.DEFAULT, Limits.DEFAULT);
 
-  /** With other times. */
+  /** Returns a copy with other times. */
   public LinkSettings with(Timing other) {
     return new LinkSettings(other, limits);
   }
 
-  /** With other limits. */
+  /** Returns a copy with other limits. */
   public LinkSettings with(Limits other) {
     return new LinkSettings(timing, other);
   }

@@ -18,9 +18,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What rows of any origin go through on their way into the journal: each log in its order, without
- * gaps, and each row behind what it comes {@code after}. One batch is stored at a time; the next
- * one grows meanwhile.
+ * The ordering stage between received rows and the journal: it stores each log in order, without
+ * gaps, and each row after its dependencies ({@code after}). One batch is stored at a time; the
+ * next one grows meanwhile.
  *
  * <pre>
  * offered ─→ held already?          compared with what is in memory, dropped
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class LogReceiver {
   private record Early(LogRow row, String from, long bytes) {}
 
-  /** Somebody else's rows are missing, for this. */
+  /** Missing rows of another log that a waiting row depends on. */
   record Need(long upTo, String askFirst) {}
 
   private final ReplicaLog log;
@@ -57,7 +57,7 @@ final class LogReceiver {
   private boolean stores;
 
   /**
-   * Who waits to hear what is stored: rows of theirs are ready, under way, or were held already.
+   * The peers owed an acknowledgement: their rows are ready, being stored, or were already held.
    */
   private final Set<String> readyFrom = new TreeSet<>();
 
@@ -194,7 +194,8 @@ final class LogReceiver {
   }
 
   /**
-   * What to store now; to be followed by {@link #stored}, {@link #failed} or {@link #refused}.
+   * Returns the next batch to store; to be followed by {@link #stored}, {@link #failed} or {@link
+   * #refused}.
    *
    * @return null if there is nothing, or a batch is under way
    */
@@ -232,9 +233,7 @@ final class LogReceiver {
     return batch;
   }
 
-  /**
-   * A log may have been closed since its rows became ready; then what comes after them goes too.
-   */
+  /** Drops ready rows whose log has since been closed, along with their dependents. */
   private void checkAgain() {
     VersionVector now = log.held();
     List<LogRow> still = new ArrayList<>(ready.size());
@@ -254,7 +253,7 @@ final class LogReceiver {
   }
 
   /**
-   * The batch was committed.
+   * Records that the batch was committed.
    *
    * @return who is to be told at once
    */
@@ -268,7 +267,7 @@ final class LogReceiver {
     return tell;
   }
 
-  /** The database did not take the batch: it is the next one again. */
+  /** Requeues a batch that the database failed to store. */
   void failed() {
     stores = false;
     List<LogRow> again = new ArrayList<>(underWay);
@@ -280,7 +279,8 @@ final class LogReceiver {
   }
 
   /**
-   * The batch does not fit what is held. What is ready rests on it and goes too: it comes again.
+   * Drops a batch that does not fit the journal, and the ready rows that depend on it; they will be
+   * resent.
    */
   void refused() {
     stores = false;
@@ -292,13 +292,16 @@ final class LogReceiver {
     drain();
   }
 
-  /** Something was committed, or what may be stored has changed. */
+  /** Rechecks waiting rows after a commit or a change in what may be stored. */
   void changed() {
     given = given.merge(log.held());
     drain();
   }
 
-  /** Who sent again what is held: an acknowledgement was lost. Each is returned once. */
+  /**
+   * Returns the peers that resent held rows, which means that an acknowledgement was lost. Each is
+   * returned once.
+   */
   Set<String> repeated() {
     if (repeated.isEmpty()) {
       return Set.of();
@@ -308,12 +311,12 @@ final class LogReceiver {
     return told;
   }
 
-  /** {origin → LSN}: what is held, or on its way into the journal. */
+  /** Returns the positions held or on their way into the journal: {origin → LSN}. */
   VersionVector given() {
     return given;
   }
 
-  /** Up to where that log is here without a gap, early rows included. O(early rows of it). */
+  /** Returns the end of a log's contiguous part, including early rows. O(early rows of it). */
   long end(ReplicaId origin) {
     long end = given.get(origin);
     TreeMap<Long, Early> rest = early.get(origin);
@@ -328,14 +331,17 @@ final class LogReceiver {
     return end;
   }
 
-  /** The first early row behind {@code lsn} in that log; the greatest number if there is none. */
+  /**
+   * Returns the first early row behind {@code lsn} in that log; the greatest number if there is
+   * none.
+   */
   long firstBehind(ReplicaId origin, long lsn) {
     TreeMap<Long, Early> rest = early.get(origin);
     Long first = rest == null ? null : rest.higherKey(lsn);
     return first == null ? Long.MAX_VALUE : first;
   }
 
-  /** What the first early row of each log waits for. O(logs × replicas). */
+  /** Returns the missing dependencies of each log's first early row. O(logs × replicas). */
   Map<ReplicaId, Need> needs() {
     if (early.isEmpty()) {
       return Map.of();
@@ -359,7 +365,7 @@ final class LogReceiver {
     }
   }
 
-  /** Whether there is much room for early rows. */
+  /** Returns whether there is much room for early rows. */
   boolean hasRoom() {
     return earlyBytes < limits.earlyBytes() / 2 && earlyRows < limits.earlyRows() / 2;
   }

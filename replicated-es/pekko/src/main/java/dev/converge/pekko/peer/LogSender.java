@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * or I/O.
  */
 final class LogSender {
-  /** What to do. */
+  /** The sender's next action. */
   sealed interface Step {
     /** Send these. */
     record Send(List<LogRow> rows) implements Step {}
@@ -45,7 +45,7 @@ final class LogSender {
 
   private final long pause;
 
-  /** What the database gave, in order, behind {@code pageAfter}. */
+  /** The rows read from the database after {@code pageAfter}, in order. */
   private List<LogRow> page = List.of();
 
   private long pageAfter;
@@ -80,7 +80,8 @@ final class LogSender {
   }
 
   /**
-   * The handshake is through: the peer has the own log up to {@code held}, maybe less than before.
+   * Starts sending after a handshake. The peer has the local log up to {@code held}, possibly less
+   * than before.
    */
   void start(long held) {
     isUp = true;
@@ -92,7 +93,7 @@ final class LogSender {
     goBack();
   }
 
-  /** The peer is out of reach, or must not get rows. */
+  /** Stops sending to a peer that is unreachable or must not get rows. */
   void stop() {
     isUp = false;
     goBack();
@@ -106,7 +107,7 @@ final class LogSender {
     next = acked + 1;
   }
 
-  /** The peer has stored the own log up to {@code lsn}. */
+  /** Records that the peer has stored the local log up to {@code lsn}. */
   void acked(long lsn, long now) {
     if (!isUp || lsn <= acked) {
       return;
@@ -129,7 +130,7 @@ final class LogSender {
     }
   }
 
-  /** Time passes. */
+  /** Rewinds for retransmission if an acknowledgement is overdue. */
   void tick(long now) {
     if (isUp && !underWay.isEmpty() && now - waitsSince >= trips.limit()) {
       trips.timedOut();
@@ -140,7 +141,7 @@ final class LogSender {
   }
 
   /**
-   * What to do next; to be asked again until there is nothing.
+   * Returns the next action; call repeatedly until there is none.
    *
    * @param last the own log's end
    */
@@ -175,7 +176,10 @@ final class LogSender {
         || (!probes && bytes < limits.windowBytes() && rows < limits.windowRows());
   }
 
-  /** From {@code next} on; what comes first is a later row only if those before it are gone. */
+  /**
+   * Returns the page's rows from {@code next} on; they start later only if the earlier rows are
+   * gone.
+   */
   private List<LogRow> fromPage(int maxRows, long maxBytes) {
     List<LogRow> chunk = new ArrayList<>();
     if (pageAfter >= next) {
@@ -196,7 +200,7 @@ final class LogSender {
   }
 
   /**
-   * What was read.
+   * Accepts the result of a database read.
    *
    * @param after as it was asked
    * @param read null if the database could not be read; it is asked again after a while
@@ -229,7 +233,7 @@ final class LogSender {
     }
   }
 
-  /** Up to where the peer has stored the own log. */
+  /** Returns the LSN up to which the peer has stored the local log. */
   long acked() {
     return acked;
   }
@@ -239,12 +243,12 @@ final class LogSender {
     return bytes;
   }
 
-  /** How often rows had to be sent again. */
+  /** Returns the number of retransmissions. */
   long resends() {
     return resends;
   }
 
-  /** The smoothed round trip, in milliseconds, with the peer's commit; -1 if unknown. */
+  /** Returns the smoothed round trip, in milliseconds, with the peer's commit; -1 if unknown. */
   long roundTrip() {
     return trips.smoothed();
   }

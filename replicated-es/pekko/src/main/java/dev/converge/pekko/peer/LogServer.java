@@ -29,7 +29,7 @@ final class LogServer {
     this.limits = limits;
   }
 
-  /** A request while another one is being answered is dropped: the asker asks again. */
+  /** Serves a fetch, or drops it if another is being served; the peer will retry. */
   void serve(Peer peer, PeerMessage.Fetch fetch) {
     if (!peer.serves) {
       peer.serves = true;
@@ -120,7 +120,7 @@ final class LogServer {
   }
 
   /**
-   * One row, from memory or from the database.
+   * Reads one row, from memory or from the database.
    *
    * @param then gets whether it could be read, and the row; null if it is not there any more
    */

@@ -11,10 +11,10 @@ final class Peer {
   final LogSender sender;
   final ClockWatch clock;
 
-  /** Who it was when it was last met. */
+  /** The peer's replica id at the last handshake. */
   @Nullable ReplicaId met;
 
-  /** To be told at the next tick, or when it was told nothing for a while. */
+  /** True if a status message is due at the next tick, or after a while without one. */
   boolean tellSoon;
 
   boolean tellNextTick;
@@ -28,7 +28,7 @@ final class Peer {
   /** Questions of it that are being answered. */
   int answers;
 
-  /** Which comparison of logs is the present one. */
+  /** The number of the current log comparison. */
   long comparison;
 
   boolean isRemoved;
@@ -38,7 +38,7 @@ final class Peer {
 
   long rowsSent;
 
-  /** When nothing was missing on either side for the last time, since 1970; 0 if never. */
+  /** The last time, since 1970, at which neither side lacked anything; 0 if never. */
   long convergedMillis;
 
   Peer(String name, LogSender sender, LinkSettings settings, RandomGenerator random) {

@@ -46,10 +46,10 @@ import org.slf4j.LoggerFactory;
 public final class PeerLink implements LinkSide, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
 
-  /** How many different troubles of one kind are remembered. */
+  /** The most distinct reports kept of each kind. */
   private static final int REPORTS_EACH = 25;
 
-  /** How many messages may wait for the loop; further ones are lost. */
+  /** The most messages queued for the loop; further ones are dropped. */
   private static final int WAITING = 10_000;
 
   private final ReplicaLog log;
@@ -75,7 +75,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
   private volatile Map<String, PeerStatus> status = Map.of();
 
   /**
-   * A link that does nothing until it is {@linkplain #start started}.
+   * Creates a link that does nothing until it is {@linkplain #start started}.
    *
    * @param peers the configured peers, by name; the transport knows where they are
    * @param blocking for what blocks on the database; two threads are enough
@@ -140,7 +140,10 @@ public final class PeerLink implements LinkSide, AutoCloseable {
     }
   }
 
-  /** On the thread that commits. What comes close together is told together. */
+  /**
+   * Passes committed rows from the commit thread to the loop, coalescing commits that are close
+   * together.
+   */
   private void committed(List<LogRow> rows) {
     if (closed) {
       return;
@@ -168,7 +171,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
     }
   }
 
-  /** On the transport's threads: what needs no state of the link is done there. */
+  /** Handles a frame, doing the work that needs no link state on the transport's thread. */
   private void received(byte[] frame) {
     if (closed) {
       return;
@@ -373,7 +376,10 @@ public final class PeerLink implements LinkSide, AutoCloseable {
     loop.execute(() -> machine.onAsk(topic, handler));
   }
 
-  /** How far that peer's wall clock is ahead of this node's, in milliseconds; empty if unknown. */
+  /**
+   * Returns how far that peer's wall clock is ahead of this node's, in milliseconds; empty if
+   * unknown.
+   */
   public OptionalLong clockSkew(String peer) {
     PeerStatus known = status.get(peer);
     return known == null || known.replica() == null
@@ -381,14 +387,14 @@ public final class PeerLink implements LinkSide, AutoCloseable {
         : OptionalLong.of(known.clockSkewMillis());
   }
 
-  /** How the peers stand, by name: at most a tick old. Unmodifiable. */
+  /** Returns each peer's status by name, at most one tick old. Unmodifiable. */
   public Map<String, PeerStatus> status() {
     return Map.copyOf(status);
   }
 
   /**
-   * What was found wrong and does not mend itself, each once, the first {@value #REPORTS_EACH} of a
-   * kind.
+   * Returns the distinct faults found that will not resolve themselves, the first {@value
+   * #REPORTS_EACH} of each kind.
    */
   public List<LinkReport> reports() {
     synchronized (reports) {

@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a peer is there, who it is, and when to say something to it.
+ * The session with one peer: its liveness, its identity, and the timing of messages to it.
  *
  * <pre>
  *            a Hello of a new session           its answer to my session, and my log compared
@@ -31,7 +31,7 @@ final class PeerSession {
     UP
   }
 
-  /** How many ended sessions of a peer are remembered: their Hellos may still be on their way. */
+  /** The number of ended sessions remembered, since their Hellos may still be in transit. */
   private static final int ENDED = 8;
 
   private final LinkSettings.Timing timing;
@@ -57,7 +57,7 @@ final class PeerSession {
     this.random = random;
   }
 
-  /** Whether to say Hello now; the next time is fixed then. */
+  /** Returns whether a Hello is due, and if so schedules the next one. */
   boolean helloIsDue(long now) {
     if (state == State.UP || now < nextHello) {
       return false;
@@ -69,7 +69,7 @@ final class PeerSession {
     return true;
   }
 
-  /** Whether to tell it something, only so that it hears something. */
+  /** Returns whether a heartbeat is due. */
   boolean heartbeatIsDue(long now) {
     return state == State.UP && now - lastTold >= timing.heartbeat();
   }
@@ -83,7 +83,7 @@ final class PeerSession {
   }
 
   /**
-   * Something other than a Hello came.
+   * Handles a message other than a Hello.
    *
    * @return whether it belongs to the peer's present session
    */
@@ -103,7 +103,7 @@ final class PeerSession {
   }
 
   /**
-   * A Hello came.
+   * Handles a Hello.
    *
    * @param mySession this node's
    * @return false if it is an old one, to be ignored
@@ -138,7 +138,7 @@ final class PeerSession {
     greetAgain(now);
   }
 
-  /** What was compared at the handshake does not hold any more: there has to be another. */
+  /** Starts a new handshake, because the last one's comparison no longer holds. */
   void greetAgain(long now) {
     state = State.GREETING;
     answered = false;
@@ -146,7 +146,7 @@ final class PeerSession {
     nextHello = now + timing.greetAfter();
   }
 
-  /** Whatever was tried before says nothing any more: it is greeted now. */
+  /** Resets the back-off so that the peer is greeted at once. */
   void newWay(long now) {
     if (state == State.UP) {
       greetAgain(now);
@@ -155,17 +155,17 @@ final class PeerSession {
     nextHello = now;
   }
 
-  /** It answers my session. */
+  /** Records that the peer has answered the local session. */
   void answers() {
     answered = true;
   }
 
-  /** The comparison did not come to an end: another answer is needed. */
+  /** Requires another answer, because the comparison did not finish. */
   void compareAgain() {
     answered = false;
   }
 
-  /** The handshake is through. */
+  /** Marks the handshake as complete. */
   void up(long now) {
     state = State.UP;
     met = true;
@@ -174,7 +174,7 @@ final class PeerSession {
   }
 
   /**
-   * It told what it holds.
+   * Records the peer's reported positions.
    *
    * @return false if it said something later before
    */
@@ -188,7 +188,7 @@ final class PeerSession {
   }
 
   /**
-   * Time passes.
+   * Marks the session as down if the peer has been silent for too long.
    *
    * @return whether the peer is out of reach from now on
    */
@@ -202,7 +202,7 @@ final class PeerSession {
     return true;
   }
 
-  /** Whether the peer was met since it was last lost; asked once when it is lost. */
+  /** Returns whether the peer was met since it was last lost; asked once when it is lost. */
   boolean endMet() {
     boolean was = met;
     met = false;
@@ -217,37 +217,37 @@ final class PeerSession {
     return state == State.UP;
   }
 
-  /** Whether an answer to my session is missing. */
+  /** Returns whether the peer has yet to answer the local session. */
   boolean wantsAnswer() {
     return !answered;
   }
 
-  /** Whether it was met, and heard lately: also while it is greeted again. */
+  /** Returns whether the peer was met and heard recently, even during a repeated handshake. */
   boolean isReachable(long now) {
     return met && now - lastHeard < timing.lostAfter();
   }
 
-  /** Who it is, or was when it was last heard. */
+  /** Returns the peer's last known replica id. */
   @Nullable ReplicaId replica() {
     return replica;
   }
 
-  /** The session of the peer that is being talked to; 0 if there is none. */
+  /** Returns the session of the peer that is being talked to; 0 if there is none. */
   long session() {
     return state == State.DOWN ? 0 : session;
   }
 
-  /** The last one, also if it is over; 0 if there was none. */
+  /** Returns the peer's last session, even if ended; 0 if there was none. */
   long lastSession() {
     return session;
   }
 
-  /** The end of its own log, when it last said Hello. */
+  /** Returns the end of the peer's own log as of its last Hello. */
   long lsn() {
     return lsn;
   }
 
-  /** What it said it has stored. */
+  /** Returns the positions that the peer reported as stored. */
   VersionVector held() {
     return held;
   }

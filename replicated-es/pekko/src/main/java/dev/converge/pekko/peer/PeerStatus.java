@@ -5,7 +5,7 @@ import dev.converge.crdt.clock.VersionVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a peer stands, for people and metrics.
+ * A peer's status, for operators and metrics.
  *
  * @param name its configured name
  * @param isUp whether the handshake is through and it was heard lately

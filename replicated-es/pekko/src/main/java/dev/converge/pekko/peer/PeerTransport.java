@@ -36,17 +36,17 @@ public interface PeerTransport {
    */
   void send(String peer, byte[] frame);
 
-  /** Whom to call with what arrives. Set once, before anything is sent. Must not block. */
+  /** Sets the receiver of incoming messages. Set once, before anything is sent. Must not block. */
   void onReceive(Consumer<byte[]> receiver);
 
-  /** Whether what is sent to that peer now goes out, as far as is known. */
+  /** Returns whether what is sent to that peer now goes out, as far as is known. */
   default boolean isUp(String peer) {
     return true;
   }
 
   /**
-   * Whom to tell the names of peers to which there is another way from now on, or is one already:
-   * what was sent lately may be lost, and what is sent now arrives again. Must not block.
+   * Sets a listener for the names of peers with a new or already existing route: recent messages
+   * may be lost, and new ones arrive again. Must not block.
    */
   default void onNewWay(Consumer<String> listener) {}
 

@@ -24,7 +24,7 @@ final class PendingRequests {
   }
 
   /**
-   * A question begins to wait.
+   * Registers a pending request.
    *
    * @return what to send; null if too many wait, {@code answer} has failed then
    */

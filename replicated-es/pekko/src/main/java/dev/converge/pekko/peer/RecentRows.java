@@ -31,7 +31,7 @@ final class RecentRows {
   private static final class Log {
     private final List<LogRow> rows = new ArrayList<>();
 
-    /** How many at the start of {@code rows} are gone. */
+    /** The number of evicted entries at the start of {@code rows}. */
     private int gone;
 
     private long first;
@@ -55,7 +55,7 @@ final class RecentRows {
   private final long capacity;
   private final Map<ReplicaId, Log> logs = new HashMap<>();
 
-  /** Whose row is the next to go. */
+  /** The origins of the rows, in eviction order. */
   private final Deque<ReplicaId> order = new ArrayDeque<>();
 
   private long bytes;
@@ -64,7 +64,10 @@ final class RecentRows {
     this.capacity = capacity;
   }
 
-  /** A row was committed. One that shows that its entity is erased takes the others' contents. */
+  /**
+   * Adds a committed row. If it shows that its entity is erased, the entity's other rows lose their
+   * contents.
+   */
   void add(LogRow added) {
     LogRow row = added;
     if (added.entry() instanceof LogEntry.Event event) {
@@ -89,14 +92,14 @@ final class RecentRows {
     }
   }
 
-  /** What is decoded takes more memory than is counted here. */
+  /** Strips the decoded event, which takes more memory than is counted here. */
   private static LogRow bare(LogRow row) {
     return row.entry() instanceof LogEntry.Event event && event.known() != null
         ? new LogRow(row.origin(), row.lsn(), row.after(), event.bare(), row.position())
         : row;
   }
 
-  /** O(rows in memory): erasures are rare. */
+  /** Strips the contents of an entity's rows. O(rows in memory), as erasures are rare. */
   private void erase(String key) {
     for (Log log : logs.values()) {
       for (int i = log.gone; i < log.rows.size(); i++) {
@@ -130,7 +133,7 @@ final class RecentRows {
     }
   }
 
-  /** One row, if it is in memory. */
+  /** Returns one row, if it is in memory. */
   @Nullable LogRow get(ReplicaId origin, long lsn) {
     Log log = logs.get(origin);
     if (log == null || lsn < log.first || lsn >= log.first + log.size()) {

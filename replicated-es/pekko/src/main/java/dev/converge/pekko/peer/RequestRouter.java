@@ -46,7 +46,7 @@ final class RequestRouter {
     asks.tick(now);
   }
 
-  /** A peer asks. */
+  /** Routes a peer's request to the handler of its topic. */
   void asked(Peer peer, ReplicaId from, PeerMessage.Ask ask) {
     AskHandler handler = handlers.get(ask.topic());
     if (handler == null) {

@@ -1,11 +1,11 @@
 package dev.converge.pekko.peer;
 
 /**
- * How long to wait for an acknowledgement: RFC 6298, <em>Computing TCP's Retransmission Timer</em>,
- * with Karn's rule that only rows sent once are measured. Single-threaded. Milliseconds.
+ * The acknowledgement timeout: RFC 6298, <em>Computing TCP's Retransmission Timer</em>, with Karn's
+ * rule that only rows sent once are measured. Single-threaded. Milliseconds.
  */
 final class RoundTrips {
-  /** How many times the least time before anything was measured. */
+  /** The initial timeout, as a multiple of the minimum. */
   private static final int UNKNOWN = 4;
 
   private final long least;
@@ -19,7 +19,7 @@ final class RoundTrips {
     this.most = most;
   }
 
-  /** So long it took from a first sending to its acknowledgement. */
+  /** Adds a sample: the time from a first transmission to its acknowledgement. */
   void measured(long millis) {
     if (smoothed < 0) {
       smoothed = millis;
@@ -30,24 +30,24 @@ final class RoundTrips {
     }
   }
 
-  /** Something was acknowledged. */
+  /** Resets the back-off after an acknowledgement. */
   void progressed() {
     doublings = 0;
   }
 
-  /** Nothing was, in time. */
+  /** Doubles the timeout after it expired. */
   void timedOut() {
     doublings = Math.min(doublings + 1, 16);
   }
 
-  /** How long to wait now. */
+  /** Returns the current timeout. */
   long limit() {
     // As long as nothing is known, patience: what is sent twice is not measured.
     long base = smoothed < 0 ? UNKNOWN * least : (long) (smoothed + 4 * variation);
     return Math.min(Math.max(least, base) << doublings, most);
   }
 
-  /** The smoothed time; -1 if nothing was measured. */
+  /** Returns the smoothed time; -1 if nothing was measured. */
   long smoothed() {
     return smoothed < 0 ? -1 : Math.round(smoothed);
   }

@@ -11,11 +11,11 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/** Whether rows are what they say, and whether two that should be one are. O(bytes). */
+/** Integrity checks of rows, and comparison of two copies of one row. O(bytes). */
 final class RowCheck {
   private RowCheck() {}
 
-  /** The same row with its event decoded, to be checked; as it is if that cannot be. */
+  /** Returns the row with its event decoded for checking, or unchanged if decoding fails. */
   static LogRow decoded(LogRow row) {
     if (!(row.entry() instanceof LogEntry.Event event) || event.known() != null) {
       return row;
@@ -28,7 +28,7 @@ final class RowCheck {
     }
   }
 
-  /** What is wrong with a row in itself; null if nothing is. */
+  /** Describes a row's damage; null if it is intact. */
   static @Nullable String damage(LogRow row) {
     if (!(row.entry() instanceof LogEntry.Event event)) {
       return null;
@@ -50,7 +50,7 @@ final class RowCheck {
     }
   }
 
-  /** How two rows at one place of one log differ; null if they do not. */
+  /** Describes how two rows at the same log position differ; null if they do not. */
   static @Nullable String difference(LogRow here, LogRow came) {
     if (here.entry() instanceof LogEntry.Event mine
         && came.entry() instanceof LogEntry.Event theirs
@@ -73,8 +73,8 @@ final class RowCheck {
   }
 
   /**
-   * Whether a row has that hash, or would have it without its contents: somebody knows already that
-   * its entity is erased, and else nothing differs.
+   * Returns whether a row has that hash, or would have it without its contents: somebody knows
+   * already that its entity is erased, and else nothing differs.
    */
   static boolean isSame(LogRow row, byte[] hash) {
     if (MessageDigest.isEqual(RowHash.of(row), hash)) {
@@ -88,7 +88,7 @@ final class RowCheck {
     }
   }
 
-  /** Whether its contents are erased: then it cannot be compared with one that has them. */
+  /** Returns whether its contents are erased: then it cannot be compared with one that has them. */
   static boolean isErased(LogRow row) {
     try {
       return row.entry() instanceof LogEntry.Event event && Erased.isErased(event.record());

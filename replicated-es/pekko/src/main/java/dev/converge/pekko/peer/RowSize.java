@@ -4,7 +4,7 @@ import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.util.List;
 
-/** How much room a row takes, about. */
+/** An estimate of a row's size. */
 final class RowSize {
   private static final int FIXED = 48;
   private static final int ENTRY = 12;

@@ -29,7 +29,7 @@ final class RowTraces {
   private final ReplicaLog log;
   private final WriteTraces traces;
 
-  /** How often in a row a peer did not take it. */
+  /** The number of consecutive refusals by each peer. */
   private final Map<String, Integer> refused = new HashMap<>();
 
   RowTraces(ReplicaLog log, WriteTraces traces) {
@@ -37,7 +37,7 @@ final class RowTraces {
     this.traces = traces;
   }
 
-  /** What a peer is to be told before it gets these rows; null if none of them is followed. */
+  /** Returns the trace message to send ahead of these rows; null if none of them is traced. */
   PeerMessage.@Nullable Ask before(String peer, PeerMessage.Rows rows) {
     List<Followed> followed = traces.pushed(peer, log.self(), rows.rows());
     return followed.isEmpty() || refused.getOrDefault(peer, 0) >= REFUSALS
@@ -45,7 +45,7 @@ final class RowTraces {
         : new PeerMessage.Ask(NOBODY, TOPIC, Followed.encode(followed));
   }
 
-  /** A peer said something. */
+  /** Updates the traces from a peer's message. */
   void heard(String peer, PeerMessage message) {
     if (message instanceof PeerMessage.Told told) {
       traces.stored(peer, told.confirmed().get(log.self()));
@@ -57,7 +57,7 @@ final class RowTraces {
     }
   }
 
-  /** A peer is about to send rows that it follows. */
+  /** Handles a peer's announcement of traced rows. */
   CompletionStage<byte[]> arrived(ReplicaId from, byte[] followed) {
     traces.arrived(from, Followed.decode(followed), log.held().get(from));
     return CompletableFuture.completedFuture(new byte[0]);

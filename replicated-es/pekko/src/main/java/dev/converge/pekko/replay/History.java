@@ -10,7 +10,6 @@ import java.util.List;
  * @param rows its events, in any order
  */
 public record History(String type, String id, List<HistoryRow> rows) {
-  /** Copies the rows. */
   public History {
     rows = List.copyOf(rows);
   }

@@ -12,7 +12,7 @@ import dev.converge.pekko.wire.EventRecord;
  */
 public record HistoryRow(ReplicaId origin, long lsn, EventRecord event) {
   /**
-   * Checks the place.
+   * Checks that the log number is not negative.
    *
    * @throws IllegalArgumentException if it is negative
    */

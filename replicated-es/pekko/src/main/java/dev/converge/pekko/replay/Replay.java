@@ -45,7 +45,7 @@ public final class Replay<S, E> {
   /** Turns payloads into events. */
   public interface PayloadReader<E> {
     /**
-     * The event of a payload.
+     * Returns the event of a payload.
      *
      * @param schemaVersion the version of the payload's form
      * @throws RuntimeException if it cannot be read
@@ -54,7 +54,7 @@ public final class Replay<S, E> {
   }
 
   /**
-   * What came out.
+   * The result of a replay.
    *
    * @param events how many different events the history has
    * @param state the state after them
@@ -73,7 +73,7 @@ public final class Replay<S, E> {
       boolean compared,
       Optional<String> difference,
       List<Dot> missing) {
-    /** Whether the history is whole and both folds agree, as far as they were compared. */
+    /** Returns whether the history is whole and both folds agree, as far as they were compared. */
     public boolean isSound() {
       return difference.isEmpty() && missing.isEmpty();
     }
@@ -150,8 +150,8 @@ public final class Replay<S, E> {
   }
 
   /**
-   * The order of a bad network: as much of one replica as can come, then of the next, and so on, so
-   * that most events are late. What nothing makes ready comes last.
+   * Returns the order of a bad network: as much of one replica as can come, then of the next, and
+   * so on, so that most events are late. What nothing makes ready comes last.
    */
   private static <E> List<List<ReplicatedEvent<E>>> batches(List<ReplicatedEvent<E>> events) {
     Map<ReplicaId, Deque<ReplicatedEvent<E>>> queues = new TreeMap<>();

@@ -8,17 +8,17 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What the one who knows the set of replicas asks of the link between nodes. To be called on the
- * thread of the {@link ReplicationLoop}.
+ * The operations that membership needs from the peer link. To be called on the thread of the {@link
+ * ReplicationLoop}.
  */
 public interface LinkSide {
-  /** The names of the peers that are configured or were added. */
+  /** Returns the names of the peers that are configured or were added. */
   Set<String> peers();
 
-  /** Who a peer was when it was last met. */
+  /** Returns a peer's replica id at the last handshake. */
   Optional<ReplicaId> replicaOf(String peer);
 
-  /** Whether something was heard of that peer lately. */
+  /** Returns whether something was heard of that peer lately. */
   boolean isReachable(String peer);
 
   /** Sends a message about the set of replicas; it may be lost. */
@@ -30,10 +30,13 @@ public interface LinkSide {
    */
   void fetch(String peer, VersionVector upTo);
 
-  /** Somebody waits for others to have what was committed here: what is held back is sent now. */
+  /** Sends delayed rows at once, because a caller is waiting for replication. */
   void hurry();
 
-  /** The set of replicas, promises, or what may be stored have changed: tell the peers soon. */
+  /**
+   * Schedules a status message after a change in the replica set, the promises, or the rows that
+   * may be stored.
+   */
   void changed();
 
   /** Adds a peer, or changes its address ({@code host:port}). */

@@ -11,6 +11,6 @@ public interface Loop extends Executor {
   /** Runs a task after a while. */
   void later(Duration delay, Runnable task);
 
-  /** A clock that never goes back and means nothing else, in nanoseconds. */
+  /** Returns a monotonic time in nanoseconds. */
   long nanoTime();
 }

@@ -9,37 +9,34 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the link between nodes asks of, and tells to, the one who knows the set of replicas. All
- * calls come on the thread of the {@link ReplicationLoop}; none blocks.
+ * The peer link's queries and notifications to membership. All calls come on the thread of the
+ * {@link ReplicationLoop}; none blocks.
  */
 public interface MembershipSide {
-  /** The epoch that this node is in; -1 while no set of replicas is formed. */
+  /** Returns the epoch that this node is in; -1 while no set of replicas is formed. */
   long epoch();
 
   /**
-   * Whether this row may be stored: it is of a member, or before a cut-off, and not fenced. To be
-   * asked in the same task that hands the row to the journal: what is handed over before a log is
-   * closed is committed, and counted, before that is said to anybody.
+   * Returns whether this row may be stored: it is of a member, or before a cut-off, and not fenced.
+   * To be asked in the same task that hands the row to the journal: what is handed over before a
+   * log is closed is committed, and counted, before that is said to anybody.
    */
   boolean mayStore(ReplicaId origin, long lsn);
 
-  /**
-   * This row is the next of its log, and comes after others that are not here; told again while
-   * that is so.
-   */
+  /** Signals that the next row of a log has missing dependencies; repeated while that lasts. */
   void waits(LogRow row);
 
-  /** Whether that replica is told what is stored here: false while it is fenced. */
+  /** Returns whether that replica is told what is stored here: false while it is fenced. */
   boolean tells(ReplicaId peer);
 
   /** Promises to pass on: the own newest one, and others' whose logs are held up to them. */
   Map<ReplicaId, Promise> promises();
 
-  /** Something opaque that each handshake carries, for {@link #met}. */
+  /** Returns the opaque bytes that each handshake carries, for {@link #met}. */
   byte[] greeting();
 
   /**
-   * A peer was met, or met again: the handshake is through.
+   * Signals a completed handshake with a peer, first or repeated.
    *
    * @param peer by its configured name
    * @param replica who it is now
@@ -57,19 +54,19 @@ public interface MembershipSide {
       long sameUpTo,
       byte[] greeting);
 
-  /** What this node writes and reads, to be said with each message. */
+  /** Returns the forms that this node writes and reads, which each message states. */
   Forms forms();
 
-  /** What a peer writes and reads, as each of its messages says. */
+  /** Receives the forms that a peer writes and reads, from each of its messages. */
   void heard(ReplicaId peer, Forms forms);
 
-  /** A peer is out of reach: nothing was heard of it for longer than the configured time. */
+  /** Signals that a peer has been silent for longer than the configured time. */
   void lost(String peer);
 
-  /** A peer said what it has stored. Comes after each batch that it stores, and now and then. */
+  /** Receives a peer's stored positions, after each batch that it stores and periodically. */
   void told(ReplicaId from, long epoch, VersionVector held, Map<ReplicaId, Promise> promises);
 
-  /** A message about the set of replicas came: what the other side's membership sent. */
+  /** Receives a message from a peer's membership component. */
   void came(String peer, ReplicaId from, byte[] message);
 
   /** Rows were committed here, own and others', in the order of the commits. */

@@ -4,7 +4,6 @@ package dev.converge.pekko.replication;
 public final class PeerException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Why there is no answer. */
   public PeerException(String message) {
     super(message);
   }

@@ -7,7 +7,7 @@ import java.util.function.Function;
 
 /** Requests to other nodes that expect one answer each. Thread-safe; nothing blocks. */
 public interface PeerRequests {
-  /** The names of the peers that can be asked now. */
+  /** Returns the names of the peers that can be asked now. */
   Set<String> peers();
 
   /**

@@ -8,12 +8,12 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node's entities need to know of the replicas: may they write, what is final, who has what.
- * Thread-safe; nothing blocks.
+ * The entities' view of the replica set: permission to write, finality, and each replica's
+ * progress. Thread-safe; nothing blocks.
  */
 public interface ReplicaState {
   /**
-   * How far all replicas are known to be. Never goes back within a process.
+   * The known progress of all replicas. Never goes back within a process.
    *
    * @param finalTime events at or before it are final
    * @param stable {origin → LSN} that every member has
@@ -25,13 +25,13 @@ public interface ReplicaState {
         new Frontier(HybridTimestamp.ZERO, VersionVector.empty(), VersionVector.empty());
   }
 
-  /** The newest. */
+  /** Returns the newest frontier. */
   Frontier frontier();
 
   /**
-   * What own events count as seen, whatever a client says ({origin → LSN}). Whoever mints an event
-   * takes its time first, and reads this afterwards: what is announced later than that time is
-   * announced to events of later times only.
+   * Returns the positions, {origin → LSN}, that local events count as seen whatever a client says.
+   * When minting an event, take its time first and read this afterwards: a floor announced after
+   * that time applies only to later events.
    */
   default VersionVector ownFloor() {
     return VersionVector.empty();
@@ -40,32 +40,35 @@ public interface ReplicaState {
   /** Calls {@code listener} whenever the frontier has moved, on the replication's thread. */
   void onFrontier(Runnable listener);
 
-  /** Null if commands are accepted, else why not and what will change it, for whoever sent one. */
+  /**
+   * Returns a message for the caller on why commands are refused and what will change that; null if
+   * they are accepted.
+   */
   @Nullable String refusesWrites();
 
   /**
-   * The level of the set: the highest form in which anything may be written that other replicas
-   * read, as all members read it. 1 is that of the first release. Never goes back, so what is asked
-   * once may be used later. Costs a read of a field.
+   * Returns the level of the set: the highest form in which anything may be written that other
+   * replicas read, as all members read it. 1 is that of the first release. Never goes back, so what
+   * is asked once may be used later. Costs a read of a field.
    */
   default int level() {
     return 1;
   }
 
-  /** The present set of replicas; null while none is formed. */
+  /** Returns the present set of replicas; null while none is formed. */
   @Nullable ReplicaSet set();
 
   /**
-   * What can come here of these rows, {origin → LSN}: what only a replica had that is retired, and
-   * whose disk is lost, never does.
+   * Returns the part of these rows, {origin → LSN}, that can still arrive. Rows held only by a
+   * retired replica with a lost disk never do.
    */
   default VersionVector reachable(VersionVector rows) {
     return rows;
   }
 
   /**
-   * Whether these rows, {origin → LSN}, came after the backup that this set of replicas began with.
-   * Nobody will ever have them.
+   * Returns whether these rows, {origin → LSN}, came after the backup that this set of replicas
+   * began with. Nobody will ever have them.
    */
   default boolean isGivenUp(VersionVector rows) {
     return false;

@@ -17,13 +17,13 @@ public final class ReplicationLoop implements Loop, AutoCloseable {
 
   private final Worker thread;
 
-  /** A loop that nobody watches. */
+  /** Creates a loop that nobody watches. */
   public ReplicationLoop() {
     this(new CompletableFuture<>());
   }
 
   /**
-   * A loop.
+   * Creates a loop.
    *
    * @param ended gets the first {@link Error} of a task
    */

@@ -48,29 +48,29 @@ public final class CheckpointForm<S, E> {
   private final Payloads<E> payloads;
   private final StateCodec<S> states;
 
-  /** How payloads become bytes, in which version, and how those of older versions are read. */
+  /** The versioned encoding of payloads, including the reading of older versions. */
   public interface Payloads<E> {
-    /** The version that is written, and the newest that is read. */
+    /** Returns the version that is written, and the newest that is read. */
     int schemaVersion();
 
-    /** The bytes of a payload, in that version. */
+    /** Returns the bytes of a payload, in that version. */
     byte[] encode(E payload);
 
     /**
-     * The payload of bytes of {@code version}, which is not newer.
+     * Returns the payload of bytes of {@code version}, which is not newer.
      *
      * @throws WireException if they stand for none
      */
     E decode(byte[] bytes, int version);
   }
 
-  /** A form for payloads and states. */
+  /** Creates a form for payloads and states. */
   public CheckpointForm(Payloads<E> payloads, StateCodec<S> states) {
     this.payloads = payloads;
     this.states = states;
   }
 
-  /** The bytes of {@code checkpoint}. */
+  /** Returns the bytes of {@code checkpoint}. */
   public byte[] encode(EntityCheckpoint<S, E> checkpoint) {
     FoldCheckpoint<S, E> fold = checkpoint.fold();
     ArrayNode body =
@@ -108,7 +108,7 @@ public final class CheckpointForm<S, E> {
     return isPlain(fold) ? CheckpointHeader.PLAIN : CheckpointHeader.WITH_FIELDS;
   }
 
-  /** Whether everything in it has the form that all versions read. */
+  /** Returns whether everything in it has the form that all versions read. */
   private static boolean isPlain(FoldCheckpoint<?, ?> fold) {
     return fold.repeated().isEmpty()
         && fold.requests().stream().allMatch(one -> one.commandHash() == null)

@@ -14,8 +14,8 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
- * What a stored checkpoint says to whoever knows nothing of its entity's type: for compaction of
- * the journal, and for repair.
+ * The part of a stored checkpoint that is readable without its entity's type, for compaction and
+ * repair.
  *
  * @param schemaVersion the version of the events' form in it
  * @param stateVersion the version of the state's form in it
@@ -54,7 +54,7 @@ public record CheckpointHeader(
   }
 
   /**
-   * The time of the last event that a checkpoint covers; zero if there is none.
+   * Returns the time of the last event that a checkpoint covers; zero if there is none.
    *
    * @throws WireException as above
    */
@@ -63,7 +63,7 @@ public record CheckpointHeader(
   }
 
   /**
-   * The same checkpoint for a journal in which the entity's rows stand elsewhere.
+   * Rewrites a checkpoint for a journal in which the entity's rows have other positions.
    *
    * @param position no row of the entity that is not covered is at it or before
    * @throws WireException as above
@@ -90,7 +90,7 @@ public record CheckpointHeader(
     return body.add(Parts.of(covered)).add(size).add(Parts.of(dropped));
   }
 
-  /** The bytes of a body: its SHA-256, then itself. */
+  /** Returns the bytes of a body: its SHA-256, then itself. */
   static byte[] seal(ArrayNode body) {
     try {
       byte[] bytes = MAPPER.writeValueAsBytes(body);
@@ -102,7 +102,7 @@ public record CheckpointHeader(
     }
   }
 
-  /** The body of what {@link #seal} wrote. */
+  /** Returns the body of what {@link #seal} wrote. */
   static JsonNode open(byte[] sealed) {
     if (sealed.length <= HASH_LENGTH
         || !Arrays.equals(sealed, 0, HASH_LENGTH, sha256(sealed, HASH_LENGTH), 0, HASH_LENGTH)) {

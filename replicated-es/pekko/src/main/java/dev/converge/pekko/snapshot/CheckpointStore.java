@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Where checkpoints are kept: beside the journal, so that both are lost or saved together.
+ * Storage for checkpoints, beside the journal so that both are lost or saved together.
  *
  * <p>Of each entity at least the newest two stay, and the newest whose {@linkplain
  * CheckpointHeader#covered cover} lies below every member's floor; the journal is kept behind the
@@ -25,19 +25,19 @@ public interface CheckpointStore {
    */
   CompletionStage<Void> save(String persistenceId, long position, byte[] checkpoint);
 
-  /** The checkpoints of an entity, newest first. May block on the database. */
+  /** Returns the checkpoints of an entity, newest first. May block on the database. */
   List<StoredCheckpoint> checkpoints(String persistenceId);
 
   /** Stores a checkpoint as a mark, in place of one after as many events. Does not block. */
   CompletionStage<Void> saveMark(String persistenceId, HistoryMark mark, byte[] checkpoint);
 
-  /** The marks of an entity, from its beginning on. May block on the database. */
+  /** Returns the marks of an entity, from its beginning on. May block on the database. */
   List<HistoryMark> marks(String persistenceId);
 
-  /** The checkpoint of a mark, if it is there. May block on the database. */
+  /** Returns the checkpoint of a mark, if it is there. May block on the database. */
   Optional<byte[]> checkpoint(String persistenceId, HistoryMark mark);
 
-  /** The store in a node's database. */
+  /** Returns the store in a node's database. */
   static CheckpointStore in(JournalDatabase database) {
     return new CheckpointStore() {
       @Override

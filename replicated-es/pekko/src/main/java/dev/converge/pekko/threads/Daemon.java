@@ -6,7 +6,7 @@ import java.util.concurrent.ThreadFactory;
 public final class Daemon {
   private Daemon() {}
 
-  /** A thread that is not started yet. */
+  /** Returns a thread that is not started yet. */
   public static Thread thread(String name, Runnable task) {
     Thread thread = new Thread(task, name);
     thread.setDaemon(true);

@@ -24,7 +24,7 @@ public final class Worker extends ScheduledThreadPoolExecutor {
   private final CompletableFuture<Throwable> ended;
 
   /**
-   * So many threads, which start when they are needed.
+   * Creates a pool whose threads start on demand.
    *
    * @param ended gets the first error
    */

@@ -15,8 +15,8 @@ import java.util.List;
  */
 public record Followed(long lsn, SpanContext push) {
   /**
-   * The bytes of some: a line of text for each, {@code LSN TRACE SPAN}, the last two in hexadecimal
-   * as in a {@code traceparent}. What follows in a line is passed over.
+   * Encodes one text line per row, {@code LSN TRACE SPAN}, the last two in hexadecimal as in a
+   * {@code traceparent}. Readers ignore the rest of a line.
    */
   public static byte[] encode(List<Followed> rows) {
     StringBuilder text = new StringBuilder();

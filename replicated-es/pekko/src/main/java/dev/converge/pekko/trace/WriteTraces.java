@@ -43,7 +43,7 @@ public final class WriteTraces {
   /** Follows nothing. */
   public static final WriteTraces OFF = new WriteTraces(OpenTelemetry.noop(), "", false);
 
-  /** So many rows, pushes and arrivals are known at once. */
+  /** The most rows, pushes and arrivals tracked at once. */
   static final int MOST = 1_000;
 
   private static final AttributeKey<String> NODE = AttributeKey.stringKey("converge.node");
@@ -75,7 +75,7 @@ public final class WriteTraces {
   private record Row(ReplicaId origin, long lsn) {}
 
   /**
-   * Of a node.
+   * Creates the instance for a node.
    *
    * @param telemetry where spans go
    * @param node its name
@@ -97,7 +97,10 @@ public final class WriteTraces {
         .startSpan();
   }
 
-  /** A command is given to an entity. Null if it is not followed; else to be {@link #end ended}. */
+  /**
+   * Starts the span of a command, which must be {@link #end ended}; returns null if it is not
+   * traced.
+   */
   public @Nullable Span command(String type, String id) {
     SpanContext parent = isOff ? SpanContext.getInvalid() : Span.current().getSpanContext();
     if (!parent.isSampled()) {
@@ -107,10 +110,7 @@ public final class WriteTraces {
     return showsIds ? span.setAttribute(ID, id) : span;
   }
 
-  /**
-   * Something has ended. What an error says may name what is nobody's business, so its type is
-   * told.
-   */
+  /** Ends a span. Only an error's type is recorded, since its message may contain private data. */
   public static void end(Span span, @Nullable Throwable error) {
     if (error != null) {
       span.setStatus(StatusCode.ERROR).setAttribute(ERROR, error.getClass().getName());
@@ -143,7 +143,7 @@ public final class WriteTraces {
 
   private static void nothing(@Nullable Throwable error) {}
 
-  /** These rows are in the journal. To be told before any of them is sent. */
+  /** Records that rows are committed. Must be called before any of them is sent. */
   public void committed(ReplicaId self, List<LogRow> rows) {
     if (committing.isEmpty() && arrivals.isEmpty()) {
       return;
@@ -196,7 +196,7 @@ public final class WriteTraces {
     return followed;
   }
 
-  /** A peer has stored the own log up to {@code lsn}. */
+  /** Ends the push spans of local rows that a peer has stored up to {@code lsn}. */
   public void stored(String peer, long lsn) {
     if (!pushes.isEmpty()) {
       pushes.forEach(
@@ -209,7 +209,7 @@ public final class WriteTraces {
   }
 
   /**
-   * A peer sends rows that it follows.
+   * Starts spans for the traced rows that a peer is sending.
    *
    * @param origin the peer, whose rows they are
    * @param held up to where its log is here already

@@ -7,9 +7,9 @@ import dev.converge.engine.event.ContentHash;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What an erasure leaves of an entity: a record of it, which is an event of the entity in its
- * origin's log, and its other events without what they said. Both are told by schema versions that
- * no type may use; a node that does not know them takes them for events of newer code.
+ * The remains of an erased entity: an erasure record, which is an event of the entity in its
+ * origin's log, and its other events without contents. Both are marked by reserved schema versions;
+ * a node that does not know these takes them for events of newer code.
  *
  * <p>A row without contents keeps its dot, time and context, and has the hash of just these. So it
  * is the same at whichever replica it was erased, and passes every check that a row goes through.
@@ -28,20 +28,23 @@ public final class Erased {
 
   private Erased() {}
 
-  /** The record that an entity is erased. */
+  /** Returns the record that an entity is erased. */
   public static EventRecord record(
       Dot dot, HybridTimestamp time, CausalContext context, String reason) {
     return event(dot, time, context, RECORD, reason.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** An event without its contents; a record, and what is erased already, as it is. O(context). */
+  /**
+   * Returns the event without contents; erasure records and erased events are unchanged.
+   * O(context).
+   */
   public static EventRecord of(EventRecord event) {
     return event.schemaVersion() >= EVENT
         ? event
         : event(event.dot(), event.time(), event.context(), EVENT, NOTHING);
   }
 
-  /** The same of a row; one that is no event as it is. */
+  /** Returns the row without contents; non-event rows are unchanged. */
   public static LogRow of(LogRow row) {
     if (!(row.entry() instanceof LogEntry.Event event)) {
       return row;
@@ -61,22 +64,22 @@ public final class Erased {
     return new EventRecord(dot, time, context, version, null, hash, payload);
   }
 
-  /** Whether it says that its entity is erased. */
+  /** Returns whether the event is an erasure record. */
   public static boolean isRecord(EventRecord event) {
     return event.schemaVersion() == RECORD;
   }
 
-  /** Whether its contents are erased. */
+  /** Returns whether the event's contents are erased. */
   public static boolean isErased(EventRecord event) {
     return event.schemaVersion() == EVENT;
   }
 
-  /** Whether it shows that its entity is erased, by either. */
+  /** Returns whether the event is an erasure record or has erased contents. */
   public static boolean shows(EventRecord event) {
     return event.schemaVersion() >= EVENT;
   }
 
-  /** The same of an entry that may not be decoded yet. O(1). */
+  /** Returns whether an entry, decoded or not, shows that its entity is erased. O(1). */
   public static boolean shows(LogEntry.Event event) {
     EventRecord known = event.known();
     try {

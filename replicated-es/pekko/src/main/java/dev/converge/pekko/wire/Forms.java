@@ -1,9 +1,9 @@
 package dev.converge.pekko.wire;
 
 /**
- * What a node writes and reads of all that replicas say to each other, events included. One number
- * counts the forms of all of it; whoever reads one reads those before it. 1 is that of the first
- * release.
+ * The format versions that a node writes and reads. One number covers everything that replicas
+ * exchange, including events; a reader of one version reads all earlier ones. The first release has
+ * version 1.
  *
  * @param written the highest that it writes: who does not read it cannot follow
  * @param read the highest that it reads, as far as it says so
@@ -12,11 +12,11 @@ public record Forms(int written, int read) {
   /** The highest form that this version reads. */
   public static final int NEWEST = 2;
 
-  /** What a node of the first release says, and what counts for one that was not heard. */
+  /** The forms of the first release, also assumed for a node that has not been heard. */
   public static final Forms FIRST = new Forms(1, 1);
 
   /**
-   * Checks the order.
+   * Checks that {@code 1 <= written <= read}.
    *
    * @throws IllegalArgumentException if it writes what it does not read
    */
@@ -26,7 +26,7 @@ public record Forms(int written, int read) {
     }
   }
 
-  /** Whether these nodes can talk: each reads what the other writes. */
+  /** Returns whether these nodes can talk: each reads what the other writes. */
   public boolean fits(Forms other) {
     return read >= other.written && other.read >= written;
   }

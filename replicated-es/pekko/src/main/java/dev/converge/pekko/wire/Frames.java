@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * {@link PeerMessageCodec#MAX_BYTES}; the oldest makes room. Thread-safe.
  */
 public final class Frames {
-  /** How many messages of a sender may be incomplete. */
+  /** The most incomplete messages allowed per sender. */
   static final int INCOMPLETE = 4;
 
   private static final int HEADER = 128;
@@ -55,7 +55,7 @@ public final class Frames {
     this.number = first >>> 2;
   }
 
-  /** The frames of a message of {@code sender}. */
+  /** Returns the frames of a message of {@code sender}. */
   public synchronized List<byte[]> split(String sender, byte[] message) {
     if (message.length < maxFrame) {
       BinaryWriter whole = new BinaryWriter(message.length + 1).writeByte(WHOLE);
@@ -132,7 +132,7 @@ public final class Frames {
     return message;
   }
 
-  /** How many bytes wait for the rest of their message. */
+  /** Returns the buffered bytes of incomplete messages. */
   public synchronized long waitingBytes() {
     return incomplete.values().stream().mapToLong(of -> of.bytes).sum();
   }
@@ -146,7 +146,10 @@ public final class Frames {
     }
   }
 
-  /** O(parts): messages of very many parts are rare, and bounded. */
+  /**
+   * Joins the parts, or returns null if one is missing. O(parts): messages with very many parts are
+   * rare, and bounded.
+   */
   private static byte @Nullable [] whole(byte[] @Nullable [] parts) {
     int length = 0;
     for (byte[] part : parts) {

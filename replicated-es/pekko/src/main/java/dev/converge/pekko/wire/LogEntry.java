@@ -3,7 +3,7 @@ package dev.converge.pekko.wire;
 import dev.converge.crdt.clock.VersionVector;
 import org.jspecify.annotations.Nullable;
 
-/** What a row of a replica's log says. Immutable by agreement: nobody writes into the arrays. */
+/** The content of a row in a replica's log. The arrays must not be modified. */
 public sealed interface LogEntry {
   /**
    * An event of an entity, by far the most frequent.
@@ -15,13 +15,13 @@ public sealed interface LogEntry {
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared; a copy would cost on the hot path
   record Event(String key, byte[] encoded, @Nullable EventRecord known) implements LogEntry {
-    /** An event that nobody has decoded yet. */
+    /** Creates an event that is not decoded yet. */
     public Event(String key, byte[] encoded) {
       this(key, encoded, null);
     }
 
     /**
-     * The event. Decodes at each call, O(bytes), unless it is {@link #known}.
+     * Returns the event. Decodes at each call, O(bytes), unless it is {@link #known}.
      *
      * @throws WireException if the bytes are damaged
      */
@@ -29,7 +29,7 @@ public sealed interface LogEntry {
       return known != null ? known : EventRecordCodec.decode(encoded);
     }
 
-    /** Without what is decoded, to be kept. */
+    /** Returns the entry without its decoded form, for retention. */
     public Event bare() {
       return known == null ? this : new Event(key, encoded);
     }

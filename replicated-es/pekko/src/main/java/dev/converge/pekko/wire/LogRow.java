@@ -17,7 +17,7 @@ import dev.converge.crdt.clock.VersionVector;
 public record LogRow(
     ReplicaId origin, long lsn, VersionVector after, LogEntry entry, long position) {
   /**
-   * Checks the numbers.
+   * Rejects a negative log number or position.
    *
    * @throws IllegalArgumentException if one is out of range
    */
@@ -28,7 +28,7 @@ public record LogRow(
     }
   }
 
-  /** The row at its place in this node's journal. */
+  /** Returns the row at its place in this node's journal. */
   public LogRow at(long place) {
     return new LogRow(origin, lsn, after, entry, place);
   }

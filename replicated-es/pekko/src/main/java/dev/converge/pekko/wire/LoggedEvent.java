@@ -40,7 +40,7 @@ public final class LoggedEvent {
   }
 
   /**
-   * An event that was made or decoded.
+   * Creates an event that was made or decoded.
    *
    * @param lsn the replica log number that its origin gave it, from 1; 0 if it is not known here:
    *     an own event before its commit
@@ -50,7 +50,7 @@ public final class LoggedEvent {
   }
 
   /**
-   * An event as the journal has it.
+   * Returns an event as the journal has it.
    *
    * @param origin whose log it is in; null if only its bytes say so
    * @param lsn its number in that log, 0 if it is not known
@@ -62,14 +62,14 @@ public final class LoggedEvent {
     return new LoggedEvent(null, encoded, origin, lsn, position, false);
   }
 
-  /** A row of a log that is an event. */
+  /** Returns a row of a log that is an event. */
   public static LoggedEvent of(LogRow row, LogEntry.Event event) {
     return new LoggedEvent(
         event.known(), event.encoded(), row.origin(), row.lsn(), row.position(), true);
   }
 
   /**
-   * The event. Decodes at each call if it came from the journal.
+   * Returns the event. Decodes at each call if it came from the journal.
    *
    * @throws WireException if it is damaged
    */
@@ -77,32 +77,32 @@ public final class LoggedEvent {
     return record != null ? record : EventRecordCodec.decode(Objects.requireNonNull(encoded));
   }
 
-  /** Whether its content is known to match its hash. */
+  /** Returns whether its content is known to match its hash. */
   public boolean matchesHash() {
     return matches;
   }
 
-  /** Its bytes. */
+  /** Returns the encoded event. */
   public byte[] encoded() {
     return encoded != null ? encoded : EventRecordCodec.encode(Objects.requireNonNull(record));
   }
 
-  /** Whose log it is in; null if only its bytes say so. */
+  /** Returns the replica whose log has the event; null if only the encoded bytes name it. */
   public @Nullable ReplicaId origin() {
     return origin;
   }
 
-  /** The replica log number that its origin gave it, from 1; 0 if it is not known. */
+  /** Returns the replica log number that its origin gave it, from 1; 0 if it is not known. */
   public long lsn() {
     return lsn;
   }
 
-  /** Its place in this node's journal; 0 if it is not known. */
+  /** Returns the position in this node's journal; 0 if unknown. */
   public long position() {
     return position;
   }
 
-  /** Which row it is, for messages; also where its bytes cannot be read. */
+  /** Identifies the row for messages, even if its bytes are unreadable. */
   public String where() {
     return "row "
         + (position == 0 ? "?" : position)

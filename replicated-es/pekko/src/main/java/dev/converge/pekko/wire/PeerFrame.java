@@ -1,7 +1,7 @@
 package dev.converge.pekko.wire;
 
 /**
- * What a transport carries; see {@link Frames}. Nobody has looked into it yet.
+ * An unvalidated frame as a transport carries it; see {@link Frames}.
  *
  * @param bytes not to be written into
  */

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What nodes say to each other about their logs. Every message may be lost, doubled or reordered.
+ * A message between nodes about their logs. Every message may be lost, doubled or reordered.
  *
  * <pre>
  * Hello     who I am, and how much of your log I have; answered while the sender wants it
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface PeerMessage {
   /**
-   * Who I am.
+   * The handshake message, which identifies the sender.
    *
    * @param answers the session of the receiver that this one answers; 0 if none is known
    * @param wantsAnswer whether the sender lacks an answer to its own session
@@ -45,7 +45,7 @@ public sealed interface PeerMessage {
       implements PeerMessage {}
 
   /**
-   * How much the sender of a {@link Hello} has of the receiver's log.
+   * The part of the receiver's log that the sender of a {@link Hello} holds.
    *
    * @param origin whose log it is
    * @param lsn up to where it is held
@@ -57,7 +57,7 @@ public sealed interface PeerMessage {
   record Holding(ReplicaId origin, long lsn, long at, byte[] hash) {}
 
   /**
-   * What the sender has stored.
+   * The sender's stored positions.
    *
    * @param number grows within a session of the sender, so that an older one is known as such
    * @param epoch the sender's; -1 if it has none
@@ -75,7 +75,7 @@ public sealed interface PeerMessage {
       Map<ReplicaId, Promise> promises,
       long wallMillis)
       implements PeerMessage {
-    /** What the receiver may count on. */
+    /** Returns the positions that the receiver may treat as confirmed. */
     public VersionVector confirmed() {
       return confirms ? held : VersionVector.empty();
     }
@@ -104,7 +104,7 @@ public sealed interface PeerMessage {
    */
   record Range(long after, long upTo) {
     /**
-     * Checks the order.
+     * Checks that {@code 0 <= after < upTo}.
      *
      * @throws IllegalArgumentException if there is nothing in it
      */

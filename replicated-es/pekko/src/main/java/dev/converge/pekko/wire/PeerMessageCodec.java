@@ -51,7 +51,7 @@ public final class PeerMessageCodec {
   private PeerMessageCodec() {}
 
   /**
-   * The bytes of a message.
+   * Returns the bytes of a message.
    *
    * @throws WireException if it is too long
    */

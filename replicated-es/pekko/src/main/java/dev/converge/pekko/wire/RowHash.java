@@ -15,7 +15,7 @@ public final class RowHash {
 
   private RowHash() {}
 
-  /** The hash of a row. */
+  /** Returns the hash of a row. */
   public static byte[] of(LogRow row) {
     BinaryWriter form = new BinaryWriter(128);
     form.writeByte(1).writeString(row.origin().name());

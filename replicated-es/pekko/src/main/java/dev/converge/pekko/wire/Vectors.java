@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /** Replica ids and version vectors in the binary forms of this package. */
 final class Vectors {
-  /** How many replicas a vector on the wire may name: far more than ever live at once. */
+  /** The most replicas in a vector on the wire: far more than ever live at once. */
   static final int MAX_REPLICAS = 1_024;
 
   private Vectors() {}
@@ -44,7 +44,7 @@ final class Vectors {
     return VersionVector.of(entries);
   }
 
-  /** How many replicas follow. */
+  /** Reads and checks the number of replicas that follow. */
   static int readCount(BinaryReader in, int bytesEach) {
     int count = in.readCount(bytesEach);
     if (count > MAX_REPLICAS) {

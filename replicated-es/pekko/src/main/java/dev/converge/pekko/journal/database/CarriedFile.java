@@ -39,7 +39,7 @@ public final class CarriedFile {
   public static final String H2_ENDING = ".mv.db";
   private static final long MEGABYTE = 1 << 20;
 
-  /** Those of a node, which are carried over one after the other. */
+  /** The names of a node's H2 files, which are converted one after the other. */
   private static final Pattern H2_FILE = Pattern.compile("(journal|store)\\.mv\\.db");
 
   private final Path folder;
@@ -93,12 +93,14 @@ public final class CarriedFile {
     }
   }
 
-  /** Whether there is something that becomes this SQLite file when it is opened. */
+  /** Returns whether there is something that becomes this SQLite file when it is opened. */
   public static boolean isWaiting(Path file) {
     return Files.exists(new CarriedFile(file).old) || isCarried(file);
   }
 
-  /** Whether an H2 file was carried over, though a kill has kept the new one from its place. */
+  /**
+   * Returns whether an H2 file was converted, but a kill prevented moving the result into place.
+   */
   public static boolean isCarried(Path file) {
     CarriedFile files = new CarriedFile(file);
     return Files.exists(files.whole) && !Files.exists(files.old);
@@ -134,7 +136,10 @@ public final class CarriedFile {
     }
   }
 
-  /** Where no file is yet: an earlier one may be the last copy of something. */
+  /**
+   * Returns an unused path for the old file, since an earlier one may be the last copy of some
+   * data.
+   */
   private Path aside() {
     Path free = old.resolveSibling("carried-" + old.getFileName());
     for (int n = 2; Files.exists(free); n++) {
@@ -169,7 +174,7 @@ public final class CarriedFile {
     }
   }
 
-  /** Nobody needs a file that was not finished, so nothing is logged to undo it. */
+  /** Returns settings without a rollback journal, since an unfinished file is discarded anyway. */
   private static Properties unlogged() {
     Properties properties = new Properties();
     properties.setProperty("journal_mode", "OFF");
@@ -211,7 +216,7 @@ public final class CarriedFile {
             && (place.equals(folder) || folder.resolve("attic").equals(place.getParent())));
   }
 
-  /** A file's contents, or a folder's names, are on the disk on return. */
+  /** Flushes a file's contents or a folder's entries to disk. */
   private static void sync(Path place) throws IOException {
     try (FileChannel channel = FileChannel.open(place, StandardOpenOption.READ)) {
       channel.force(true);

@@ -37,7 +37,7 @@ final class CarriedRows {
         "");
   }
 
-  /** About how many bytes of the file are in use, and so will be in the new one at most. */
+  /** Estimates the bytes in use in the file, which bound the size of the new one. */
   static long used(Path h2, Connection from) throws IOException, SQLException {
     FileStore<?> store = WriteLock.store(from).getFileStore();
     return Files.size(h2) / 100 * store.getFillRate() / 100 * store.getChunksFillRate();

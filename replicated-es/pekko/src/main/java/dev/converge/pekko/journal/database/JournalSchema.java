@@ -32,7 +32,7 @@ public final class JournalSchema {
   /** The version of the tables below; a database with another one is refused. */
   static final int VERSION = 3;
 
-  /** By the names that H2 has for types. */
+  /** The table definitions, with H2's type names. */
   private static final List<String> TABLES =
       List.of(
           """
@@ -129,7 +129,7 @@ public final class JournalSchema {
 
   private JournalSchema() {}
 
-  /** The names of all tables. */
+  /** Returns the names of all tables. */
   public static List<String> tables() {
     return Stream.concat(Stream.of(VERSIONS), TABLES.stream())
         .map(NAME::matcher)
@@ -189,7 +189,7 @@ public final class JournalSchema {
     }
   }
 
-  /** All of it in one transaction: a start that is cut short begins again. */
+  /** Initializes the database in one transaction, so that an interrupted start can begin again. */
   private static void begin(Connection connection, Statement statement) throws SQLException {
     connection.setAutoCommit(false);
     try {

@@ -52,7 +52,7 @@ public final class KeptStatements {
     return new Use(statement, true);
   }
 
-  /** After an error, which may have left any of them in the middle of something. */
+  /** Closes all statements after an error, which may have left any of them mid-operation. */
   public void forget() {
     for (PreparedStatement statement : kept.values()) {
       try {

@@ -28,10 +28,10 @@ public final class SpaceReturn implements AutoCloseable {
   /** Beyond so many SQLite looks long for each page that it frees, and writers wait. */
   private static final int MANY_UNUSED = 10_000;
 
-  /** What SQLite calls the mode in which each commit frees all. */
+  /** SQLite's code for the mode in which each commit frees all unused pages. */
   private static final int FULL = 1;
 
-  /** How long writers may wait for readers of the log, once nobody has written for a moment. */
+  /** The longest that writers wait for readers of the log, after a pause in writing. */
   private static final int PATIENCE_MILLIS = 100;
 
   private final WriteAccess writing;
@@ -45,7 +45,7 @@ public final class SpaceReturn implements AutoCloseable {
     }
   }
 
-  /** To be closed before the connections are. */
+  /** Starts returning free space; close the result before the connections. */
   public static SpaceReturn start(WriteAccess writing) {
     return new SpaceReturn(writing);
   }

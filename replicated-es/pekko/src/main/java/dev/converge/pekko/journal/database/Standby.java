@@ -13,7 +13,7 @@ public final class Standby {
 
   private Standby() {}
 
-  /** The message of an error, and what to do if it comes from a standby. */
+  /** Returns the message of an error, and what to do if it comes from a standby. */
   public static String said(Throwable error) {
     for (@Nullable Throwable e = error; e != null; e = e.getCause()) {
       boolean isReadOnly = e instanceof SQLException sql && READ_ONLY.equals(sql.getSQLState());

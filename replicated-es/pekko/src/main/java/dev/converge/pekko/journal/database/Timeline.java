@@ -22,8 +22,8 @@ public final class Timeline {
   private Timeline() {}
 
   /**
-   * That of a connection with auto-commit; null if the server does not say, as a standby, or one
-   * that is not quite PostgreSQL.
+   * Returns the timeline of an auto-commit connection; null if the server reports none, like a
+   * standby or a server that is not quite PostgreSQL.
    */
   public static @Nullable String of(Connection connection) {
     try (Statement statement = connection.createStatement();

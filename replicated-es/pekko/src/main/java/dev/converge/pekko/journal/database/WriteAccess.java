@@ -13,7 +13,7 @@ import javax.sql.DataSource;
  * @param source connections, without the settings of a transaction
  */
 public record WriteAccess(WriteLock turns, DataSource source) {
-  /** What a transaction does. */
+  /** The body of a transaction. */
   public interface Work<T> {
     T run(Connection connection) throws SQLException;
   }

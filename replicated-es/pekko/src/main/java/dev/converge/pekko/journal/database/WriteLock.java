@@ -41,7 +41,7 @@ public final class WriteLock {
   /** H2's name for the mark of a clean shutdown in the file's header. */
   private static final String CLEAN = "clean";
 
-  /** How long writers wait for readers of a log that is large. */
+  /** The longest that writers wait for readers when the log is large. */
   private static final int LOG_PATIENCE_MILLIS = 1_000;
 
   private static final Turn FREE =
@@ -67,7 +67,7 @@ public final class WriteLock {
   private long mostLog = DatabaseAddress.LOG_BYTES;
   private final AtomicLong begun = new AtomicLong();
 
-  /** Of the connection that wrote last, which is nearly always the same. */
+  /** The connection that wrote last, which is nearly always the same. */
   private @Nullable Connection lastWriter;
 
   private String lastSynchronous = "";
@@ -101,7 +101,7 @@ public final class WriteLock {
     }
 
     /**
-     * The same.
+     * Commits the transaction.
      *
      * @param forced whether it has to be on the disk on return, whatever the setting
      */
@@ -133,13 +133,13 @@ public final class WriteLock {
         }
       };
 
-  /** For a database of that kind; there may be only one for a database. */
+  /** Creates the lock for a database, which must have only one. */
   public WriteLock(Dialect dialect) {
     this(dialect, false);
   }
 
   /**
-   * For a database of that kind; there may be only one for a database.
+   * Creates the lock for a database, which must have only one.
    *
    * @param flushed whether every commit is forced to the disk
    */
@@ -148,7 +148,9 @@ public final class WriteLock {
     this.flushed = flushed;
   }
 
-  /** Whether the database is at a server, which lets all write at once and may be replaced. */
+  /**
+   * Returns whether the database is at a server, which lets all write at once and may be replaced.
+   */
   public boolean isAtServer() {
     return !dialect.isFile();
   }
@@ -166,7 +168,7 @@ public final class WriteLock {
     return dialect;
   }
 
-  /** How many transactions have begun to write to an SQLite file. */
+  /** Returns the number of write transactions begun on an SQLite file. */
   long begun() {
     return begun.get();
   }
@@ -207,8 +209,8 @@ public final class WriteLock {
   }
 
   /**
-   * To be called before the last connection is closed, with nothing being written any more: what H2
-   * writes while it closes must not take the place of older data.
+   * Stops H2 from overwriting older data while it closes. Call it after the last write and before
+   * closing the last connection.
    */
   public void closing(Connection connection) throws SQLException {
     if (dialect == Dialect.H2) {
@@ -222,12 +224,13 @@ public final class WriteLock {
   }
 
   /**
-   * H2 stores a commit as a chunk of its file, and writes into the header where the last chunk is,
-   * but not at each commit and only afterwards: the next few are found one by the other. If a chunk
-   * in between is not needed any more, a later one takes its place, and a kill before the header is
-   * written then loses those between. So the header is made to follow each commit, by the mark that
-   * H2 takes away by writing it; and space is only used again when the header is right, which it is
-   * not when a file was opened after a kill.
+   * Commits to an H2 file so that the commit survives a kill. H2 stores a commit as a chunk of its
+   * file, and writes into the header where the last chunk is, but not at each commit and only
+   * afterwards: the next few are found one by the other. If a chunk in between is not needed any
+   * more, a later one takes its place, and a kill before the header is written then loses those
+   * between. So the header is made to follow each commit, by the mark that H2 takes away by writing
+   * it; and space is only used again when the header is right, which it is not when a file was
+   * opened after a kill.
    */
   private void commitToFile(Connection connection, boolean forced) throws SQLException {
     MVStore store = store(connection);

@@ -50,7 +50,7 @@ public record PositionedRow(
         null);
   }
 
-  /** A row of a log, at its {@code row.position()}. */
+  /** Returns a row of a log, at its {@code row.position()}. */
   public static PositionedRow of(LogRow row, HybridTimestamp time) {
     EntryForm form = EntryForm.of(row.entry());
     return new PositionedRow(
@@ -66,7 +66,7 @@ public record PositionedRow(
         row);
   }
 
-  /** The event, if it is one. O(1) if it was decoded before. */
+  /** Returns the event, if it is one. O(1) if it was decoded before. */
   public @Nullable EventRecord event() {
     if (kind != RowKind.EVENT) {
       return null;
@@ -77,7 +77,7 @@ public record PositionedRow(
     return known != null ? known : EventRecordCodec.decode(payload);
   }
 
-  /** The version of the event's form; of another row 0. O(1). */
+  /** Returns the event's schema version; 0 for other rows. O(1). */
   public int schemaVersion() {
     if (kind != RowKind.EVENT) {
       return 0;
@@ -88,12 +88,12 @@ public record PositionedRow(
     return known != null ? known.schemaVersion() : EventHead.of(payload).schemaVersion();
   }
 
-  /** The same row of a log in another place of the journal; nobody is told of it. */
+  /** Returns a copy at another journal position, which is not announced to listeners. */
   public PositionedRow movedTo(long other) {
     return new PositionedRow(key, other, kind, origin, lsn, time, after, payload, plain, null);
   }
 
-  /** The same without contents. */
+  /** Returns a copy without contents. */
   public PositionedRow erased() {
     EventRecord event = event();
     if (event == null) {

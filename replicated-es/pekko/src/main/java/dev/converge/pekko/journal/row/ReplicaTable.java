@@ -65,7 +65,7 @@ public final class ReplicaTable {
     return found;
   }
 
-  /** This replica's own id; null if the database has none yet. */
+  /** Returns this replica's own id; null if the database has none yet. */
   public @Nullable ReplicaId own() {
     return own;
   }
@@ -75,18 +75,18 @@ public final class ReplicaTable {
     insert(writing, id, true);
   }
 
-  /** All ids with their numbers. */
+  /** Returns all ids with their numbers. */
   public Map<ReplicaId, Integer> all() {
     return new TreeMap<>(numbers);
   }
 
-  /** The replica of a number; null if there is none. */
+  /** Returns the replica of a number; null if there is none. */
   public @Nullable ReplicaId replicaOf(int number) {
     return ids.get(number);
   }
 
   /**
-   * The number of a replica that is in the table.
+   * Returns the number of a replica that is in the table.
    *
    * @throws IllegalStateException if it is not: a mistake in this package
    */
@@ -99,8 +99,8 @@ public final class ReplicaTable {
   }
 
   /**
-   * The number of {@code id}, which is added to the table if it is new: by a transaction of its
-   * own, because a number that was rolled back must not be remembered.
+   * Returns the number of {@code id}, which is added to the table if it is new: by a transaction of
+   * its own, because a number that was rolled back must not be remembered.
    */
   public int numberOf(WriteAccess writing, ReplicaId id) throws SQLException {
     Integer number = numbers.get(id);

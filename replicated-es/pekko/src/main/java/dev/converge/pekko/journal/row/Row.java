@@ -28,7 +28,7 @@ public record Row(
     String writer,
     long timestamp) {
 
-  /** An own event of an entity. O(bytes). */
+  /** Returns an own event of an entity. O(bytes). */
   public static Row of(EventRecord event) {
     return new Row(
         0,

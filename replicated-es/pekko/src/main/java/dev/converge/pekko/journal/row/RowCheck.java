@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
 public final class RowCheck {
   private RowCheck() {}
 
-  /** The checksum of a row's columns. O(bytes). */
+  /** Returns the checksum of a row's columns. O(bytes). */
   public static int of(
       String key, RowKind kind, int origin, long lsn, long time, byte[] after, byte[] payload) {
     CRC32C crc = new CRC32C();
@@ -24,7 +24,7 @@ public final class RowCheck {
     return (int) crc.getValue();
   }
 
-  /** The checksum of a run of positions. */
+  /** Returns the checksum of a run of positions. */
   public static int of(String key, long first, byte[] run) {
     CRC32C crc = new CRC32C();
     number(crc, first);
@@ -33,7 +33,7 @@ public final class RowCheck {
     return (int) crc.getValue();
   }
 
-  /** The checksum of bytes that stand for themselves. */
+  /** Returns the checksum of bytes that stand for themselves. */
   public static int of(byte[] payload) {
     CRC32C crc = new CRC32C();
     crc.update(payload);

@@ -15,8 +15,8 @@ import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Between Pekko's persistent messages and rows. Replicated events have a form of their own; any
- * other event goes through the serializer that is configured for its class. Thread-safe.
+ * A converter between Pekko's persistent messages and rows. Replicated events have a form of their
+ * own; any other event goes through the serializer that is configured for its class. Thread-safe.
  */
 public final class RowCodec {
   private final Serialization serialization;
@@ -26,7 +26,7 @@ public final class RowCodec {
   }
 
   /**
-   * The row of a message.
+   * Returns the row of a message.
    *
    * @throws RuntimeException if the event cannot be serialised, or carries metadata
    */
@@ -66,7 +66,7 @@ public final class RowCodec {
   }
 
   /**
-   * The message of a row.
+   * Returns the message of a row.
    *
    * @throws DamagedRowException if the row is not what was written
    * @throws RuntimeException if its bytes cannot be read

@@ -1,6 +1,6 @@
 package dev.converge.pekko.journal.row;
 
-/** What a row of the journal is. The codes are part of the storage format: never change them. */
+/** The kind of a journal row. The codes are part of the storage format: never change them. */
 public enum RowKind {
   /** A message of an ordinary persistent actor; no part of any log. */
   PLAIN(0),
@@ -21,7 +21,7 @@ public enum RowKind {
     return code;
   }
 
-  /** The kind of a code that this release knows; else an error. */
+  /** Returns the kind of a code that this release knows; else an error. */
   public static RowKind of(int code) {
     for (RowKind kind : values()) {
       if (kind.code == code) {

@@ -40,17 +40,17 @@ public record StoredRow(
     byte[] payload,
     @Nullable Plain plain) {
 
-  /** Of {@code event_log}. */
+  /** The columns of {@code event_log}. */
   public static final String COLUMNS =
       "\"position\", \"persistence_id\", \"kind\", \"origin\", \"lsn\", \"hlc\", \"after\","
           + " \"crc\", \"event_payload\"";
 
-  /** The same columns without what may be damaged or large. */
+  /** The columns of {@code event_log} without those that may be damaged or large. */
   public static final String KEYS =
       "\"position\", \"persistence_id\", \"kind\", \"origin\", \"lsn\", \"hlc\", NULL, NULL,"
           + " NULL";
 
-  /** Of {@code message_log}. */
+  /** The columns of {@code message_log}. */
   public static final String MESSAGE =
       "\"persistence_id\", \"sequence_number\", \"crc\", \"event_payload\", \"event_ser_id\","
           + " \"event_ser_manifest\", \"adapter_manifest\", \"writer\", \"write_timestamp\"";
@@ -58,7 +58,7 @@ public record StoredRow(
   private static final byte[] NOTHING = new byte[0];
 
   /**
-   * What only ordinary messages have.
+   * The columns that only ordinary messages have.
    *
    * @param serializer identifier of the serializer that wrote the payload
    * @param manifest that serializer's manifest
@@ -135,8 +135,8 @@ public record StoredRow(
   }
 
   /**
-   * The row of an erased entity, without its contents. One that is damaged has none at all then,
-   * and stays damaged until a peer's copy takes its place.
+   * Returns the row of an erased entity, without its contents. One that is damaged has none at all
+   * then, and stays damaged until a peer's copy takes its place.
    */
   public StoredRow erased() {
     if (kind != RowKind.EVENT.code()) {
@@ -163,7 +163,7 @@ public record StoredRow(
   }
 
   /**
-   * The row of a log.
+   * Returns the row of a log.
    *
    * @throws DamagedRowException if it is not what was written
    */
