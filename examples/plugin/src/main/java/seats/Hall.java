@@ -67,8 +67,6 @@ public final class Hall extends ReplicatedEntity<SeatEvent, SeatEvent, Hall.Stat
   /** Bookings of one seat exclude each other; to give one back is never in the way. */
   @Override
   public ConflictResolver<State, SeatEvent> conflicts() {
-    return Resolvers.<State, SeatEvent>perType()
-        .on(SeatEvent.Booked.class, Resolvers.firstWriterWins(SeatEvent::seat))
-        .otherwise(Resolvers.none());
+    return Resolvers.among(SeatEvent.Booked.class, Resolvers.firstWriterWins(SeatEvent::seat));
   }
 }

@@ -13,8 +13,7 @@ import java.util.Map;
 /** {@code hall}: what a node needs to serve halls over HTTP. Named in META-INF/services. */
 public final class HallType implements HostedType<SeatEvent, SeatEvent, Hall.State> {
   private static final EntityType<SeatEvent, SeatEvent, Hall.State> TYPE =
-      EntityType.<SeatEvent, SeatEvent, Hall.State>of("hall", SeatEvent.class, id -> new Hall())
-          .withStates(Hall.State.class);
+      EntityType.of("hall", Hall::new).withStates();
 
   @Override
   public EntityType<SeatEvent, SeatEvent, Hall.State> type() {

@@ -1,8 +1,5 @@
 package dev.converge.examples.replicatedcounter;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonSubTypes;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.converge.engine.conflict.Conflict;
 import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Decision;
@@ -18,19 +15,14 @@ import java.util.Set;
  */
 final class Tally extends ReplicatedEntity<Tally.Event, Tally.Event, Long> {
   static final EntityType<Event, Event, Long> TYPE =
-      EntityType.of("tally", Event.class, id -> new Tally());
+      EntityType.of("tally", Tally::new).withStates();
 
   /** What happens; commands have the same form. */
-  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "event")
-  @JsonSubTypes({
-    @JsonSubTypes.Type(value = Added.class, name = "added"),
-    @JsonSubTypes.Type(value = Reset.class, name = "reset")
-  })
   sealed interface Event {}
 
-  record Added(@JsonProperty("by") long by) implements Event {}
+  record Added(long by) implements Event {}
 
-  record Reset(@JsonProperty("to") long to) implements Event {}
+  record Reset(long to) implements Event {}
 
   @Override
   public Long emptyState() {

@@ -15,6 +15,7 @@ import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.ser.std.StdSerializer;
 import com.fasterxml.jackson.databind.type.CollectionType;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -40,11 +41,13 @@ final class CborStates {
   private CborStates() {}
 
   static <S> StateCodec<S> of(JavaType type) {
+    TypeGraph graph = new TypeGraph(MAPPER, type);
+    ObjectMapper mapper = graph.mapper();
     return new StateCodec<>() {
       @Override
       public byte[] encode(S state) {
         try {
-          return MAPPER.writerFor(type).writeValueAsBytes(state);
+          return mapper.writerFor(type).writeValueAsBytes(state);
         } catch (IOException e) {
           throw new WireException("cannot encode a state of type " + type + ": " + e, e);
         }
@@ -53,13 +56,14 @@ final class CborStates {
       @Override
       public S decode(byte[] bytes) {
         try {
-          S state = MAPPER.readValue(bytes, type);
+          S state = mapper.readValue(bytes, type);
           if (state == null) {
             throw new WireException("null is no state of type " + type, null);
           }
           return state;
         } catch (IOException e) {
-          throw new WireException("not a state of type " + type + ": " + e.getMessage(), e);
+          throw new WireException(
+              "not a state of type " + type + ": " + e.getMessage() + graph.advice(), e);
         }
       }
     };
@@ -93,9 +97,10 @@ final class CborStates {
     @Override
     public void serialize(Object set, JsonGenerator out, SerializerProvider provider)
         throws IOException {
+      ObjectMapper mapper = out.getCodec() instanceof ObjectMapper own ? own : MAPPER;
       List<Map.Entry<byte[], Object>> elements = new ArrayList<>();
       for (Object value : (Set<?>) set) {
-        elements.add(Map.entry(MAPPER.writeValueAsBytes(value), value));
+        elements.add(Map.entry(mapper.writeValueAsBytes(value), value));
       }
       elements.sort((a, b) -> Arrays.compareUnsigned(a.getKey(), b.getKey()));
       out.writeStartArray();

@@ -1,12 +1,15 @@
 package dev.converge.pekko;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JavaType;
 import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.wire.TypeGraph;
 import java.util.Collections;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +69,33 @@ public record EntityType<C, E, S>(
   public static <C, E, S> EntityType<C, E, S> of(
       String name, Class<E> events, Function<String, ReplicatedEntity<C, E, S>> factory) {
     return new EntityType<>(name, EventCodec.cbor(events), factory);
+  }
+
+  /**
+   * Defines a type by its entity alone: {@code EntityType.of("room", Room::new)}. The class of
+   * events is read off the entity's; they are written as by {@link EventCodec#cbor}.
+   *
+   * @throws IllegalArgumentException if the events could not be read back; the message says what to
+   *     change
+   */
+  public static <C, E, S> EntityType<C, E, S> of(
+      String name, Supplier<ReplicatedEntity<C, E, S>> entity) {
+    JavaType events = EntityClasses.of(entity.get()).events();
+    new TypeGraph(Cbor.MAPPER, events).requireReadable("The events of '" + name + "'");
+    return new EntityType<>(name, Cbor.events(events), id -> entity.get());
+  }
+
+  /**
+   * Adds checkpoints, with the class of states read off the entity's.
+   *
+   * @throws IllegalArgumentException if the states could not be read back; the message says what to
+   *     change
+   */
+  public EntityType<C, E, S> withStates() {
+    JavaType type = EntityClasses.of(this).states();
+    String what = "The states of '" + name + "'";
+    new TypeGraph(CborStates.MAPPER, type).requireReadable(what).requireNoComputedProperties(what);
+    return withStates(CborStates.<S>of(type));
   }
 
   /** With checkpoints of states that {@code codec} writes. */

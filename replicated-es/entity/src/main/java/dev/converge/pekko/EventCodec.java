@@ -2,7 +2,6 @@ package dev.converge.pekko;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.converge.pekko.wire.WireException;
-import java.io.IOException;
 
 /**
  * Turns an entity type's events into bytes and back. Must be deterministic (equal events, equal
@@ -36,8 +35,9 @@ public interface EventCodec<E> {
   }
 
   /**
-   * CBOR by Jackson. {@code type} is a class or a sealed interface whose subtypes are told apart by
-   * {@link JsonTypeInfo} with {@code use = NAME}: only the subtypes named there can ever be read.
+   * CBOR by Jackson. {@code type} is a record, a sealed interface of records, or a class with
+   * Jackson's annotations. Subtypes are told apart by name, so only permitted or listed ones can
+   * ever be read.
    *
    * @throws IllegalArgumentException if {@code type} would have class names read from bytes
    */
@@ -49,29 +49,6 @@ public interface EventCodec<E> {
       throw new IllegalArgumentException(
           type.getName() + " is told apart by " + info.use() + "; use JsonTypeInfo.Id.NAME");
     }
-    return new EventCodec<>() {
-      @Override
-      public byte[] encode(E event) {
-        try {
-          return Cbor.MAPPER.writerFor(type).writeValueAsBytes(event);
-        } catch (IOException e) {
-          throw new WireException(
-              "cannot encode a " + type.getSimpleName() + ": " + e.getMessage(), e);
-        }
-      }
-
-      @Override
-      public E decode(byte[] bytes) {
-        try {
-          E event = Cbor.MAPPER.readValue(bytes, type);
-          if (event == null) {
-            throw new WireException("null is no " + type.getSimpleName(), null);
-          }
-          return event;
-        } catch (IOException e) {
-          throw new WireException("not a " + type.getSimpleName() + ": " + e.getMessage(), e);
-        }
-      }
-    };
+    return Cbor.events(Cbor.MAPPER.constructType(type));
   }
 }

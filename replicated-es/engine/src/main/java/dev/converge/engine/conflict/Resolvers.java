@@ -272,7 +272,19 @@ public final class Resolvers {
     return new InTurn<>(resolvers);
   }
 
-  /** A resolver for each type of event. */
+  /**
+   * Applies a resolver to the events of one subtype, which are rivals of each other alone: {@code
+   * among(Booked.class, firstWriterWins(Booked::seat))}. Join several by {@link #inTurn}.
+   */
+  public static <S, E, T extends E> ConflictResolver<S, E> among(
+      Class<T> type, ConflictResolver<S, T> resolver) {
+    return new AmongSubtype<>(type, resolver);
+  }
+
+  /**
+   * A resolver for each type of event, where events of different types can be rivals; else see
+   * {@link #among}.
+   */
   public static <S, E> PerType<S, E> perType() {
     return new PerType<>();
   }

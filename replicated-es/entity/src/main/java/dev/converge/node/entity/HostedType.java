@@ -19,6 +19,16 @@ import java.util.List;
  * @param <S> states
  */
 public interface HostedType<C, E, S> {
+  /**
+   * Serves a type in the JSON of its own classes; see {@link DerivedType}.
+   *
+   * @throws IllegalArgumentException if its commands cannot be read; the message says what to
+   *     change
+   */
+  static <C, E, S> HostedType<C, E, S> of(EntityType<C, E, S> type) {
+    return new DerivedType<>(type);
+  }
+
   /** The type. */
   EntityType<C, E, S> type();
 

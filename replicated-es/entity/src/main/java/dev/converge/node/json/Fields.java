@@ -149,6 +149,11 @@ public final class Fields {
     return required(field, schema, TEXT);
   }
 
+  /** Takes a JSON value that may be absent, and is checked by the caller; null if it is absent. */
+  public @Nullable JsonNode anyIfPresent(String field, Supplier<ObjectNode> schema) {
+    return optional(field, schema, TEXT);
+  }
+
   /** One of the texts {@code allowed}; the first, if there is none. */
   public String oneOf(String field, String... allowed) {
     JsonNode value =

@@ -1,0 +1,171 @@
+package dev.converge.node.entity;
+
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.CoercionAction;
+import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
+import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.exc.InvalidNullException;
+import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.type.LogicalType;
+import dev.converge.node.json.BadInputException;
+import dev.converge.node.json.Fields;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.wire.TypeGraph;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Reads commands into a user's records, strictly: a null that slipped into an event would fail at
+ * every replica, for ever. Thread-safe.
+ */
+final class DerivedCommands<C> {
+  private static final ObjectMapper STRICT =
+      JsonMapper.builder()
+          .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+          .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+          .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+          .defaultSetterInfo(JsonSetter.Value.construct(Nulls.FAIL, Nulls.FAIL))
+          .withConfigOverride(
+              Optional.class,
+              optional -> optional.setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)))
+          .withCoercionConfig(
+              LogicalType.Textual,
+              text ->
+                  text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
+                      .setCoercion(CoercionInputShape.Float, CoercionAction.Fail)
+                      .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
+          .withCoercionConfigDefaults(
+              all -> all.setCoercion(CoercionInputShape.EmptyString, CoercionAction.Fail))
+          .build();
+
+  private record Field(String name, boolean isOptional, ObjectNode schema) {}
+
+  private record Command(JavaType type, List<Field> fields) {}
+
+  private final String entityType;
+  private final ObjectMapper mapper;
+  private final DerivedSchemas schemas;
+  private final Map<String, Command> commands = new TreeMap<>();
+
+  DerivedCommands(String entityType, JavaType root) {
+    this.entityType = entityType;
+    this.mapper =
+        new TypeGraph(STRICT, root)
+            .requireReadable("The commands of '" + entityType + "'")
+            .mapper();
+    this.schemas = new DerivedSchemas(mapper);
+    Map<String, JavaType> subtypes = root.isAbstract() ? schemas.subtypes(root) : Map.of();
+    if (subtypes.isEmpty()) {
+      add(TypeGraph.nameOf(root.getRawClass()), root);
+    }
+    subtypes.forEach(this::add);
+  }
+
+  private void add(String name, JavaType type) {
+    if (!type.isRecordType()) {
+      throw new IllegalArgumentException(
+          "The commands of '"
+              + entityType
+              + "' are served over HTTP if they are a record, or a sealed interface of records; "
+              + type.toCanonical()
+              + " is neither. Wrap it in a record, or implement HostedType");
+    }
+    List<Field> fields = new ArrayList<>();
+    for (BeanPropertyDefinition property :
+        mapper.getDeserializationConfig().introspect(type).findProperties()) {
+      if (property.getName().equals("command")) {
+        throw new IllegalArgumentException(
+            type.toCanonical()
+                + " has a component 'command', which over HTTP names the command itself: rename it by @JsonProperty");
+      }
+      if (property.hasConstructorParameter()) {
+        fields.add(
+            new Field(
+                property.getName(), DerivedSchemas.isOptional(property), schemas.of(property)));
+      }
+    }
+    commands.put(name, new Command(type, fields));
+  }
+
+  List<String> names() {
+    return List.copyOf(commands.keySet());
+  }
+
+  @SuppressWarnings("unchecked") // Every command's type is a subtype of C.
+  C read(String name, Fields fields) {
+    Command command = commands.get(name);
+    if (command == null) {
+      throw HostedType.unknownCommand(entityType, name, String.join(", ", names()));
+    }
+    ObjectNode given = Json.object();
+    for (Field field : command.fields()) {
+      given.set(
+          field.name(),
+          field.isOptional()
+              ? fields.anyIfPresent(field.name(), field::schema)
+              : fields.any(field.name(), field::schema));
+    }
+    try (JsonParser parser = mapper.treeAsTokens(given)) {
+      parser.nextToken();
+      // The record's own deserializer, as readValue would look for the name of the subtype again.
+      DeserializationContext context =
+          ((DefaultDeserializationContext) mapper.getDeserializationContext())
+              .createInstance(mapper.getDeserializationConfig(), parser, null);
+      return (C)
+          context
+              .findContextualValueDeserializer(command.type(), null)
+              .deserialize(parser, context);
+    } catch (JsonMappingException e) {
+      String path =
+          e.getPath().stream()
+              .map(
+                  step ->
+                      step.getFieldName() == null
+                          ? String.valueOf(step.getIndex())
+                          : step.getFieldName())
+              .collect(Collectors.joining("."));
+      String what = "command '" + name + "' " + complaint(e);
+      throw path.isEmpty()
+          ? new BadInputException(what)
+          : new BadInputException("field '" + path + "' of " + what, path);
+    } catch (IOException e) {
+      throw new UncheckedIOException("a tree in memory cannot be read", e);
+    }
+  }
+
+  /** Words the error for a client, who knows neither the Java classes nor Jackson. */
+  private String complaint(JsonMappingException e) {
+    if (e instanceof ValueInstantiationException && e.getCause() != null) {
+      return "is invalid: " + e.getCause().getMessage();
+    } else if (e instanceof InvalidNullException) {
+      return "is missing or null";
+    } else if (e instanceof UnrecognizedPropertyException unknown) {
+      return "is unknown; known here: " + unknown.getKnownPropertyIds();
+    } else if (e instanceof InvalidTypeIdException subtype) {
+      return "must fit the schema " + schemas.of(subtype.getBaseType());
+    } else if (e instanceof MismatchedInputException wrong && wrong.getTargetType() != null) {
+      return "must fit the schema " + schemas.of(mapper.constructType(wrong.getTargetType()));
+    }
+    return "cannot be read: " + e.getOriginalMessage();
+  }
+}

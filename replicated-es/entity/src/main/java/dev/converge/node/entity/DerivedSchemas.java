@@ -1,0 +1,164 @@
+package dev.converge.node.entity;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.jsontype.NamedType;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.converge.node.json.Json;
+import dev.converge.node.json.Schemas;
+import dev.converge.pekko.wire.TypeGraph;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * JSON Schemas of a user's classes, in the subset that {@link Schemas} has. A class with a
+ * serializer of its own, or within itself, is described as any value. Immutable.
+ */
+final class DerivedSchemas {
+  private static final Set<Class<?>> INTEGERS =
+      Set.of(Byte.class, Short.class, Integer.class, Long.class, BigInteger.class);
+  private static final Set<Class<?>> TEXTS = Set.of(String.class, Character.class, char[].class);
+  private static final Map<Class<?>, String> FORMATS =
+      Map.of(
+          UUID.class,
+          "uuid",
+          byte[].class,
+          "byte",
+          LocalDate.class,
+          "date",
+          Instant.class,
+          "date-time",
+          OffsetDateTime.class,
+          "date-time",
+          Duration.class,
+          "duration");
+
+  private final ObjectMapper mapper;
+  private final List<JavaType> enclosing;
+
+  DerivedSchemas(ObjectMapper mapper) {
+    this(mapper, List.of());
+  }
+
+  private DerivedSchemas(ObjectMapper mapper, List<JavaType> enclosing) {
+    this.mapper = mapper;
+    this.enclosing = enclosing;
+  }
+
+  static boolean isOptional(BeanPropertyDefinition property) {
+    return property.getRawPrimaryType() == Optional.class;
+  }
+
+  /** Lists the concrete subtypes of an abstract type by name. */
+  Map<String, JavaType> subtypes(JavaType type) {
+    DeserializationConfig config = mapper.getDeserializationConfig();
+    AnnotatedClass annotated = config.introspectClassAnnotations(type).getClassInfo();
+    Map<String, JavaType> subtypes = new TreeMap<>();
+    for (NamedType each :
+        mapper.getSubtypeResolver().collectAndResolveSubtypesByClass(config, annotated)) {
+      if (type.isTypeOrSuperTypeOf(each.getType()) && ClassUtil.isConcrete(each.getType())) {
+        subtypes.put(
+            each.hasName() ? each.getName() : TypeGraph.nameOf(each.getType()),
+            config.constructSpecializedType(type, each.getType()));
+      }
+    }
+    return subtypes;
+  }
+
+  ObjectNode of(BeanPropertyDefinition property) {
+    return TypeGraph.hasOwnForm(property.getPrimaryMember())
+        ? Schemas.any()
+        : of(property.getPrimaryType());
+  }
+
+  ObjectNode of(JavaType type) {
+    Class<?> raw =
+        type.isPrimitive() ? ClassUtil.wrapperType(type.getRawClass()) : type.getRawClass();
+    if (raw == Boolean.class) {
+      return Schemas.flag();
+    } else if (INTEGERS.contains(raw)) {
+      return Schemas.integer();
+    } else if (Number.class.isAssignableFrom(raw)) {
+      return Json.object().put("type", "number");
+    } else if (type.isEnumType()) {
+      JsonNode constants = mapper.valueToTree(raw.getEnumConstants());
+      return (constants.path(0).isTextual() ? Schemas.text() : Schemas.any())
+          .set("enum", constants);
+    } else if (FORMATS.containsKey(raw)) {
+      return Schemas.text().put("format", FORMATS.get(raw));
+    } else if (TEXTS.contains(raw) || raw.getName().startsWith("java.time.")) {
+      return Schemas.text();
+    } else if (raw == Optional.class) {
+      return of(type.containedTypeOrUnknown(0));
+    } else if (enclosing.contains(type)) {
+      return Schemas.any();
+    }
+    return new DerivedSchemas(mapper, Stream.concat(enclosing.stream(), Stream.of(type)).toList())
+        .composite(type);
+  }
+
+  private ObjectNode composite(JavaType type) {
+    if (type.isContainerType()) {
+      ObjectNode content = of(type.getContentType());
+      return type.isMapLikeType() ? Schemas.map(content) : Schemas.array(content);
+    }
+    BeanDescription bean = mapper.getDeserializationConfig().introspect(type);
+    if (TypeGraph.hasOwnForm(bean)) {
+      return Schemas.any();
+    }
+    return type.isRecordType() ? object(bean) : alternatives(bean);
+  }
+
+  private ObjectNode object(BeanDescription bean) {
+    ObjectNode schema = Json.object().put("type", "object");
+    for (BeanPropertyDefinition property : bean.findProperties()) {
+      if (property.hasConstructorParameter()) {
+        add(schema, property.getName(), of(property), !isOptional(property));
+      }
+    }
+    return schema;
+  }
+
+  private ObjectNode alternatives(BeanDescription bean) {
+    ObjectNode schema = Schemas.any();
+    JsonTypeInfo info = bean.getClassInfo().getAnnotation(JsonTypeInfo.class);
+    if (info != null
+        && info.use() == JsonTypeInfo.Id.NAME
+        && info.include() == JsonTypeInfo.As.PROPERTY) {
+      String tag =
+          info.property().isEmpty() ? info.use().getDefaultPropertyName() : info.property();
+      subtypes(bean.getType())
+          .forEach(
+              (name, subtype) -> {
+                ObjectNode one = of(subtype);
+                add(one, tag, Schemas.oneOf(name), true);
+                schema.withArrayProperty("oneOf").add(one);
+              });
+    }
+    return schema;
+  }
+
+  private static void add(ObjectNode object, String name, ObjectNode field, boolean isRequired) {
+    object.withObjectProperty("properties").set(name, field);
+    if (isRequired) {
+      object.withArrayProperty("required").add(name);
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package dev.converge.pekko;
+
+import dev.converge.engine.testkit.CommandOutcome;
+import dev.converge.engine.testkit.ReplicatedEntityTestKit;
+
+/**
+ * A {@link ReplicatedEntityTestKit} for a {@link ReplicatedEntity} as it stands.
+ *
+ * <pre>{@code
+ * var kit = EntityTestKit.of(new Room(), "a", "b");
+ * kit.at("a").run(new Booked("10:00", "ada", 2));
+ * kit.deliverAll().assertConverged();
+ * }</pre>
+ */
+public final class EntityTestKit {
+  private EntityTestKit() {}
+
+  /**
+   * Creates the named replicas, without events. The author of a command has seen all that its
+   * replica has.
+   */
+  public static <C, E, S> ReplicatedEntityTestKit<S, E, C> of(
+      ReplicatedEntity<C, E, S> entity, String... replicas) {
+    return ReplicatedEntityTestKit.create(
+        entity.model(),
+        (state, command) -> outcome(entity.onCommand(state, command, () -> state)),
+        replicas);
+  }
+
+  private static <E> CommandOutcome<E> outcome(Effect<E> effect) {
+    if (effect instanceof Effect.Persist<E> persist) {
+      return CommandOutcome.persist(persist.events());
+    }
+    return effect instanceof Effect.Refuse<E> refusal
+        ? CommandOutcome.refuse(refusal.reason())
+        : CommandOutcome.none();
+  }
+}

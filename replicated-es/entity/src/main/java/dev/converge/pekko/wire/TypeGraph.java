@@ -1,0 +1,237 @@
+package dev.converge.pekko.wire;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.annotation.OptBoolean;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.jsontype.NamedType;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The classes that a user's command, event or state is made of. Teaches Jackson those that it
+ * cannot read by itself (sealed types, {@code java.time}, {@code Optional}), and says how to mend
+ * the rest. Immutable.
+ */
+public final class TypeGraph {
+  private final ObjectMapper base;
+  private final Set<JavaType> visited = new HashSet<>();
+  private final Set<Class<?>> plainSealed = new HashSet<>();
+  private final Set<NamedType> subtypes = new LinkedHashSet<>();
+  private final List<String> problems = new ArrayList<>();
+  private final List<String> computed = new ArrayList<>();
+  private boolean needsModules;
+
+  /** The annotation that plain sealed types are given. No component can be called {@code @type}. */
+  @JsonTypeInfo(
+      use = JsonTypeInfo.Id.NAME,
+      property = "@type",
+      requireTypeIdForSubtypes = OptBoolean.FALSE)
+  private interface Tagged {}
+
+  /** Walks {@code root} as {@code base} would read it. */
+  public TypeGraph(ObjectMapper base, JavaType root) {
+    this.base = base;
+    try {
+      visit(root);
+    } catch (IllegalArgumentException conflictingAnnotations) {
+      problems.add(String.valueOf(conflictingAnnotations.getMessage()));
+    }
+  }
+
+  /**
+   * Returns a mapper for the root: the base itself if that suffices, so that the stored bytes of
+   * such types never change.
+   */
+  public ObjectMapper mapper() {
+    if (subtypes.isEmpty() && !needsModules) {
+      return base;
+    }
+    ObjectMapper mapper = base.copy();
+    plainSealed.forEach(type -> mapper.addMixIn(type, Tagged.class));
+    mapper.registerSubtypes(subtypes.toArray(new NamedType[0]));
+    if (needsModules) {
+      mapper
+          .registerModules(new JavaTimeModule(), new Jdk8Module())
+          .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+          .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+          .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+          .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
+    }
+    return mapper;
+  }
+
+  /**
+   * Returns what to change so that the root can be read, as the end of a message; empty if nothing.
+   */
+  public String advice() {
+    return problems.isEmpty() ? "" : ". " + String.join(". ", problems);
+  }
+
+  /**
+   * Refuses a root that cannot be read.
+   *
+   * @param what names it in the message
+   * @throws IllegalArgumentException with the advice
+   */
+  public TypeGraph requireReadable(String what) {
+    if (!problems.isEmpty()) {
+      throw new IllegalArgumentException(what + " cannot be read" + advice());
+    }
+    return this;
+  }
+
+  /** Refuses getters without a field: they are written, and a strict reader then fails on them. */
+  public void requireNoComputedProperties(String what) {
+    if (!computed.isEmpty()) {
+      throw new IllegalArgumentException(
+          what + " cannot be read. Annotate " + String.join(", ", computed) + " with @JsonIgnore");
+    }
+  }
+
+  /**
+   * Returns the name of a subtype or command: {@code setTitle} for {@code SetTitle}, unless it has
+   * a {@link JsonTypeName}.
+   */
+  public static String nameOf(Class<?> type) {
+    JsonTypeName given = type.getAnnotation(JsonTypeName.class);
+    String simple = type.getSimpleName();
+    return given != null && !given.value().isEmpty()
+        ? given.value()
+        : Character.toLowerCase(simple.charAt(0)) + simple.substring(1);
+  }
+
+  private void visit(JavaType type) {
+    if (!visited.add(type)) {
+      return;
+    }
+    String name = type.getRawClass().getName();
+    needsModules |= name.startsWith("java.time.") || name.startsWith("java.util.Optional");
+    if (name.startsWith("java.")) {
+      type.getBindings().getTypeParameters().forEach(this::visit);
+    } else if (type.isArrayType()) {
+      visit(type.getContentType());
+    } else if (!type.isPrimitive()
+        && !type.isEnumType()
+        && !type.isContainerType()
+        && !type.isTypeOrSubTypeOf(JsonNode.class)) {
+      BeanDescription bean = base.getDeserializationConfig().introspect(type);
+      if (hasOwnForm(bean)) {
+        return;
+      }
+      if (type.isAbstract()) {
+        visitAbstract(bean);
+      } else {
+        visitConcrete(bean);
+      }
+    }
+  }
+
+  /** Tells whether annotations give a class another form than that of its properties. */
+  public static boolean hasOwnForm(BeanDescription bean) {
+    return hasOwnForm(bean.getClassInfo())
+        || bean.findJsonValueAccessor() != null
+        || bean.getFactoryMethods().stream()
+            .anyMatch(method -> method.hasAnnotation(JsonCreator.class));
+  }
+
+  /** Tells whether a class or property names its own serializer or deserializer. */
+  public static boolean hasOwnForm(Annotated it) {
+    return it.hasAnnotation(JsonDeserialize.class) || it.hasAnnotation(JsonSerialize.class);
+  }
+
+  private void visitAbstract(BeanDescription bean) {
+    Class<?> type = bean.getBeanClass();
+    JsonTypeInfo info = bean.getClassInfo().getAnnotation(JsonTypeInfo.class);
+    JsonSubTypes listed = bean.getClassInfo().getAnnotation(JsonSubTypes.class);
+    if (info != null
+        && (info.use() == JsonTypeInfo.Id.CLASS || info.use() == JsonTypeInfo.Id.MINIMAL_CLASS)) {
+      problems.add(
+          type.getName() + " would load classes that its input names: use JsonTypeInfo.Id.NAME");
+    } else if (info != null && listed != null) {
+      for (JsonSubTypes.Type each : listed.value()) {
+        visit(base.constructType(each.value()));
+      }
+    } else if (type.isSealed()) {
+      visitSealed(bean.getType(), info == null);
+    } else {
+      problems.add(
+          "The subtypes of "
+              + type.getName()
+              + " are unknown: make it sealed, or annotate it with @JsonTypeInfo(use = NAME) and @JsonSubTypes");
+    }
+  }
+
+  private void visitSealed(JavaType type, boolean isPlain) {
+    if (isPlain) {
+      plainSealed.add(type.getRawClass());
+    }
+    Map<String, Class<?>> byName = new HashMap<>();
+    for (Class<?> leaf : leaves(type.getRawClass()).distinct().toList()) {
+      Class<?> other = byName.put(nameOf(leaf), leaf);
+      if (isPlain && other != null) {
+        // Left unnamed, so that one is never read as the other.
+        problems.add(
+            other.getName()
+                + " and "
+                + leaf.getName()
+                + " have the same name: annotate one with @JsonTypeName");
+      } else {
+        subtypes.add(new NamedType(leaf, isPlain ? nameOf(leaf) : null));
+      }
+      visit(base.getTypeFactory().constructSpecializedType(type, leaf, true));
+    }
+  }
+
+  private static Stream<Class<?>> leaves(Class<?> type) {
+    return type.isSealed() && !type.isEnum() && Modifier.isAbstract(type.getModifiers())
+        ? Stream.of(type.getPermittedSubclasses()).flatMap(TypeGraph::leaves)
+        : Stream.of(type);
+  }
+
+  private void visitConcrete(BeanDescription bean) {
+    String name = bean.getBeanClass().getName();
+    boolean hasCreator =
+        bean.getType().isRecordType()
+            || bean.findDefaultConstructor() != null
+            || bean.getConstructors().stream()
+                .anyMatch(each -> each.hasAnnotation(JsonCreator.class));
+    for (BeanPropertyDefinition property : bean.findProperties()) {
+      hasCreator |= property.hasConstructorParameter();
+      Annotated member = property.getPrimaryMember();
+      if (property.couldDeserialize()) {
+        if (!hasOwnForm(member) && !member.hasAnnotation(JsonTypeInfo.class)) {
+          visit(property.getPrimaryType());
+        }
+      } else if (member != null && !bean.getClassInfo().hasAnnotation(JsonIgnoreProperties.class)) {
+        computed.add(name + "." + member.getName() + "()");
+      }
+    }
+    if (!hasCreator) {
+      problems.add(
+          name
+              + " cannot be constructed: make it a record, or annotate a constructor with @JsonCreator and its parameters with @JsonProperty");
+    }
+  }
+}
