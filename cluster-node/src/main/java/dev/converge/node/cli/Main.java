@@ -18,7 +18,19 @@ public final class Main {
 
   /** Runs one command and ends the JVM with its exit code. */
   public static void main(String[] args) {
+    configureLogging();
     System.exit(run(Main.class, NODE, args));
+  }
+
+  /**
+   * Names the log's configuration, unless the user has. The jar has no logback.xml, which would
+   * bind programs that embed a node.
+   */
+  private static void configureLogging() {
+    if (Main.class.getResource("/logback.xml") == null
+        && Main.class.getResource("/logback-test.xml") == null) {
+      System.getProperties().putIfAbsent("logback.configurationFile", "logback-console.xml");
+    }
   }
 
   /**
