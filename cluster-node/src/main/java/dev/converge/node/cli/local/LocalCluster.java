@@ -190,7 +190,10 @@ public final class LocalCluster implements AutoCloseable {
           command.process(layout.configFile(node), layout.logFile(node), layout.folder(node));
       ChildProcess process =
           ChildProcess.start(
-              builder, layout.name(node), exit -> inputs.add(new Input.Exited(node, run, exit)));
+              builder,
+              layout.name(node),
+              layout.logFile(node),
+              exit -> inputs.add(new Input.Exited(node, run, exit)));
       processes.put(node, process);
       console.accept(announcer.started(node, process.pid()));
       probe.watch(node, run);
