@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import dev.converge.node.actors.ActorCluster;
 import dev.converge.node.cluster.ClusterView;
 import dev.converge.node.cluster.Faults;
+import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.entity.HostedType;
@@ -16,6 +17,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.LinkQuestions;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.threads.Daemon;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * <p>Two actor systems: the node's own, which lives as long as the node, and the cluster's, which
  * is replaced when clusters merge. Nothing that a write needs is in the second. Thread-safe.
  */
-public final class ConvergeNode implements RunningNode {
+public final class ConvergeNode implements RunningNode, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
 
   private static final Duration FAILURE_LIMIT = Duration.ofSeconds(60);
@@ -58,6 +60,16 @@ public final class ConvergeNode implements RunningNode {
     this.config = config;
     this.parts = parts;
     this.wiring = wiring;
+  }
+
+  /** Begins a node that is configured in code; see {@link NodeConfig#builder}. */
+  public static NodeBuilder builder(NodeConfig config) {
+    return new NodeBuilder(config);
+  }
+
+  /** Begins a node from a configuration file: {@code builder(ConfigLoader.load(file))}. */
+  public static NodeBuilder builder(LoadedConfig config) {
+    return builder(config.node()).settings(config.raw());
   }
 
   /**
@@ -96,11 +108,16 @@ public final class ConvergeNode implements RunningNode {
       List<? extends EntityType<?, ?, ?>> ownTypes,
       LongSupplier wallMillis)
       throws StartupException {
+    return start(new NodeSetup(config, raw, List.copyOf(ownTypes), List.of(), wallMillis));
+  }
+
+  static ConvergeNode start(NodeSetup setup) throws StartupException {
+    NodeConfig config = setup.config();
     StartedParts parts = new StartedParts(config.name());
     try {
-      NodeWiring wiring = new NodeWiring(config, raw, ownTypes, wallMillis, parts);
+      NodeWiring wiring = new NodeWiring(setup, parts);
       ConvergeNode node = new ConvergeNode(config, parts, wiring);
-      node.departure = wiring.serve(node::takesTraffic, node::isLeaving, node::leave);
+      node.departure = wiring.serve(node::isReady, node::isLeaving, node::leave);
       node.ready = true;
       if (node.isAskedToLeave) {
         node.leave();
@@ -221,6 +238,12 @@ public final class ConvergeNode implements RunningNode {
     stop(true);
   }
 
+  /** Stops the node, as {@link #stop()} does. */
+  @Override
+  public void close() {
+    stop();
+  }
+
   /** Stops although clients and peers may still need what is here: it starts again at once. */
   void stopToRestart() {
     stop(false);
@@ -251,8 +274,13 @@ public final class ConvergeNode implements RunningNode {
     }
   }
 
-  /** What the health check says. */
-  private boolean takesTraffic() {
+  /** Collects the metrics that {@code /metrics} shows, for a program with a registry of its own. */
+  public CompletionStage<MetricSnapshots> metrics() {
+    return wiring.metrics.snapshots();
+  }
+
+  /** Tells whether the node takes traffic, as {@code /health/ready} does. */
+  public boolean isReady() {
     return ready && !isAskedToLeave && wiring.readiness.isReached();
   }
 

@@ -83,25 +83,22 @@ final class NodeWiring {
   final ClusterRuntime cluster;
   final Replication replication;
   final Readiness readiness;
+  final NodeMetrics metrics = new NodeMetrics(this::state);
   private final JournalDatabase database;
   private final Telemetry telemetry;
   private final NodeConfig config;
   private final LongSupplier wallMillis;
   private final StartedParts parts;
+  private volatile BooleanSupplier takesTraffic = () -> false;
 
   /**
    * Starts storage and replication. Each part is added to {@code parts} at once, so that the caller
    * can undo a start that fails halfway.
    */
-  NodeWiring(
-      NodeConfig config,
-      Config raw,
-      List<? extends EntityType<?, ?, ?>> ownTypes,
-      LongSupplier wallMillis,
-      StartedParts parts)
-      throws StartupException {
-    this.config = config;
-    this.wallMillis = wallMillis;
+  NodeWiring(NodeSetup setup, StartedParts parts) throws StartupException {
+    Config raw = setup.raw();
+    this.config = setup.config();
+    this.wallMillis = setup.wallMillis();
     this.parts = parts;
     Exposure.check(config);
     DataFolderLock lock = DataFolderLock.acquire(config.dataDir());
@@ -123,12 +120,12 @@ final class NodeWiring {
           StartedParts.await(system.getWhenTerminated());
         });
 
-    hosted =
-        CrdtTypes.addedTo(
-            ReadyMadeTypes.with(config.documents(), Plugins.in(config.entities().plugins())),
-            ownTypes,
-            config.entities());
-    List<EntityType<?, ?, ?>> types = new ArrayList<>(ownTypes);
+    List<HostedType<?, ?, ?>> served =
+        new ArrayList<>(
+            ReadyMadeTypes.with(config.documents(), Plugins.in(config.entities().plugins())));
+    served.addAll(setup.servedTypes());
+    hosted = CrdtTypes.addedTo(served, setup.ownTypes(), config.entities());
+    List<EntityType<?, ?, ?>> types = new ArrayList<>(setup.ownTypes());
     hosted.forEach(type -> types.add(type.type()));
     NodeClock clock = new NodeClock(wallMillis);
     ArteryPeerTransport transport = new ArteryPeerTransport(config.name(), addresses(config));
@@ -223,6 +220,7 @@ final class NodeWiring {
    */
   Departure serve(BooleanSupplier takesTraffic, BooleanSupplier isLeaving, Runnable leave)
       throws StartupException {
+    this.takesTraffic = takesTraffic;
     LastRows lastRows =
         new LastRows(
             config.name(),
@@ -254,7 +252,7 @@ final class NodeWiring {
                     store::export,
                     replication.replicas()::level,
                     wallMillis)),
-            new NodeMetrics(() -> state(takesTraffic)),
+            metrics,
             telemetry.api(),
             takesTraffic,
             leave);
@@ -278,7 +276,7 @@ final class NodeWiring {
   }
 
   /** For metrics; without the set of replicas if that does not answer soon. */
-  private CompletionStage<NodeState> state(BooleanSupplier takesTraffic) {
+  private CompletionStage<NodeState> state() {
     return replication
         .replicas()
         .status()

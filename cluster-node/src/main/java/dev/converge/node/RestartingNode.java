@@ -16,12 +16,10 @@ import org.slf4j.LoggerFactory;
  * A node that starts again within its process when its incarnation is over, and so comes back as
  * the next one, or when its database has gone back. Thread-safe.
  */
-public final class RestartingNode implements RunningNode {
+public final class RestartingNode implements RunningNode, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestartingNode.class);
 
-  private final NodeConfig config;
-  private final Config raw;
-  private final LongSupplier wallMillis;
+  private final NodeSetup setup;
   private final CompletableFuture<Void> terminated = new CompletableFuture<>();
 
   /** Guarded by this. */
@@ -29,11 +27,8 @@ public final class RestartingNode implements RunningNode {
 
   private boolean stopping;
 
-  private RestartingNode(
-      NodeConfig config, Config raw, LongSupplier wallMillis, ConvergeNode node) {
-    this.config = config;
-    this.raw = raw;
-    this.wallMillis = wallMillis;
+  private RestartingNode(NodeSetup setup, ConvergeNode node) {
+    this.setup = setup;
     this.node = node;
   }
 
@@ -54,8 +49,12 @@ public final class RestartingNode implements RunningNode {
    */
   public static RestartingNode start(NodeConfig config, Config raw, LongSupplier wallMillis)
       throws StartupException {
-    ConvergeNode first = ConvergeNode.start(config, raw, List.of(), wallMillis);
-    RestartingNode node = new RestartingNode(config, raw, wallMillis, first);
+    return start(new NodeSetup(config, raw, List.of(), List.of(), wallMillis));
+  }
+
+  static RestartingNode start(NodeSetup setup) throws StartupException {
+    ConvergeNode first = ConvergeNode.start(setup);
+    RestartingNode node = new RestartingNode(setup, first);
     node.watch(first);
     return node;
   }
@@ -90,13 +89,13 @@ public final class RestartingNode implements RunningNode {
       }
       LOG.info(
           "{} starts again: its incarnation is over, or its database lacks what it had",
-          config.name());
+          running.name());
       running.stopToRestart();
       if (running.isLeaving()) {
         return;
       }
       try {
-        node = ConvergeNode.start(config, raw, List.of(), wallMillis);
+        node = ConvergeNode.start(setup);
         watch(node);
       } catch (StartupException e) {
         terminated.completeExceptionally(e);
@@ -113,6 +112,12 @@ public final class RestartingNode implements RunningNode {
     }
     last.stop();
     terminated.complete(null);
+  }
+
+  /** Stops the node, as {@link #stop()} does. */
+  @Override
+  public void close() {
+    stop();
   }
 
   @Override

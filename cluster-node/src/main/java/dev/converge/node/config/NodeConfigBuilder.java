@@ -88,6 +88,12 @@ public final class NodeConfigBuilder {
     return this;
   }
 
+  /** Sets the ports of HTTP and of remoting, and keeps their hosts: 127.0.0.1 by default. */
+  public NodeConfigBuilder ports(int httpPort, int remotePort) {
+    return http(new Endpoint(http.host(), httpPort))
+        .remote(new Endpoint(remote.host(), remotePort));
+  }
+
   /** The nodes of the cluster; the list can be the same at each, a node leaves itself out. */
   public NodeConfigBuilder peers(List<Peer> nodes) {
     List<Peer> others = new ArrayList<>(nodes);

@@ -64,19 +64,28 @@ public final class NodeMetrics {
    *     as Prometheus does, else Prometheus' text format
    */
   public CompletionStage<Scrape> scrape(String accept) {
-    return states.get().thenApply(state -> written(state, accept));
+    return snapshots().thenApply(all -> written(all, accept));
   }
 
-  private Scrape written(NodeState state, String accept) {
+  /** Collects all of them, unformatted. */
+  public CompletionStage<MetricSnapshots> snapshots() {
+    return states.get().thenApply(this::collected);
+  }
+
+  private MetricSnapshots collected(NodeState state) {
     MetricSnapshots.Builder all = MetricSnapshots.builder();
     NodeFamilies.add(state, all);
     registry.scrape().stream().forEach(all::metricSnapshot);
+    return all.build();
+  }
+
+  private static Scrape written(MetricSnapshots all, String accept) {
     ExpositionFormatWriter open = new OpenMetricsTextFormatWriter(false, true);
     ExpositionFormatWriter writer =
         open.accepts(accept) ? open : PrometheusTextFormatWriter.create();
     ByteArrayOutputStream out = new ByteArrayOutputStream(16_384);
     try {
-      writer.write(out, all.build());
+      writer.write(out, all);
     } catch (IOException e) {
       throw new UncheckedIOException("a buffer in memory cannot be written", e);
     }

@@ -1,0 +1,22 @@
+package dev.converge.node;
+
+import com.typesafe.config.Config;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.entity.HostedType;
+import dev.converge.pekko.EntityType;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/**
+ * Everything that a node is started with.
+ *
+ * @param raw settings that win over the node's own
+ * @param ownTypes the program's entity types for use in Java alone
+ * @param servedTypes those that HTTP clients and devices may use too
+ */
+record NodeSetup(
+    NodeConfig config,
+    Config raw,
+    List<EntityType<?, ?, ?>> ownTypes,
+    List<HostedType<?, ?, ?>> servedTypes,
+    LongSupplier wallMillis) {}
