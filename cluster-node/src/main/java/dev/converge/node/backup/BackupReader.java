@@ -1,6 +1,9 @@
 package dev.converge.node.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.DecodingException;
+import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.node.store.StoreRow;
@@ -8,7 +11,6 @@ import dev.converge.pekko.journal.ExportedPage;
 import dev.converge.pekko.wire.Sha256;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -50,13 +52,13 @@ public final class BackupReader implements AutoCloseable {
     /** Rows of the store. */
     List<StoreRow> rows() throws IOException {
       List<StoreRow> rows = new ArrayList<>();
-      try (DataInputStream data = new DataInputStream(new ByteArrayInputStream(inflated()))) {
-        while (data.available() > 0) {
-          int bucket = data.readUnsignedShort();
-          int kind = data.readByte();
-          byte[] bytes = data.readNBytes(data.readInt());
-          rows.add(new StoreRow(bucket, kind, bytes));
+      BinaryReader data = new BinaryReader(inflated(), DecodingLimits.INPUT_SIZE);
+      try {
+        while (data.remaining() > 0) {
+          rows.add(new StoreRow(data.readFixed16(), data.readByte(), data.readBytes32()));
         }
+      } catch (DecodingException e) {
+        throw new IOException("rows of the store cannot be read: " + e.getMessage(), e);
       }
       return rows;
     }

@@ -1,13 +1,12 @@
 package dev.converge.node.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.node.store.StoreRow;
 import dev.converge.pekko.wire.Sha256;
 import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.HexFormat;
@@ -36,7 +35,7 @@ final class BackupWriter {
 
   private final OutputStream out;
   private final MessageDigest digest = Sha256.digest();
-  private final ByteArrayOutputStream rows = new ByteArrayOutputStream();
+  private BinaryWriter rows = new BinaryWriter();
 
   BackupWriter(OutputStream out, BackupHeader header) throws IOException {
     this.out = out;
@@ -51,19 +50,18 @@ final class BackupWriter {
 
   private void block(char kind, byte[] body) throws IOException {
     write(
-        ByteBuffer.allocate(HEAD_BYTES)
-            .put((byte) kind)
-            .putInt(body.length)
-            .putInt(check(kind, body))
-            .array());
+        new BinaryWriter(HEAD_BYTES)
+            .writeByte(kind)
+            .writeFixed32(body.length)
+            .writeFixed32(check(kind, body))
+            .toByteArray());
     write(body);
   }
 
   /** Also of the letter and the length: else a bit there would lead astray. */
   static int check(char kind, byte[] body) {
     CRC32C crc = new CRC32C();
-    crc.update(kind);
-    crc.update(ByteBuffer.allocate(Integer.BYTES).putInt(body.length).flip());
+    crc.update(new BinaryWriter().writeByte(kind).writeFixed32(body.length).toByteArray());
     crc.update(body);
     return (int) crc.getValue();
   }
@@ -86,11 +84,7 @@ final class BackupWriter {
 
   /** Adds a row of the store; what belongs to a bucket comes together. */
   void store(StoreRow row) throws IOException {
-    DataOutputStream data = new DataOutputStream(rows);
-    data.writeShort(row.bucket());
-    data.writeByte(row.kind());
-    data.writeInt(row.body().length);
-    data.write(row.body());
+    rows.writeFixed16(row.bucket()).writeByte(row.kind()).writeBytes32(row.body());
     if (rows.size() >= STORE_BYTES) {
       endStore();
     }
@@ -100,7 +94,7 @@ final class BackupWriter {
   void endStore() throws IOException {
     if (rows.size() > 0) {
       block(STORE, deflated(rows.toByteArray()));
-      rows.reset();
+      rows = new BinaryWriter();
     }
   }
 

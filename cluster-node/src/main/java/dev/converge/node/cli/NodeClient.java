@@ -3,6 +3,7 @@ package dev.converge.node.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.converge.node.security.Authorities;
+import dev.converge.pekko.threads.Failures;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -153,7 +154,7 @@ final class NodeClient {
   }
 
   private String reason(Throwable e) {
-    Throwable cause = e instanceof CompletionException && e.getCause() != null ? e.getCause() : e;
+    Throwable cause = Failures.cause(e);
     if (cause instanceof HttpTimeoutException) {
       return "does not answer within " + limit.toSeconds() + " s";
     }

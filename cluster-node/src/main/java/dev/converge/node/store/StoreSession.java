@@ -1,12 +1,10 @@
 package dev.converge.node.store;
 
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.binary.DecodingException;
+import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.node.store.bucket.Buckets;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -108,26 +106,22 @@ public final class StoreSession {
     NavigableSet<String> names = new TreeSet<>(elsewhere);
     buckets.values().forEach(names::addAll);
     List<String> table = new ArrayList<>(names);
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (DataOutputStream out = new DataOutputStream(bytes)) {
-      out.writeByte(FORM);
-      out.writeByte(table.size());
-      for (String name : table) {
-        out.writeUTF(name);
-      }
-      write(out, elsewhere, table);
-      for (Map.Entry<Integer, NavigableSet<String>> one : buckets.entrySet()) {
-        out.writeShort(one.getKey());
-        write(out, one.getValue(), table);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    BinaryWriter out = new BinaryWriter();
+    out.writeByte(FORM);
+    out.writeByte(table.size());
+    for (String name : table) {
+      out.writeModifiedUtf8(name);
     }
-    return MARK + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
+    write(out, elsewhere, table);
+    for (Map.Entry<Integer, NavigableSet<String>> one : buckets.entrySet()) {
+      out.writeFixed16(one.getKey());
+      write(out, one.getValue(), table);
+    }
+
+    return MARK + Base64.getUrlEncoder().withoutPadding().encodeToString(out.toByteArray());
   }
 
-  private static void write(DataOutputStream out, NavigableSet<String> nodes, List<String> table)
-      throws IOException {
+  private static void write(BinaryWriter out, NavigableSet<String> nodes, List<String> table) {
     out.writeByte(nodes.size());
     for (String node : nodes) {
       out.writeByte(Collections.binarySearch(table, node));
@@ -149,19 +143,20 @@ public final class StoreSession {
     } catch (IllegalArgumentException e) {
       throw bad(e);
     }
-    try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
-      if (in.readUnsignedByte() != FORM) {
+    BinaryReader in = new BinaryReader(bytes, DecodingLimits.INPUT_SIZE);
+    try {
+      if (in.readByte() != FORM) {
         throw bad(null);
       }
-      int count = in.readUnsignedByte();
+      int count = in.readByte();
       String[] table = new String[Math.min(count, MAX_NODES)];
       for (int i = 0; i < table.length; i++) {
-        table[i] = in.readUTF();
+        table[i] = in.readModifiedUtf8();
       }
       NavigableSet<String> elsewhere = nodes(in, table);
       TreeMap<Integer, NavigableSet<String>> buckets = new TreeMap<>();
-      while (in.available() > 0 && buckets.size() <= MAX_BUCKETS) {
-        int bucket = in.readUnsignedShort();
+      while (in.remaining() > 0 && buckets.size() <= MAX_BUCKETS) {
+        int bucket = in.readFixed16();
         if (bucket >= Buckets.COUNT) {
           throw bad(null);
         }
@@ -172,15 +167,15 @@ public final class StoreSession {
         throw bad(null);
       }
       return session;
-    } catch (IOException e) {
+    } catch (DecodingException e) {
       throw bad(e);
     }
   }
 
-  private static NavigableSet<String> nodes(DataInputStream in, String[] table) throws IOException {
+  private static NavigableSet<String> nodes(BinaryReader in, String[] table) {
     NavigableSet<String> nodes = new TreeSet<>();
-    for (int left = in.readUnsignedByte(); left > 0; left--) {
-      int at = in.readUnsignedByte();
+    for (int left = in.readByte(); left > 0; left--) {
+      int at = in.readByte();
       if (at >= table.length) {
         throw bad(null);
       }

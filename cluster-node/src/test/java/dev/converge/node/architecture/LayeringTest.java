@@ -6,6 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.io.DataOutput;
 import java.time.Instant;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -90,6 +91,16 @@ class LayeringTest {
         .callMethod(UUID.class, "randomUUID")
         .orShould()
         .callMethod(Math.class, "random")
+        .check(ALL);
+  }
+
+  @Test
+  void bytes_are_written_by_the_one_binary_writer() {
+    noClasses()
+        .should()
+        .dependOnClassesThat()
+        .areAssignableTo(DataOutput.class)
+        .because("BinaryWriter has the primitives of all binary formats")
         .check(ALL);
   }
 }

@@ -1,5 +1,8 @@
 package dev.converge.crdt.binary;
 
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.util.Arrays;
 
@@ -177,6 +180,21 @@ public final class BinaryReader {
     return (value >>> 1) ^ -(value & 1);
   }
 
+  /** Reads two bytes, highest first: 0 to 65,535. */
+  public int readFixed16() {
+    return readByte() << 8 | readByte();
+  }
+
+  /** Reads four bytes, highest first. */
+  public int readFixed32() {
+    return readFixed16() << 16 | readFixed16();
+  }
+
+  /** Reads what {@link BinaryWriter#writeBytes32} wrote. */
+  public byte[] readBytes32() {
+    return readRaw(checkLength(Integer.toUnsignedLong(readFixed32())));
+  }
+
   /** Eight bytes, highest first. */
   public long readLong() {
     require(8);
@@ -236,7 +254,10 @@ public final class BinaryReader {
 
   /** The length of a string or byte array, which is left and within the limit. */
   private int readLength() {
-    long length = readVarint();
+    return checkLength(readVarint());
+  }
+
+  private int checkLength(long length) {
     if (length < 0 || length > limits.maxStringBytes()) {
       throw malformed(
           "a string of "
@@ -270,6 +291,19 @@ public final class BinaryReader {
   /** A string with its length before it. */
   public String readString() {
     return readUtf8(readLength());
+  }
+
+  /** Reads what {@link BinaryWriter#writeModifiedUtf8} wrote. */
+  public String readModifiedUtf8() {
+    int start = position;
+    int length = checkLength(readFixed16());
+    position += length;
+    try {
+      return new DataInputStream(new ByteArrayInputStream(bytes, start, position - start))
+          .readUTF();
+    } catch (IOException e) {
+      throw new DecodingException("not modified UTF-8 from byte " + start, e);
+    }
   }
 
   /** A string of so many bytes. */

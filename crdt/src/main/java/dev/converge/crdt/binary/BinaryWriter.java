@@ -83,6 +83,21 @@ public final class BinaryWriter {
     return writeVarint((value << 1) ^ (value >> 63));
   }
 
+  /** Writes the lowest 16 bits in two bytes, highest first. */
+  public BinaryWriter writeFixed16(int value) {
+    return writeByte(value >>> 8).writeByte(value);
+  }
+
+  /** Writes four bytes, highest first. */
+  public BinaryWriter writeFixed32(int value) {
+    return writeFixed16(value >>> 16).writeFixed16(value);
+  }
+
+  /** Writes the length in four bytes, then the bytes. */
+  public BinaryWriter writeBytes32(byte[] bytes) {
+    return writeFixed32(bytes.length).writeRaw(bytes, 0, bytes.length);
+  }
+
   /** Eight bytes, highest first. */
   public BinaryWriter writeLong(long value) {
     ensure(8);
@@ -137,6 +152,32 @@ public final class BinaryWriter {
     size = mark;
     writeVarint(Utf8.length(text, 0, length));
     return writeUtf8(text, 0, length);
+  }
+
+  /**
+   * Writes a text as {@link java.io.DataOutput#writeUTF} does, for released formats that have it
+   * so. New formats use {@link #writeString}.
+   *
+   * @throws IllegalArgumentException if the text takes more than 65,535 bytes
+   */
+  public BinaryWriter writeModifiedUtf8(String text) {
+    int start = size;
+    writeFixed16(0);
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) == 0) {
+        writeByte(0xC0).writeByte(0x80);
+      } else {
+        writeUtf8(text, i, i + 1); // one by one, so that each half of a surrogate pair stands alone
+      }
+    }
+    int length = size - start - 2;
+    size = start;
+    if (length > 0xFFFF) {
+      throw new IllegalArgumentException("a text of " + length + " bytes; at most 65,535 fit");
+    }
+    writeFixed16(length);
+    size += length;
+    return this;
   }
 
   /** The characters if all are ASCII; if not, nothing is written, and false. */

@@ -18,6 +18,10 @@ public record DecodingLimits(int maxBytes, int maxDepth, int maxElements, int ma
   public static final DecodingLimits DEFAULT =
       new DecodingLimits(256 << 20, 32, 4_000_000, 16 << 20);
 
+  /** Limits of size that the input's own length sets: for flat formats that are read whole. */
+  public static final DecodingLimits INPUT_SIZE =
+      new DecodingLimits(Integer.MAX_VALUE, DEFAULT.maxDepth, Integer.MAX_VALUE, Integer.MAX_VALUE);
+
   /**
    * Checks the parts.
    *

@@ -3,7 +3,11 @@ package dev.converge.crdt.binary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.math.BigInteger;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -179,5 +183,48 @@ class PrimitivesTest {
         .hasMessageContaining("continues the one before");
     assertThatThrownBy(() -> reader(2, 0, 2, 2).readSteps(2)).isInstanceOf(DecodingException.class);
     assertThatThrownBy(() -> reader(2, 3).readSteps(2)).isInstanceOf(DecodingException.class);
+  }
+
+  @Test
+  void fixedWidthsAndModifiedUtf8HaveTheBytesOfDataOutput() throws IOException {
+    for (String text :
+        List.of("", "node-1", "a\0b", "grüße €", "😀", "\uD83D", "x".repeat(65_535))) {
+      int number = text.hashCode();
+      ByteArrayOutputStream expected = new ByteArrayOutputStream();
+      DataOutputStream data = new DataOutputStream(expected);
+      data.writeShort(number);
+      data.writeUTF(text);
+      data.writeInt(number);
+      data.writeInt(1);
+      data.write(7);
+
+      byte[] bytes =
+          new BinaryWriter()
+              .writeFixed16(number)
+              .writeModifiedUtf8(text)
+              .writeFixed32(number)
+              .writeBytes32(new byte[] {7})
+              .toByteArray();
+
+      assertThat(bytes).isEqualTo(expected.toByteArray());
+      BinaryReader in = new BinaryReader(bytes, DecodingLimits.INPUT_SIZE);
+      assertThat(in.readFixed16()).isEqualTo(number & 0xFFFF);
+      assertThat(in.readModifiedUtf8()).isEqualTo(text);
+      assertThat(in.readFixed32()).isEqualTo(number);
+      assertThat(in.readBytes32()).containsExactly(7);
+      in.expectEnd();
+    }
+  }
+
+  @Test
+  void fixedLengthsThatDoNotFitAreRefused() {
+    byte[] tooLong = {-1, -1, -1, -1, 0};
+    assertThatThrownBy(() -> new BinaryReader(tooLong, DecodingLimits.INPUT_SIZE).readBytes32())
+        .isInstanceOf(DecodingException.class);
+    assertThatThrownBy(
+            () -> new BinaryReader(tooLong, DecodingLimits.INPUT_SIZE).readModifiedUtf8())
+        .isInstanceOf(DecodingException.class);
+    assertThatThrownBy(() -> new BinaryWriter().writeModifiedUtf8("ü".repeat(40_000)))
+        .hasMessageContaining("65,535");
   }
 }

@@ -1,10 +1,11 @@
 package dev.converge.pekko;
 
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.binary.DecodingException;
+import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
 import java.util.TreeMap;
@@ -64,28 +65,15 @@ public final class SessionToken {
 
   /** The text, for {@link #parse}. Equal tokens have equal texts. */
   public String text() {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    out.write(FORM);
-    Map<ReplicaId, Long> entries = positions.entries();
-    writeNumber(out, entries.size());
-    entries.forEach(
-        (replica, lsn) -> {
-          byte[] name = replica.name().getBytes(StandardCharsets.US_ASCII);
-          out.write(name.length);
-          out.writeBytes(name);
-          writeNumber(out, replica.incarnation());
-          writeNumber(out, lsn);
-        });
+    BinaryWriter out = new BinaryWriter().writeByte(FORM).writeVarint(positions.entries().size());
+    positions
+        .entries()
+        .forEach(
+            (replica, lsn) ->
+                out.writeString(replica.name())
+                    .writeVarint(replica.incarnation())
+                    .writeVarint(lsn));
     return Base64.getUrlEncoder().withoutPadding().encodeToString(out.toByteArray());
-  }
-
-  private static void writeNumber(ByteArrayOutputStream out, long number) {
-    long rest = number;
-    while (rest > 0x7F) {
-      out.write((int) (rest & 0x7F) | 0x80);
-      rest >>>= 7;
-    }
-    out.write((int) rest);
   }
 
   /**
@@ -103,59 +91,33 @@ public final class SessionToken {
               + " give back what an answer carried",
           e);
     }
-    ByteArrayInputStream in = new ByteArrayInputStream(bytes);
-    int form = in.read();
-    if (form != FORM) {
-      throw bad(form < 0 ? "it is empty" : "it is of form " + form + ", this node reads " + FORM);
+    SessionToken token;
+    try {
+      token = of(readPositions(new BinaryReader(bytes, DecodingLimits.INPUT_SIZE)));
+    } catch (DecodingException | IllegalArgumentException e) {
+      throw bad(String.valueOf(e.getMessage()));
     }
-    long count = readNumber(in);
-    if (count > MAX_ENTRIES) {
-      throw bad("it names " + count + " replicas");
-    }
-    Map<ReplicaId, Long> entries = new TreeMap<>();
-    for (long i = 0; i < count; i++) {
-      ReplicaId replica = readReplica(in);
-      long lsn = readNumber(in);
-      if (lsn < 1 || entries.put(replica, lsn) != null) {
-        throw bad("it names " + replica + " twice, or without a position");
-      }
-    }
-    if (in.available() > 0) {
-      throw bad("it goes on behind its end");
-    }
-    SessionToken token = of(VersionVector.of(entries));
     if (!token.text().equals(text)) {
       throw bad("it is not written as a node writes it");
     }
     return token;
   }
 
-  private static ReplicaId readReplica(ByteArrayInputStream in) {
-    int length = in.read();
-    byte[] name = new byte[Math.max(0, length)];
-    if (in.readNBytes(name, 0, name.length) < name.length || length < 1) {
-      throw bad("it was cut");
+  private static VersionVector readPositions(BinaryReader in) {
+    int form = in.readByte();
+    if (form != FORM) {
+      throw in.malformed("it is of form " + form + ", this node reads " + FORM);
     }
-    try {
-      return new ReplicaId(new String(name, StandardCharsets.US_ASCII), readNumber(in));
-    } catch (IllegalArgumentException e) {
-      throw bad(String.valueOf(e.getMessage()));
-    }
-  }
-
-  private static long readNumber(ByteArrayInputStream in) {
-    long number = 0;
-    for (int shift = 0; shift < 63; shift += 7) {
-      int next = in.read();
-      if (next < 0) {
-        throw bad("it was cut");
-      }
-      number |= (long) (next & 0x7F) << shift;
-      if (next < 0x80) {
-        return number;
+    Map<ReplicaId, Long> entries = new TreeMap<>();
+    for (int left = in.readInt(MAX_ENTRIES); left > 0; left--) {
+      ReplicaId replica = new ReplicaId(in.readString(), in.readNatural());
+      long lsn = in.readNatural();
+      if (lsn < 1 || entries.put(replica, lsn) != null) {
+        throw in.malformed("it names " + replica + " twice, or without a position");
       }
     }
-    throw bad("a number in it is too large");
+    in.expectEnd();
+    return VersionVector.of(entries);
   }
 
   private static IllegalArgumentException bad(String why) {

@@ -1,14 +1,12 @@
 package dev.converge.node.store.disk;
 
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.binary.DecodingException;
+import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.node.store.StoreDatabaseException;
 import dev.converge.node.store.bucket.IdleKeys;
 import dev.converge.pekko.journal.Tables;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -104,18 +102,13 @@ public final class IdleTable {
 
   private static List<byte[]> bodies(List<String> keys) {
     List<byte[]> bodies = new ArrayList<>();
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    DataOutputStream out = new DataOutputStream(bytes);
-    try {
-      for (String key : keys) {
-        out.writeUTF(key);
-        if (bytes.size() >= ROW_BYTES) {
-          bodies.add(bytes.toByteArray());
-          bytes.reset();
-        }
+    BinaryWriter bytes = new BinaryWriter();
+    for (String key : keys) {
+      bytes.writeModifiedUtf8(key);
+      if (bytes.size() >= ROW_BYTES) {
+        bodies.add(bytes.toByteArray());
+        bytes = new BinaryWriter();
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
     if (bytes.size() > 0 || bodies.isEmpty()) {
       bodies.add(bytes.toByteArray());
@@ -125,11 +118,12 @@ public final class IdleTable {
 
   private static List<String> keys(byte[] body) {
     List<String> keys = new ArrayList<>();
-    try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(body))) {
-      while (in.available() > 0) {
-        keys.add(in.readUTF());
+    BinaryReader in = new BinaryReader(body, DecodingLimits.INPUT_SIZE);
+    try {
+      while (in.remaining() > 0) {
+        keys.add(in.readModifiedUtf8());
       }
-    } catch (IOException e) {
+    } catch (DecodingException e) {
       throw new StoreDatabaseException("a row of store_idle is damaged: " + e.getMessage(), e);
     }
     return keys;

@@ -1,40 +1,40 @@
 package dev.converge.engine.event;
 
+import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
 /** Writes the form that {@link ContentHash} documents. Changing it changes every hash. */
 final class CanonicalForm {
-  private ByteBuffer buffer = ByteBuffer.allocate(256);
+  private final BinaryWriter out = new BinaryWriter(256);
 
   CanonicalForm u8(int value) {
-    room(1).put((byte) value);
+    out.writeByte(value);
     return this;
   }
 
   CanonicalForm i32(int value) {
-    room(4).putInt(value);
+    out.writeFixed32(value);
     return this;
   }
 
   CanonicalForm i64(long value) {
-    room(8).putLong(value);
+    out.writeLong(value);
     return this;
   }
 
   CanonicalForm bytes(byte[] value) {
-    room(value.length).put(value);
+    out.writeRaw(value, 0, value.length);
     return this;
   }
 
   CanonicalForm text(String value) {
     byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
-    room(2 + utf8.length).putShort((short) utf8.length).put(utf8);
-    return this;
+    out.writeFixed16(utf8.length);
+    return bytes(utf8);
   }
 
   CanonicalForm replica(ReplicaId replica) {
@@ -55,15 +55,6 @@ final class CanonicalForm {
   }
 
   void feed(MessageDigest digest) {
-    digest.update(buffer.array(), 0, buffer.position());
-  }
-
-  private ByteBuffer room(int bytes) {
-    if (buffer.remaining() < bytes) {
-      ByteBuffer larger =
-          ByteBuffer.allocate(Math.max(buffer.capacity() * 2, buffer.position() + bytes));
-      buffer = larger.put(buffer.flip());
-    }
-    return buffer;
+    digest.update(out.toByteArray());
   }
 }

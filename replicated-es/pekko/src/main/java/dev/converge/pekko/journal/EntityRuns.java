@@ -1,7 +1,10 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.binary.DecodingException;
+import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.pekko.journal.row.RowCheck;
-import java.io.ByteArrayOutputStream;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -185,14 +188,9 @@ final class EntityRuns {
 
   /** A run as it is stored. */
   static byte[] bytes(long[] positions) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream(positions.length * 2);
+    BinaryWriter out = new BinaryWriter(positions.length * 2);
     for (int i = 1; i < positions.length; i++) {
-      long left = positions[i] - positions[i - 1];
-      while (left >= 0x80) {
-        out.write((int) (left & 0x7F) | 0x80);
-        left >>>= 7;
-      }
-      out.write((int) left);
+      out.writeVarint(positions[i] - positions[i - 1]);
     }
     return out.toByteArray();
   }
@@ -206,24 +204,15 @@ final class EntityRuns {
     long[] positions = new long[bytes.length + 1];
     positions[0] = first;
     int count = 1;
-    long distance = 0;
-    int shift = 0;
-    for (byte next : bytes) {
-      distance |= (next & 0x7FL) << shift;
-      shift += 7;
-      if (next >= 0) {
-        positions[count] = positions[count - 1] + distance;
-        if (distance <= 0 || positions[count] < 0) {
-          throw new DamagedRunException(key, first);
+    BinaryReader in = new BinaryReader(bytes, DecodingLimits.INPUT_SIZE);
+    try {
+      for (; in.remaining() > 0; count++) {
+        positions[count] = positions[count - 1] + in.readNatural();
+        if (positions[count] <= positions[count - 1]) {
+          throw in.malformed("a position that does not rise");
         }
-        count++;
-        distance = 0;
-        shift = 0;
-      } else if (shift > 56) {
-        throw new DamagedRunException(key, first);
       }
-    }
-    if (shift != 0) {
+    } catch (DecodingException e) {
       throw new DamagedRunException(key, first);
     }
     return Arrays.copyOf(positions, count);

@@ -1,9 +1,14 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.binary.DecodingException;
+import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.row.EntryForm;
 import dev.converge.pekko.journal.row.EventHead;
+import dev.converge.pekko.journal.row.ExportCodec;
 import dev.converge.pekko.journal.row.RowCheck;
 import dev.converge.pekko.journal.row.RowKind;
 import dev.converge.pekko.wire.Erased;
@@ -12,9 +17,8 @@ import dev.converge.pekko.wire.LogRow;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -26,9 +30,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -115,31 +117,22 @@ public final class JournalArchive implements AutoCloseable {
 
   private static byte[] block(List<LogRow> rows) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (DataOutputStream out = new DataOutputStream(new GZIPOutputStream(bytes, 8_192))) {
-      out.writeByte(FORM);
-      out.writeInt(rows.size());
+    try (GZIPOutputStream packed = new GZIPOutputStream(bytes, 8_192)) {
+      packed.write(new BinaryWriter().writeByte(FORM).writeFixed32(rows.size()).toByteArray());
       for (LogRow row : rows) {
-        write(out, row);
+        packed.write(bytes(row));
       }
     }
     return bytes.toByteArray();
   }
 
-  private static void write(DataOutputStream out, LogRow row) throws IOException {
+  private static byte[] bytes(LogRow row) {
     EntryForm form = EntryForm.of(row.entry());
-    out.writeUTF(row.origin().toString());
-    out.writeLong(row.lsn());
-    out.writeLong(row.position());
-    Map<ReplicaId, Long> after = row.after().entries();
-    out.writeInt(after.size());
-    for (Map.Entry<ReplicaId, Long> entry : after.entrySet()) {
-      out.writeUTF(entry.getKey().toString());
-      out.writeLong(entry.getValue());
-    }
-    out.writeByte(form.kind().code());
-    out.writeUTF(form.key());
-    out.writeInt(form.payload().length);
-    out.write(form.payload());
+    BinaryWriter out = new BinaryWriter();
+    out.writeModifiedUtf8(row.origin().toString()).writeLong(row.lsn()).writeLong(row.position());
+    ExportCodec.vector(out, row.after());
+    out.writeByte(form.kind().code()).writeModifiedUtf8(form.key()).writeBytes32(form.payload());
+    return out.toByteArray();
   }
 
   /**
@@ -235,15 +228,14 @@ public final class JournalArchive implements AutoCloseable {
    * @throws UncheckedIOException if the file cannot be opened
    */
   public static boolean read(Path file, Consumer<LogRow> consumer) {
-    try (DataInputStream in =
-        new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+    try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
       return read(in, consumer);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read " + file, e);
     }
   }
 
-  private static boolean read(DataInputStream in, Consumer<LogRow> consumer) throws IOException {
+  private static boolean read(InputStream in, Consumer<LogRow> consumer) throws IOException {
     while (true) {
       byte[] header = in.readNBytes(2 * Integer.BYTES);
       if (header.length == 0) {
@@ -263,32 +255,29 @@ public final class JournalArchive implements AutoCloseable {
   }
 
   private static void rows(byte[] block, Consumer<LogRow> consumer) throws IOException {
-    try (DataInputStream in =
-        new DataInputStream(
-            new BufferedInputStream(new GZIPInputStream(new ByteArrayInputStream(block))))) {
+    try (InputStream packed = new GZIPInputStream(new ByteArrayInputStream(block))) {
+      BinaryReader in = new BinaryReader(packed.readAllBytes(), DecodingLimits.INPUT_SIZE);
       int form = in.readByte();
       if (form != FORM) {
         throw new IOException("a block of form " + form + "; read it with a newer release");
       }
-      for (int left = in.readInt(); left > 0; left--) {
+      for (int left = in.readFixed32(); left > 0; left--) {
         consumer.accept(row(in));
       }
+    } catch (DecodingException e) {
+      throw new IOException("a block cannot be read: " + e.getMessage(), e);
     }
   }
 
-  private static LogRow row(DataInputStream in) throws IOException {
-    ReplicaId origin = ReplicaId.parse(in.readUTF());
+  private static LogRow row(BinaryReader in) {
+    ReplicaId origin = ReplicaId.parse(in.readModifiedUtf8());
     long lsn = in.readLong();
     long position = in.readLong();
-    Map<ReplicaId, Long> after = new TreeMap<>();
-    for (int left = in.readInt(); left > 0; left--) {
-      after.put(ReplicaId.parse(in.readUTF()), in.readLong());
-    }
+    VersionVector after = ExportCodec.vector(in);
     RowKind kind = RowKind.of(in.readByte());
-    String key = in.readUTF();
-    byte[] payload = in.readNBytes(in.readInt());
-    VersionVector vector = VersionVector.of(after);
-    return new LogRow(origin, lsn, vector, new EntryForm(key, kind, payload).entry(), position);
+    String key = in.readModifiedUtf8();
+    byte[] payload = in.readBytes32();
+    return new LogRow(origin, lsn, after, new EntryForm(key, kind, payload).entry(), position);
   }
 
   /** Closes the file under way; the next {@link #append} begins another. */

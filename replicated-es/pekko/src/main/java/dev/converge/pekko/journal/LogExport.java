@@ -1,5 +1,9 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.binary.DecodingException;
+import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.row.DependencyCodec;
@@ -7,12 +11,6 @@ import dev.converge.pekko.journal.row.EntryForm;
 import dev.converge.pekko.journal.row.ExportCodec;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.row.StoredRow;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,22 +47,21 @@ final class LogExport {
    */
   private record Cursor(long end, VersionVector held, String key, long position) {
     byte[] bytes() {
-      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-      try (DataOutputStream out = new DataOutputStream(bytes)) {
-        out.writeLong(end);
-        ExportCodec.vector(out, held);
-        out.writeUTF(key);
-        out.writeLong(position);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-      return bytes.toByteArray();
+      BinaryWriter out = new BinaryWriter();
+      out.writeLong(end);
+      ExportCodec.vector(out, held);
+      out.writeModifiedUtf8(key);
+      out.writeLong(position);
+
+      return out.toByteArray();
     }
 
     static Cursor of(byte[] bytes) {
-      try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
-        return new Cursor(in.readLong(), ExportCodec.vector(in), in.readUTF(), in.readLong());
-      } catch (IOException e) {
+      BinaryReader in = new BinaryReader(bytes, DecodingLimits.INPUT_SIZE);
+      try {
+        return new Cursor(
+            in.readLong(), ExportCodec.vector(in), in.readModifiedUtf8(), in.readLong());
+      } catch (DecodingException e) {
         throw new IllegalArgumentException("not the cursor of an export", e);
       }
     }

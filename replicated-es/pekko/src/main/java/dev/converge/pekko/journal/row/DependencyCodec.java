@@ -1,8 +1,11 @@
 package dev.converge.pekko.journal.row;
 
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.binary.DecodingException;
+import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,25 +26,13 @@ public final class DependencyCodec {
   /** The bytes of {@code vector}; empty for an empty one. */
   public byte[] bytes(VersionVector vector, ToIntFunction<ReplicaId> numberOf) {
     if (vector != lastVector && !vector.equals(lastVector)) {
-      ByteArrayOutputStream out = new ByteArrayOutputStream(32);
+      BinaryWriter out = new BinaryWriter(32);
       vector.forEach(
-          (replica, lsn) -> {
-            write(out, numberOf.applyAsInt(replica));
-            write(out, lsn);
-          });
+          (replica, lsn) -> out.writeVarint(numberOf.applyAsInt(replica)).writeVarint(lsn));
       lastBytes = out.toByteArray();
       lastVector = vector;
     }
     return lastBytes;
-  }
-
-  private static void write(ByteArrayOutputStream out, long number) {
-    long left = number;
-    while (left >= 0x80) {
-      out.write((int) (left & 0x7F) | 0x80);
-      left >>>= 7;
-    }
-    out.write((int) left);
   }
 
   /**
@@ -54,29 +45,21 @@ public final class DependencyCodec {
       return lastVector;
     }
     Map<ReplicaId, Long> entries = new TreeMap<>();
-    int[] at = {0};
-    while (at[0] < bytes.length) {
-      int number = (int) read(bytes, at);
-      ReplicaId replica = replicaOf.apply(number);
-      if (replica == null) {
-        throw new IllegalArgumentException("replica number " + number + " is not known");
+    BinaryReader in = new BinaryReader(bytes, DecodingLimits.INPUT_SIZE);
+    try {
+      while (in.remaining() > 0) {
+        int number = in.readInt(Integer.MAX_VALUE);
+        ReplicaId replica = replicaOf.apply(number);
+        if (replica == null) {
+          throw new IllegalArgumentException("replica number " + number + " is not known");
+        }
+        entries.put(replica, in.readNatural());
       }
-      entries.put(replica, read(bytes, at));
+    } catch (DecodingException e) {
+      throw new IllegalArgumentException("a vector of " + bytes.length + " bytes is cut short", e);
     }
     lastVector = VersionVector.of(entries);
     lastBytes = bytes;
     return lastVector;
-  }
-
-  private static long read(byte[] bytes, int[] at) {
-    long number = 0;
-    for (int shift = 0; shift < 64 && at[0] < bytes.length; shift += 7) {
-      byte next = bytes[at[0]++];
-      number |= (next & 0x7FL) << shift;
-      if (next >= 0) {
-        return number;
-      }
-    }
-    throw new IllegalArgumentException("a vector of " + bytes.length + " bytes is cut short");
   }
 }

@@ -1,10 +1,12 @@
 package dev.converge.pekko.journal.row;
 
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.binary.DecodingException;
+import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.wire.LogEntry;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -50,31 +52,20 @@ public record EntryForm(String key, RowKind kind, byte[] payload) {
   }
 
   private static byte[] vector(VersionVector vector) {
-    Map<ReplicaId, Long> entries = vector.entries();
-    int bytes = 0;
-    for (ReplicaId id : entries.keySet()) {
-      bytes += 9 + id.toString().length();
-    }
-    ByteBuffer form = ByteBuffer.allocate(bytes);
-    entries.forEach(
-        (id, lsn) -> {
-          byte[] name = id.toString().getBytes(StandardCharsets.US_ASCII);
-          form.put((byte) name.length).put(name).putLong(lsn);
-        });
-    return form.array();
+    BinaryWriter out = new BinaryWriter();
+    vector.entries().forEach((id, lsn) -> out.writeString(id.toString()).writeLong(lsn));
+    return out.toByteArray();
   }
 
   private static VersionVector vector(byte[] bytes) {
-    ByteBuffer form = ByteBuffer.wrap(bytes);
+    BinaryReader in = new BinaryReader(bytes, DecodingLimits.INPUT_SIZE);
     Map<ReplicaId, Long> entries = new TreeMap<>();
-    while (form.hasRemaining()) {
-      int length = form.get() & 0xFF;
-      if (form.remaining() < length + Long.BYTES) {
-        throw new IllegalArgumentException("a floor of " + bytes.length + " bytes is cut short");
+    try {
+      while (in.remaining() > 0) {
+        entries.put(ReplicaId.parse(in.readString()), in.readLong());
       }
-      byte[] name = new byte[length];
-      form.get(name);
-      entries.put(ReplicaId.parse(new String(name, StandardCharsets.US_ASCII)), form.getLong());
+    } catch (DecodingException e) {
+      throw new IllegalArgumentException("a floor of " + bytes.length + " bytes is cut short", e);
     }
     return VersionVector.of(entries);
   }

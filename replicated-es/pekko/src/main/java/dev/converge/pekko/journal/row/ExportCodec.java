@@ -1,14 +1,12 @@
 package dev.converge.pekko.journal.row;
 
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.binary.DecodingException;
+import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,67 +27,44 @@ import java.util.TreeMap;
 public final class ExportCodec {
   private static final int MAX_ENTRIES = 100_000;
 
-  private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-  private final DataOutputStream out = new DataOutputStream(bytes);
+  private final BinaryWriter out = new BinaryWriter();
 
   /** What a page says. */
   public record Page(
       List<PositionedRow> rows, List<Snapshot> checkpoints, Map<ReplicaId, Long> fullFrom) {}
 
-  /** What writes may fail with; none does, in memory. */
-  private interface Write {
-    void run() throws IOException;
-  }
-
-  private static void write(Write write) {
-    try {
-      write.run();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   public void checkpoint(String persistenceId, long position, byte[] checkpoint) {
-    write(
-        () -> {
-          out.writeByte('C');
-          out.writeUTF(persistenceId);
-          out.writeLong(position);
-          blob(out, checkpoint);
-        });
+    out.writeByte('C');
+    out.writeModifiedUtf8(persistenceId);
+    out.writeLong(position);
+    out.writeBytes32(checkpoint);
   }
 
   /** A row, as it is stored; {@code origin} and {@code after} by their ids. */
   public void row(StoredRow row, ReplicaId origin, VersionVector after) {
-    write(
-        () -> {
-          out.writeByte('R');
-          out.writeUTF(row.key());
-          out.writeLong(row.position());
-          out.writeByte(row.kind());
-          out.writeUTF(origin.toString());
-          out.writeLong(row.lsn());
-          out.writeLong(row.time());
-          vector(out, after);
-          blob(out, row.payload());
-        });
+    out.writeByte('R');
+    out.writeModifiedUtf8(row.key());
+    out.writeLong(row.position());
+    out.writeByte(row.kind());
+    out.writeModifiedUtf8(origin.toString());
+    out.writeLong(row.lsn());
+    out.writeLong(row.time());
+    vector(out, after);
+    out.writeBytes32(row.payload());
   }
 
   public void fullFrom(ReplicaId origin, long lsn) {
-    write(
-        () -> {
-          out.writeByte('F');
-          out.writeUTF(origin.toString());
-          out.writeLong(lsn);
-        });
+    out.writeByte('F');
+    out.writeModifiedUtf8(origin.toString());
+    out.writeLong(lsn);
   }
 
   public int size() {
-    return bytes.size();
+    return out.size();
   }
 
   public byte[] bytes() {
-    return bytes.toByteArray();
+    return out.toByteArray();
   }
 
   /**
@@ -102,32 +77,34 @@ public final class ExportCodec {
     List<PositionedRow> rows = new ArrayList<>();
     List<Snapshot> checkpoints = new ArrayList<>();
     Map<ReplicaId, Long> fullFrom = new TreeMap<>();
-    try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(page))) {
-      while (in.available() > 0) {
-        byte item = in.readByte();
+    BinaryReader in = new BinaryReader(page, DecodingLimits.INPUT_SIZE);
+    try {
+      while (in.remaining() > 0) {
+        int item = in.readByte();
         switch (item) {
           case 'C' ->
-              checkpoints.add(Snapshot.checkpoint(in.readUTF(), in.readLong(), now, blob(in)));
+              checkpoints.add(
+                  Snapshot.checkpoint(in.readModifiedUtf8(), in.readLong(), now, in.readBytes32()));
           case 'R' -> rows.add(row(in));
-          case 'F' -> fullFrom.put(ReplicaId.parse(in.readUTF()), in.readLong());
+          case 'F' -> fullFrom.put(ReplicaId.parse(in.readModifiedUtf8()), in.readLong());
           default -> throw new IllegalArgumentException("no item begins with " + item);
         }
       }
-    } catch (IOException e) {
+    } catch (DecodingException e) {
       throw new IllegalArgumentException("a page of a transfer is cut short", e);
     }
     return new Page(rows, checkpoints, fullFrom);
   }
 
-  private static PositionedRow row(DataInputStream in) throws IOException {
-    String key = in.readUTF();
+  private static PositionedRow row(BinaryReader in) {
+    String key = in.readModifiedUtf8();
     long position = in.readLong();
     RowKind kind = RowKind.of(in.readByte());
-    ReplicaId origin = ReplicaId.parse(in.readUTF());
+    ReplicaId origin = ReplicaId.parse(in.readModifiedUtf8());
     long lsn = in.readLong();
     HybridTimestamp time = HybridTimestamp.ofPacked(in.readLong());
     VersionVector after = vector(in);
-    byte[] payload = blob(in);
+    byte[] payload = in.readBytes32();
     if (kind == RowKind.PLAIN || position < 1 || lsn < 1) {
       throw new IllegalArgumentException(
           "row " + position + " of '" + key + "' (" + kind + ", LSN " + lsn + ") is in no log");
@@ -135,36 +112,23 @@ public final class ExportCodec {
     return new PositionedRow(key, position, kind, origin, lsn, time, after, payload, null, null);
   }
 
-  private static void blob(DataOutputStream out, byte[] blob) throws IOException {
-    out.writeInt(blob.length);
-    out.write(blob);
-  }
-
-  private static byte[] blob(DataInputStream in) throws IOException {
-    int length = in.readInt();
-    if (length < 0 || length > in.available()) {
-      throw new IOException("a length of " + length);
-    }
-    return in.readNBytes(length);
-  }
-
-  public static void vector(DataOutputStream out, VersionVector vector) throws IOException {
+  public static void vector(BinaryWriter out, VersionVector vector) {
     Map<ReplicaId, Long> entries = vector.entries();
-    out.writeInt(entries.size());
+    out.writeFixed32(entries.size());
     for (Map.Entry<ReplicaId, Long> entry : entries.entrySet()) {
-      out.writeUTF(entry.getKey().toString());
+      out.writeModifiedUtf8(entry.getKey().toString());
       out.writeLong(entry.getValue());
     }
   }
 
-  public static VersionVector vector(DataInputStream in) throws IOException {
-    int size = in.readInt();
+  public static VersionVector vector(BinaryReader in) {
+    int size = in.readFixed32();
     if (size < 0 || size > MAX_ENTRIES) {
-      throw new IOException("a vector of " + size + " entries");
+      throw in.malformed("a vector of " + size + " entries");
     }
     Map<ReplicaId, Long> entries = new TreeMap<>();
     for (int i = 0; i < size; i++) {
-      entries.put(ReplicaId.parse(in.readUTF()), in.readLong());
+      entries.put(ReplicaId.parse(in.readModifiedUtf8()), in.readLong());
     }
     return VersionVector.of(entries);
   }
