@@ -3,18 +3,13 @@ package dev.converge.pekko.journal;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.zaxxer.hikari.HikariDataSource;
-import com.zaxxer.hikari.HikariPoolMXBean;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.engine.frontier.Retention;
-import dev.converge.pekko.journal.database.CarriedFile;
-import dev.converge.pekko.journal.database.JournalSchema;
 import dev.converge.pekko.journal.database.SpaceReturn;
-import dev.converge.pekko.journal.database.Standby;
 import dev.converge.pekko.journal.database.WriteAccess;
-import dev.converge.pekko.journal.database.WriteLock;
 import dev.converge.pekko.journal.row.EntryForm;
 import dev.converge.pekko.journal.row.ExportCodec;
 import dev.converge.pekko.journal.row.ReplicaTable;
@@ -24,11 +19,7 @@ import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLTransientException;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +28,6 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica's own database: opens it, creates the tables and the replica's identity, and answers
- * what the journal plugin has no question for.
+ * A replica's journal: the one entry to its reader, commit thread, checkpoints and upkeep.
  *
  * <p>In a file commits are with the operating system before they return, so what was acknowledged
  * survives the death of the process. Events are forced to the disk only if {@link
@@ -57,29 +46,17 @@ import org.slf4j.LoggerFactory;
  */
 public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalDatabase.class);
-  private static final Duration EXPORT_PAUSE = Duration.ofMinutes(5);
 
   private final LongSupplier wallMillis = System::currentTimeMillis;
-  private final Dialect dialect;
-  private final HikariDataSource pool;
-  private final HikariDataSource writers;
-  private final WriteAccess writing;
+  private final JournalConnections connections;
   private final ReplicaId self;
   private final ReplicaTable replicas;
-  private final EntityIndex index;
   private final LogReader reader;
   private final LogTimes times;
   private final MessageRows messages;
   private final Snapshots snapshots;
   private final CommitThread commits;
-  private final LogExport export;
-
-  /** When a page of an export was last asked for, by {@link System#nanoTime}; 0: never. */
-  private volatile long exportedAt;
-
-  /** Behind what was imported so far. */
-  private final AtomicLong importedTo = new AtomicLong(1);
-
+  private final JournalTransfer transfer;
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
   private final ErasedEntities erased = new ErasedEntities();
   private final Eraser eraser;
@@ -87,87 +64,37 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   private final Compactor compactor;
   private final SpaceReturn space;
 
-  private JournalDatabase(
-      Dialect dialect,
-      HikariDataSource pool,
-      HikariDataSource writers,
-      WriteAccess writing,
-      ReplicaId self,
-      ReplicaTable replicas)
+  private JournalDatabase(JournalConnections connections, ReplicaId self, ReplicaTable replicas)
       throws SQLException {
-    this.dialect = dialect;
-    this.pool = pool;
-    this.writers = writers;
-    this.writing = writing;
+    Dialect dialect = connections.dialect();
+    HikariDataSource pool = connections.pool();
+    WriteAccess writing = connections.writing();
+    this.connections = connections;
     this.self = self;
     this.replicas = replicas;
-    this.index = new EntityIndex();
+    EntityIndex index = new EntityIndex();
     this.reader = new LogReader(dialect, pool, replicas, index, erased);
     this.times = new LogTimes(dialect, pool, replicas);
     this.messages = new MessageRows(pool, writing);
     this.snapshots = new Snapshots(pool, writing);
-    this.export = new LogExport(reader, snapshots, replicas);
     this.commits =
         new CommitThread(
             LogTransaction.claim(writing, replicas, self, reader, index, erased),
             writing.turns().isAtServer(),
-            () -> {
-              renew(writers);
-              renew(pool);
-            },
+            connections::renew,
             ended);
+    this.transfer =
+        new JournalTransfer(
+            connections,
+            new LogExport(reader, snapshots, replicas),
+            commits,
+            replicas,
+            index,
+            erased);
     this.repair = new RowRepair(writing, replicas, reader);
     this.eraser = new Eraser(writing, reader, erased, ended);
     this.compactor = new Compactor(pool, writing, replicas, reader, snapshots, commits, index);
     this.space = SpaceReturn.start(writing);
-  }
-
-  /** A question to the database. */
-  interface Query<T> {
-    T ask() throws SQLException;
-  }
-
-  /**
-   * Asks, and turns what may go wrong into a {@link JournalException}. Once more if the connection
-   * may have been a dead one; not if the server gave none for so long.
-   */
-  <T> T read(String what, Query<T> query) {
-    try {
-      return query.ask();
-    } catch (SQLException e) {
-      renew(pool);
-      if (e instanceof SQLTransientException) {
-        if (dialect != Dialect.H2) {
-          throw failed(what, e);
-        }
-        // After a failure H2 can lose sight of a database that the writer has opened again, and
-        // then finds its file locked. It is opened for all once nobody has it.
-        renew(writers);
-      }
-      return once(what, query);
-    }
-  }
-
-  private static <T> T once(String what, Query<T> query) {
-    try {
-      return query.ask();
-    } catch (SQLException e) {
-      throw failed(what, e);
-    }
-  }
-
-  private static JournalException failed(String what, SQLException why) {
-    return new JournalException("cannot read " + what + ": " + why.getMessage(), why);
-  }
-
-  /**
-   * The pool does not see that a connection in steady use is dead: H2's errors mean nothing to it.
-   */
-  private static void renew(HikariDataSource pool) {
-    HikariPoolMXBean bean = pool.getHikariPoolMXBean();
-    if (bean != null) {
-      bean.softEvictConnections();
-    }
   }
 
   /**
@@ -195,50 +122,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
    */
   public static JournalDatabase open(
       DatabaseAddress address, String what, String name, LongSupplier newIncarnation) {
-    CarriedFile.prepare(
-        address, connection -> JournalSchema.createIfMissing(connection, address.dialect()));
-    List<HikariDataSource> pools = new ArrayList<>();
-    try {
-      HikariDataSource pool = new HikariDataSource(address.readers());
-      pools.add(pool);
-      ReplicaTable replicas;
-      ReplicaId self;
-      // H2 uses no space again before the first turn of the writer below, so this needs none.
-      try (Connection connection = pool.getConnection()) {
-        address.dialect().unlimited(connection);
-        JournalSchema.createIfMissing(connection, address.dialect());
-        replicas = ReplicaTable.read(connection);
-      }
-      HikariDataSource writers = new HikariDataSource(address.writers());
-      pools.add(writers);
-      WriteAccess writing =
-          new WriteAccess(new WriteLock(address.dialect(), address.flushed()), writers);
-      self = identity(writing, replicas, name, newIncarnation);
-      return new JournalDatabase(address.dialect(), pool, writers, writing, self, replicas);
-    } catch (SQLException | RuntimeException e) {
-      pools.forEach(HikariDataSource::close);
-      throw new JournalException("cannot open " + what + ": " + Standby.said(e), e);
-    }
-  }
-
-  private static ReplicaId identity(
-      WriteAccess writing, ReplicaTable replicas, String name, LongSupplier newIncarnation)
-      throws SQLException {
-    ReplicaId found = replicas.own();
-    if (found == null) {
-      ReplicaId created = new ReplicaId(name, newIncarnation.getAsLong());
-      replicas.setOwn(writing, created);
-      return created;
-    }
-    if (!found.name().equals(name)) {
-      throw new IllegalStateException(
-          "it belongs to replica '"
-              + found.name()
-              + "', this node is '"
-              + name
-              + "'; point the node at its own data folder");
-    }
-    return found;
+    return JournalConnections.open(address, what, name, newIncarnation, JournalDatabase::new);
   }
 
   /** This replica's id, which lives as long as the database. */
@@ -254,7 +138,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
 
   /** Remembers another replica's id. */
   public void addKnownReplica(ReplicaId id) {
-    read("the replicas", () -> replicas.numberOf(writing, id));
+    read("the replicas", () -> replicas.numberOf(connections.writing(), id));
   }
 
   @Override
@@ -354,7 +238,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   /** {@inheritDoc} Entity by entity. A damaged row ends it, and is to be repaired first. */
   @Override
   public ExportPage exportPage(byte[] cursor, int maxBytes) {
-    return exportPage(cursor, maxBytes, false);
+    return transfer.exportPage(cursor, maxBytes, false);
   }
 
   /**
@@ -362,37 +246,18 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
    * start at more moments.
    */
   public ExportPage backupPage(byte[] cursor, int maxBytes) {
-    return exportPage(cursor, maxBytes, true);
-  }
-
-  private ExportPage exportPage(byte[] cursor, int maxBytes, boolean withOldest) {
-    if (cursor.length > 0 && !isExporting()) {
-      throw new IllegalArgumentException(
-          "the cursor is too old: what comes next may have left the journal; begin anew");
-    }
-    exportedAt = System.nanoTime() | 1;
-    return read(
-        "all that is stored", () -> export.page(cursor, commits.head(), maxBytes, withOldest));
-  }
-
-  /** Whether a replica is just taking in what is stored here, so that nothing may be deleted. */
-  boolean isExporting() {
-    long last = exportedAt;
-    return last != 0 && System.nanoTime() - last < EXPORT_PAUSE.toNanos();
+    return transfer.exportPage(cursor, maxBytes, true);
   }
 
   @Override
   public CompletionStage<Void> importBegin() {
-    importedTo.set(1);
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    commits.submit(new Importing.Begin(index, erased, done));
-    return done;
+    return transfer.importBegin();
   }
 
   @Override
   public CompletionStage<Void> importPage(byte[] body) {
     try {
-      return importPage(ExportCodec.read(body, wallMillis.getAsLong()));
+      return transfer.importPage(ExportCodec.read(body, wallMillis.getAsLong()));
     } catch (IllegalArgumentException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -400,24 +265,13 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
 
   /** The same with a page that was read. */
   public CompletionStage<Void> importPage(ExportedPage page) {
-    return importPage(page.form(wallMillis.getAsLong()));
-  }
-
-  private CompletionStage<Void> importPage(ExportCodec.Page page) {
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    page.rows().forEach(row -> importedTo.accumulateAndGet(row.position() + 1, Math::max));
-    page.checkpoints()
-        .forEach(saved -> importedTo.accumulateAndGet(saved.position() + 1, Math::max));
-    commits.submit(new Importing.Page(page, replicas, done));
-    return done;
+    return transfer.importPage(page.form(wallMillis.getAsLong()));
   }
 
   @Override
   public CompletionStage<Void> importEnd(VersionVector held, Map<String, byte[]> states) {
-    CompletableFuture<Void> done = new CompletableFuture<>();
     held.entries().keySet().forEach(this::addKnownReplica);
-    commits.submit(new Importing.End(held, importedTo.get(), Map.copyOf(states), done));
-    return done;
+    return transfer.importEnd(held, states);
   }
 
   /**
@@ -486,7 +340,8 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
    * @throws JournalException if the copy is damaged too, or is another; nothing is changed then
    */
   public boolean repair(LogRow copy) {
-    return once("row " + copy.lsn() + " of " + copy.origin(), () -> repair.repair(copy));
+    return JournalConnections.once(
+        "row " + copy.lsn() + " of " + copy.origin(), () -> repair.repair(copy));
   }
 
   /**
@@ -511,11 +366,11 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
       @Nullable JournalArchive archive,
       String afterId,
       int maxEntities) {
-    if (isExporting()) {
+    if (transfer.isExporting()) {
       LOG.debug("not compacted now: a replica joins with what is stored here");
       return new CompactionReport(0, 0, 0, 0, 0, Optional.empty());
     }
-    return once(
+    return JournalConnections.once(
         "the journal to compact it",
         () -> compactor.compact(retention, rule, archive, afterId, maxEntities));
   }
@@ -545,7 +400,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
 
   /** No archive of this journal has events of these entities any more. */
   public void archiveErased(Set<String> keys) {
-    once(
+    JournalConnections.once(
         "which entities are erased",
         () -> {
           eraser.archived(keys);
@@ -599,6 +454,10 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     return commits.wentBack();
   }
 
+  <T> T read(String what, JournalConnections.Query<T> query) {
+    return connections.read(what, query);
+  }
+
   CommitThread commits() {
     return commits;
   }
@@ -643,12 +502,6 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     eraser.close();
     commits.close();
     space.close();
-    try (Connection connection = writers.getConnection()) {
-      writing.turns().closing(connection);
-    } catch (SQLException e) {
-      LOG.warn("the database was not there when it was closed: {}", e.getMessage());
-    }
-    writers.close();
-    pool.close();
+    connections.close();
   }
 }
