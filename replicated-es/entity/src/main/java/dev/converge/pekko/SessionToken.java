@@ -104,6 +104,9 @@ public final class SessionToken {
   }
 
   private static VersionVector readPositions(BinaryReader in) {
+    if (in.remaining() == 0) {
+      throw new IllegalArgumentException("it is empty");
+    }
     int form = in.readByte();
     if (form != FORM) {
       throw in.malformed("it is of form " + form + ", this node reads " + FORM);
