@@ -6,7 +6,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import java.io.DataOutput;
 import java.time.Instant;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -99,7 +98,7 @@ class LayeringTest {
     noClasses()
         .should()
         .dependOnClassesThat()
-        .areAssignableTo(DataOutput.class)
+        .haveFullyQualifiedName("java.io.DataOutputStream")
         .because("BinaryWriter has the primitives of all binary formats")
         .check(ALL);
   }

@@ -1,8 +1,10 @@
 package dev.converge.crdt.clock;
 
 import dev.converge.crdt.algebra.Crdt;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -66,9 +68,14 @@ public final class VersionVector implements Crdt<VersionVector> {
     if (entries.isEmpty()) {
       return EMPTY;
     }
-    return new VersionVector(
-        entries.keySet().toArray(new ReplicaId[0]),
-        entries.values().stream().mapToLong(Long::longValue).toArray());
+    ReplicaId[] replicas = new ReplicaId[entries.size()];
+    long[] sequences = new long[replicas.length];
+    int i = 0;
+    for (Map.Entry<ReplicaId, Long> entry : entries.entrySet()) {
+      replicas[i] = entry.getKey();
+      sequences[i++] = entry.getValue();
+    }
+    return new VersionVector(replicas, sequences);
   }
 
   private int indexOf(ReplicaId replica) {
@@ -147,6 +154,9 @@ public final class VersionVector implements Crdt<VersionVector> {
 
   /** The greatest vector that both have seen. */
   public VersionVector meet(VersionVector other) {
+    if (other.covers(this)) {
+      return this;
+    }
     TreeMap<ReplicaId, Long> least = new TreeMap<>();
     for (int i = 0; i < replicas.length; i++) {
       long sequence = Math.min(sequences[i], other.get(replicas[i]));
@@ -197,6 +207,18 @@ public final class VersionVector implements Crdt<VersionVector> {
     for (int i = 0; i < replicas.length; i++) {
       action.accept(replicas[i], sequences[i]);
     }
+  }
+
+  /**
+   * Lists the last dot of each replica, in the order of the replicas; cheaper than {@link
+   * #entries}.
+   */
+  public List<Dot> lastDots() {
+    List<Dot> dots = new ArrayList<>(replicas.length);
+    for (int i = 0; i < replicas.length; i++) {
+      dots.add(new Dot(replicas[i], sequences[i]));
+    }
+    return dots;
   }
 
   /** The entries by replica, none of them 0. Unmodifiable; made anew at each call. */

@@ -119,7 +119,9 @@ public final class SessionToken {
         throw in.malformed("it names " + replica + " twice, or without a position");
       }
     }
-    in.expectEnd();
+    if (in.remaining() > 0) {
+      throw in.malformed("it goes on behind its end");
+    }
     return VersionVector.of(entries);
   }
 

@@ -17,12 +17,12 @@ import dev.converge.node.store.StoreType;
 import dev.converge.node.store.type.StoreCodec;
 import dev.converge.node.store.type.StoreForm;
 import dev.converge.node.store.type.WireFormatException;
+import dev.converge.pekko.wire.SharedReplicaIds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The bytes of a bucket's state or delta: the {@link StoreForm}, the replicas in order, each with
@@ -37,11 +37,6 @@ public final class BucketCodec {
   private static final long MAX_RUN = 10_000_000;
 
   private static final DecodingLimits LIMITS = DecodingLimits.DEFAULT.withMaxDepth(MAX_DEPTH);
-
-  /** One object for each replica, as it stands in every dot. */
-  private static final Map<ReplicaId, ReplicaId> REPLICAS = new ConcurrentHashMap<>();
-
-  private static final int MAX_REPLICAS = 10_000;
 
   private BucketCodec() {}
 
@@ -114,19 +109,10 @@ public final class BucketCodec {
       if (i > 0 && replicas.get(i - 1).compareTo(replica) >= 0) {
         throw new WireFormatException("replicas out of order at " + replica);
       }
-      replicas.add(shared(replica));
+      replicas.add(SharedReplicaIds.of(replica));
       least.add(in.readNatural());
     }
     return new StoreCodec.Table(replicas, Map.of(), least);
-  }
-
-  private static ReplicaId shared(ReplicaId replica) {
-    ReplicaId known = REPLICAS.get(replica);
-    if (known != null || REPLICAS.size() > MAX_REPLICAS) {
-      return known == null ? replica : known;
-    }
-    ReplicaId raced = REPLICAS.putIfAbsent(replica, replica);
-    return raced == null ? replica : raced;
   }
 
   private static CausalContext context(BinaryReader in, StoreCodec.Table table) {

@@ -76,6 +76,10 @@ public class CausalBuffer<E> {
   }
 
   private Offered.Delivered<E> deliver(ReplicatedEvent<E> first) {
+    if (waiting.isEmpty()) { // the usual case: there is nobody to wake
+      vector = vector.with(first.replica(), first.dot().sequence());
+      return new Offered.Delivered<>(List.of(first), List.of());
+    }
     Map<Dot, ReplicatedEvent<E>> fresh = new HashMap<>();
     List<ReplicatedEvent<E>> events = new ArrayList<>();
     List<Offered.Impossible<E>> impossible = new ArrayList<>();
@@ -120,10 +124,11 @@ public class CausalBuffer<E> {
 
   /** A dot of the context that must be delivered before {@code event}, or null. */
   @Nullable Dot firstMissingCause(ReplicatedEvent<E> event) {
-    for (Map.Entry<ReplicaId, Long> entry : event.context().vector().entries().entrySet()) {
-      if (vector.get(entry.getKey()) < entry.getValue()) {
-        return new Dot(entry.getKey(), entry.getValue());
-      }
+    if (!vector.covers(event.context().vector())) {
+      return event.context().vector().lastDots().stream()
+          .filter(dot -> !vector.contains(dot))
+          .findFirst()
+          .orElseThrow();
     }
     for (Dot dot : event.context().cloud()) {
       if (!vector.contains(dot)) {
@@ -140,8 +145,9 @@ public class CausalBuffer<E> {
   private @Nullable ReplicatedEvent<E> causeNotBefore(
       ReplicatedEvent<E> event, Map<Dot, ReplicatedEvent<E>> fresh) {
     List<Dot> last = new ArrayList<>(event.context().cloud());
-    event.context().vector().entries().forEach((replica, seq) -> last.add(new Dot(replica, seq)));
-    if (event.dot().sequence() > 1) {
+    last.addAll(event.context().vector().lastDots());
+    if (event.dot().sequence() > 1
+        && event.context().vector().get(event.replica()) != event.dot().sequence() - 1) {
       last.add(new Dot(event.replica(), event.dot().sequence() - 1));
     }
     for (Dot dot : last) {

@@ -6,6 +6,7 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.List;
 
 /** Writes the form that {@link ContentHash} documents. Changing it changes every hash. */
 final class CanonicalForm {
@@ -46,9 +47,9 @@ final class CanonicalForm {
   }
 
   CanonicalForm context(CausalContext context) {
-    var entries = context.vector().entries();
-    i32(entries.size());
-    entries.forEach((replica, sequence) -> replica(replica).i64(sequence));
+    List<Dot> last = context.vector().lastDots();
+    i32(last.size());
+    last.forEach(this::dot);
     i32(context.cloud().size());
     context.cloud().forEach(this::dot);
     return this;

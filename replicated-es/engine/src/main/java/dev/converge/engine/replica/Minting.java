@@ -79,7 +79,11 @@ final class Minting<S, E> {
       throw new AssertionError("an own event has nothing to wait for: " + event.dot());
     }
     inFlight.add(event);
-    delivered.events().stream().filter(other -> other != event).forEach(inFlight::addWoken);
+    for (ReplicatedEvent<E> other : delivered.events()) {
+      if (other != event) {
+        inFlight.addWoken(other);
+      }
+    }
     return event;
   }
 

@@ -76,7 +76,10 @@ public final class BatchApplier<E> {
   /** What is wrong with a batch as a whole: it is refused, whatever its events are. */
   public List<Refusal<E>> faultsOfWhole(List<ReplicatedEvent<E>> batch) {
     List<Refusal<E>> refused = new ArrayList<>();
-    long bytes = batch.stream().mapToLong(event -> limits.size().applyAsLong(event)).sum();
+    long bytes = 0;
+    for (ReplicatedEvent<E> event : batch) {
+      bytes += limits.size().applyAsLong(event);
+    }
     if (batch.size() > limits.maxEvents() || (batch.size() > 1 && bytes > limits.maxBytes())) {
       String detail =
           "a batch of "

@@ -9,6 +9,7 @@ import dev.converge.pekko.journal.database.Standby;
 import dev.converge.pekko.journal.database.WriteAccess;
 import dev.converge.pekko.journal.database.WriteLock;
 import dev.converge.pekko.journal.row.ReplicaTable;
+import dev.converge.pekko.wire.SharedReplicaIds;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
@@ -63,7 +64,9 @@ record JournalConnections(
           new WriteAccess(new WriteLock(address.dialect(), address.flushed()), writers);
       self = identity(writing, replicas, name, newIncarnation);
       return owner.take(
-          new JournalConnections(address.dialect(), pool, writers, writing), self, replicas);
+          new JournalConnections(address.dialect(), pool, writers, writing),
+          SharedReplicaIds.of(self),
+          replicas);
     } catch (SQLException | RuntimeException e) {
       pools.forEach(HikariDataSource::close);
       throw new JournalException("cannot open " + what + ": " + Standby.said(e), e);

@@ -13,6 +13,7 @@ import dev.converge.engine.event.EventFields;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -55,17 +56,8 @@ public final class EventRecordCodec {
       g.writeNumber(event.schemaVersion());
       g.writeString(event.originId());
       g.writeBinary(event.hash());
-      Map<ReplicaId, Long> vector = event.context().vector().entries();
-      g.writeStartArray(null, vector.size() * 3);
-      for (Map.Entry<ReplicaId, Long> e : vector.entrySet()) {
-        writeDot(g, e.getKey(), e.getValue());
-      }
-      g.writeEndArray();
-      g.writeStartArray(null, event.context().cloud().size() * 3);
-      for (Dot dot : event.context().cloud()) {
-        writeDot(g, dot.replica(), dot.sequence());
-      }
-      g.writeEndArray();
+      writeDots(g, event.context().vector().lastDots());
+      writeDots(g, event.context().cloud());
       g.writeBinary(event.payload());
       if (!fields.isEmpty()) {
         g.writeStartArray(null, 2 * fields.values().size());
@@ -80,6 +72,14 @@ public final class EventRecordCodec {
       throw new WireException("cannot encode event " + event.dot() + ": " + e, e);
     }
     return out.toByteArray();
+  }
+
+  private static void writeDots(CBORGenerator g, Collection<Dot> dots) throws IOException {
+    g.writeStartArray(null, dots.size() * 3);
+    for (Dot dot : dots) {
+      writeDot(g, dot.replica(), dot.sequence());
+    }
+    g.writeEndArray();
   }
 
   private static void writeDot(CBORGenerator g, ReplicaId replica, long sequence)
@@ -186,7 +186,8 @@ public final class EventRecordCodec {
     List<Dot> dots = new ArrayList<>();
     while (p.nextToken() != JsonToken.END_ARRAY) {
       expect(p.currentToken(), JsonToken.VALUE_STRING, "a replica's name");
-      ReplicaId replica = new ReplicaId(p.getText(), number(p, "an incarnation"));
+      ReplicaId replica =
+          SharedReplicaIds.of(new ReplicaId(p.getText(), number(p, "an incarnation")));
       dots.add(new Dot(replica, number(p, "a sequence number")));
       if (dots.size() > MAX_CONTEXT) {
         throw new WireException("a context of more than " + MAX_CONTEXT + " dots", null);
@@ -197,7 +198,7 @@ public final class EventRecordCodec {
 
   private static ReplicaId replica(JsonParser p) throws IOException {
     expect(p.nextToken(), JsonToken.VALUE_STRING, "a replica's name");
-    return new ReplicaId(p.getText(), number(p, "an incarnation"));
+    return SharedReplicaIds.of(new ReplicaId(p.getText(), number(p, "an incarnation")));
   }
 
   private static long number(JsonParser p, String what) throws IOException {
