@@ -48,7 +48,7 @@ final class Contributions {
         replaced.add(dot);
       }
     }
-    return Causal.delta(DotFun.of(next, own), replaced);
+    return Causal.write(counter, next, own, replaced);
   }
 
   static void checkNumbers(DotFun<?> store) {

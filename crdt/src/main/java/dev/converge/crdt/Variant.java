@@ -157,13 +157,16 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
 
   /** The names of the chosen types: first the one shown, then the shadowed ones. */
   public List<String> types() {
-    Map<String, Dot> creation = new TreeMap<>();
+    TreeMap<String, Dot> creation = new TreeMap<>();
     marks().forEach((dot, name) -> creation.merge(name, dot, Variant::smaller));
     for (Map.Entry<String, DotStore> e : store()) {
       // Without a mark (a removal took it, and missed a concurrent write) the value speaks.
       if (!e.getKey().equals(MARKS) && !creation.containsKey(e.getKey())) {
         e.getValue().forEachDot(dot -> creation.merge(e.getKey(), dot, Variant::smaller));
       }
+    }
+    if (creation.size() == 1) {
+      return List.of(creation.firstKey());
     }
     return creation.entrySet().stream()
         .sorted(Map.Entry.comparingByValue(Comparator.naturalOrder()))

@@ -167,6 +167,25 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
   }
 
   /**
+   * Makes the delta that writes {@code value} under the new {@code dot} in place of {@code
+   * replaced}. Merging it into {@code state} itself takes O(1), also inside maps. O(replaced · log
+   * n).
+   */
+  public static <V> Causal<DotFun<V>> write(
+      Causal<DotFun<V>> state, Dot dot, V value, List<Dot> replaced) {
+    DotFun<V> written = DotFun.of(dot, value);
+    CausalContext context = contextOf(written, dot, replaced);
+    CausalContext seen = state.context.with(dot);
+    DotFun<V> kept = state.store.apply(state.context, DotFun.none(), replaced);
+    // The outcome is known only if the dot is new and all that it replaces is here.
+    if (seen == state.context || kept.size() + replaced.size() != state.store.size()) {
+      return made(written, context);
+    }
+    DotFun<V> after = kept.isEmpty() ? written : kept.apply(state.context, written, dot);
+    return made(written, context, state, made(after, seen));
+  }
+
+  /**
    * What {@code map} has under {@code key}, as a value that has seen all that the map has. O(log
    * n).
    *

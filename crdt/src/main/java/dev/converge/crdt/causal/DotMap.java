@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.crdt.persistent.PersistentMap;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
@@ -100,6 +101,10 @@ public final class DotMap<K, S extends DotStore> extends DotStore
     if (stores.size() != count) {
       throw new IllegalArgumentException(count + " keys and " + stores.size() + " stores");
     }
+    DotMap<K, S> few = count <= FEW ? ofFew(keys, stores) : null;
+    if (few != null) {
+      return few;
+    }
     DotIndex<K> index = OneDotEach.index(keys, stores);
     if (count <= FEW || index == null) {
       Builder<K, S> builder = builder();
@@ -116,6 +121,27 @@ public final class DotMap<K, S extends DotStore> extends DotStore
       throw new IllegalArgumentException("a key comes twice");
     }
     return new DotMap<>(built, index, count);
+  }
+
+  /** Builds a map that needs no index, as most deltas are; null if it has more dots or a fault. */
+  private static <K, S extends DotStore> @Nullable DotMap<K, S> ofFew(
+      List<K> keys, List<S> stores) {
+    PersistentMap<K, S> map = PersistentMap.empty();
+    List<Dot> dots = new ArrayList<>(FEW);
+    for (int i = 0; i < keys.size(); i++) {
+      S store = stores.get(i);
+      if (store.isEmpty() || dots.size() + store.size() > FEW) {
+        return null;
+      }
+      for (Dot dot : dots) {
+        if (store.contains(dot)) {
+          return null;
+        }
+      }
+      store.forEachDot(dots::add);
+      map = map.put(keys.get(i), store);
+    }
+    return map.size() == keys.size() ? of(map, null, dots.size()) : null;
   }
 
   /** What collects the keys of a large map: O(dots), with little garbage. */

@@ -101,17 +101,12 @@ final class MapJoin<K, S extends DotStore> {
         mine.stores.remove(key), index == null ? null : index.remove(dot), mine.size() - 1);
   }
 
-  /** A dot that has not been seen in place of the only one under its key. */
+  /** Joins a dot that has not been seen in place of one under its key. */
   private @Nullable DotMap<K, S> replaced(Collection<Dot> relevant) {
     K key = theirs.size() == 1 && relevant.size() == 2 ? theirs.stores.onlyKey() : null;
     S present = key == null ? null : mine.stores.get(key);
     S store = key == null ? null : theirs.stores.get(key);
-    // Of maps in a map the shapes further down are to be compared too.
-    if (key == null
-        || present == null
-        || store == null
-        || present.size() != 1
-        || present instanceof DotMap) {
+    if (key == null || present == null || store == null) {
       return null;
     }
     DotStore.requireSameShape(present, store);
@@ -123,9 +118,15 @@ final class MapJoin<K, S extends DotStore> {
     if (!store.contains(added) || !present.contains(gone) || context.contains(added)) {
       return null;
     }
+    // Of maps in a map the shapes further down are to be compared too.
+    @SuppressWarnings("unchecked") // apply keeps the shape.
+    S joined =
+        present.size() == 1 && !(present instanceof DotMap)
+            ? store
+            : (S) present.apply(context, store, relevant);
     DotIndex<K> index = mine.indexToChange();
     return DotMap.of(
-        mine.stores.put(key, store),
+        mine.stores.put(key, joined),
         index == null ? null : index.replace(gone, added, key),
         mine.size());
   }

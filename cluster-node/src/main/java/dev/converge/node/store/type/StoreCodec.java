@@ -163,15 +163,13 @@ public final class StoreCodec {
 
   private static DotStore readMap(BinaryReader in, Table table) {
     int count = in.readCount(4);
-    Map<Object, DotStore> stores = new HashMap<>();
+    List<Object> keys = new ArrayList<>();
+    List<DotStore> stores = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      Object key = readKey(in);
-      DotStore store = read(in, table);
-      if (store.isEmpty() || stores.put(key, store) != null) {
-        throw new WireFormatException("key " + key + " stands twice, or with nothing under it");
-      }
+      keys.add(readKey(in));
+      stores.add(read(in, table));
     }
-    return DotMap.of(stores);
+    return DotMap.ofLists(keys, stores);
   }
 
   private static Object readKey(BinaryReader in) {
