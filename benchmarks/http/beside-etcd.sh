@@ -7,8 +7,7 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 seconds=${1:-10}
 warm=${2:-60}
-folder=$(mktemp -d)
-trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$folder"' EXIT
+. benchmarks/http/common.sh
 
 cluster=a=http://127.0.0.1:24801,b=http://127.0.0.1:24802,c=http://127.0.0.1:24803
 etcd=()
@@ -21,11 +20,7 @@ for name in a b c; do
   etcd+=($!)
   number=$((number + 1))
 done
-./converge local --fresh --data "$folder/converge" --http-port 24700 --remote-port 24750 >"$folder/converge.log" 2>&1 &
-until grep -q 'The cluster is up' "$folder/converge.log"; do
-  kill -0 $! || { cat "$folder/converge.log" >&2; exit 1; }
-  sleep 1
-done
+start converge --http-port 24700 --remote-port 24750
 nodes=$(pgrep -f -- "--config $folder/converge" | paste -sd' ')
 
 # Hundredths of a second that these processes have taken.

@@ -1,7 +1,9 @@
--- What wrk sends, by the environment variable ROW.
+-- What wrk sends, by the environment variable ROW; with the bearer token TOKEN, if there is one.
 math.randomseed(os.time())
 local row = os.getenv("ROW")
-local json = {["Content-Type"] = "application/json"}
+local token = os.getenv("TOKEN") or ""
+if token ~= "" then wrk.headers["Authorization"] = "Bearer " .. token end
+local json = {["Content-Type"] = "application/json", ["Authorization"] = wrk.headers["Authorization"]}
 
 local function entity(level)
   return wrk.format("POST", "/v1/entities/counter/c" .. math.random(1000) .. level, json, '{"command":"increment"}')

@@ -1,5 +1,6 @@
 package dev.converge.benchmarks;
 
+import com.typesafe.config.ConfigFactory;
 import dev.converge.crdt.CausalPNCounter;
 import dev.converge.crdt.ORSet;
 import dev.converge.node.store.Consistency;
@@ -10,20 +11,32 @@ import dev.converge.node.store.StoreDatabase;
 import dev.converge.node.store.StoreLimits;
 import dev.converge.node.store.StoreType;
 import dev.converge.pekko.NodeClock;
+import dev.converge.pekko.connection.ConnectionSettings;
+import dev.converge.pekko.connection.PeerConnections;
+import dev.converge.pekko.connection.Secret;
+import dev.converge.pekko.peer.PeerTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
+import org.apache.pekko.actor.ActorSystem;
 
 /** Converge's store, in memory or with a database for each node. */
 final class ConvergeStoreSide implements StoreSide {
   private final boolean isDurable;
   private final int nodes;
-  private final StoreSystems systems = new StoreSystems("");
+  private final ActorSystem system =
+      ActorSystem.create(
+          "stores",
+          ConfigFactory.parseResources("converge-node.conf").withFallback(ConfigFactory.load()));
+  private final Map<String, PeerConnections> connections = new HashMap<>();
   private final List<ReplicatedStore> stores = new ArrayList<>();
 
   /**
@@ -57,10 +70,19 @@ final class ConvergeStoreSide implements StoreSide {
 
   @Override
   public void addNode() {
-    ReplicatedStore store = store("n" + (stores.size() + 1), nodes, isDurable);
+    String name = "n" + (stores.size() + 1);
+    ReplicatedStore store = store(name, nodes, isDurable);
     stores.add(store);
-    store.attach(systems.start(0));
-    systems.join();
+    PeerConnections own =
+        PeerConnections.start(system, name, ConnectionSettings.at("127.0.0.1", Secret.NONE));
+    store.connect(own.channel(0, PeerTransport.NONE), Set::of);
+    connections.forEach(
+        (peer, theirs) -> {
+          own.call(peer, theirs.address());
+          theirs.call(name, own.address());
+          Waiting.until("a connection", 30_000, () -> own.isUp(peer) && theirs.isUp(name));
+        });
+    connections.put(name, own);
   }
 
   @Override
@@ -119,6 +141,8 @@ final class ConvergeStoreSide implements StoreSide {
   @Override
   public void close() {
     stores.forEach(ReplicatedStore::close);
-    systems.close();
+    connections.values().forEach(PeerConnections::close);
+    system.terminate();
+    system.getWhenTerminated().toCompletableFuture().join();
   }
 }

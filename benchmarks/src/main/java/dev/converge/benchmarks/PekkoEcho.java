@@ -1,10 +1,17 @@
 package dev.converge.benchmarks;
 
+import dev.converge.node.config.TlsConfig;
+import dev.converge.node.security.NodeTls;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.http.javadsl.ConnectionContext;
 import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.javadsl.ServerBuilder;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -23,7 +30,10 @@ final class PekkoEcho {
 
   private PekkoEcho() {}
 
-  /** Listens on the port that is the argument, until its standard input ends. */
+  /**
+   * Listens until its standard input ends. Arguments: the port; for TLS also the files of
+   * certificate, key and authority.
+   */
   public static void main(String[] args) throws Exception {
     ActorSystem system = ActorSystem.create("echo");
     Function<HttpRequest, CompletionStage<HttpResponse>> handler =
@@ -31,11 +41,19 @@ final class PekkoEcho {
             request.method().value().equals("GET")
                 ? CompletableFuture.completedFuture(answer(ANSWER))
                 : body(request, system).thenApply(body -> answer(body.getData().toArray()));
-    Http.get(system)
-        .newServerAt("127.0.0.1", Integer.parseInt(args[0]))
-        .bind(handler)
-        .toCompletableFuture()
-        .join();
+    ServerBuilder server = Http.get(system).newServerAt("127.0.0.1", Integer.parseInt(args[0]));
+    if (args.length > 1) {
+      NodeTls tls =
+          NodeTls.of(
+              new TlsConfig(
+                  Path.of(args[1]),
+                  Path.of(args[2]),
+                  Path.of(args[3]),
+                  Duration.ofHours(1),
+                  Set.of()));
+      server = server.enableHttps(ConnectionContext.httpsServer(tls::serverForAll));
+    }
+    server.bind(handler).toCompletableFuture().join();
     System.out.println("READY");
     while (System.in.read() >= 0) {
       // until the parent closes it
