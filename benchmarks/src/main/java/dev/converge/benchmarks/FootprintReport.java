@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * should be. Linux, as memory is read from {@code /proc}.
  *
  * <p>{@code rows=values}: whether they carry values as large as they may be. A set of a million
- * elements, and texts at the limit, until there are ten or the node says that it has no memory for
+ * elements, then texts at the limit, until there are ten or the node says that it has no memory for
  * more; written over HTTP, read before and after a restart, and deleted. {@code rows=disk}: a
  * counter under each of many keys; then an hour of 100 events a second to 1,000 entities, as fast
  * as it goes.
@@ -149,15 +149,16 @@ public final class FootprintReport {
     String more = add.replace("m-", "more-");
     step(BATCH + " more", () -> batches(BATCH, "/v1/data", "operations", more));
     step("GET of the set", () -> read("set"));
-    step("up to " + values + " texts at the limit written", () -> write(values));
-    System.err.println("  " + texts + " texts are there");
-    step("GET of each", this::readAll);
     step("restart", this::restart);
     step("GET of the set", () -> read("set"));
-    step("GET of each text", this::readAll);
-    step("the texts deleted", this::delete);
-    step("a minute later", () -> Thread.sleep(60_000));
     step("the set deleted", () -> send("DELETE", "/v1/data/set", ""));
+    step("up to " + values + " texts at the limit written", () -> write(values));
+    System.err.println("  " + texts + " texts are whole");
+    step("GET of each", this::readAll);
+    step("restart", this::restart);
+    step("GET of each", this::readAll);
+    step("the texts deleted", this::delete);
+    step("restart", this::restart);
     step("a minute later", () -> Thread.sleep(60_000));
   }
 
@@ -173,7 +174,7 @@ public final class FootprintReport {
       if (send("POST, minimal", "/v1/data/text-" + i / pieces, body) == FULL) {
         return;
       }
-      texts = i / pieces + 1;
+      texts = (i + 1) / pieces;
     }
   }
 

@@ -38,6 +38,8 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
     List<String> options = new ArrayList<>(List.of("-Xmx512m", "-XX:+ExitOnOutOfMemoryError"));
     if (jvmOptions.stream().noneMatch(option -> option.matches("-XX:\\+Use\\w*GC"))) {
       options.add("-XX:+UseSerialGC");
+      // The store lives in the old generation, which this collector keeps at two thirds by default.
+      options.add("-XX:NewRatio=7");
     }
     if (javaVersion >= GUARDS_MEMORY) {
       options.add("--sun-misc-unsafe-memory-access=allow");
