@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.StreamSupport;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
@@ -90,6 +89,9 @@ record Call(
 
   /** Complains about query parameters that the route does not have. */
   void onlyQuery(String... ofRoute) {
+    if (query.isEmpty()) {
+      return;
+    }
     Set<String> all = new TreeSet<>(known);
     all.addAll(List.of(ofRoute));
     Set<String> unknown = new TreeSet<>(query.keySet());
@@ -168,10 +170,13 @@ record Call(
 
   /** A header's value; several lines are one list, as RFC 9110 has it. */
   Optional<String> header(String name) {
-    return StreamSupport.stream(request.getHeaders().spliterator(), false)
-        .filter(header -> header.name().equalsIgnoreCase(name))
-        .map(HttpHeader::value)
-        .reduce((first, next) -> first + ", " + next);
+    String all = null;
+    for (HttpHeader header : request.getHeaders()) {
+      if (header.name().equalsIgnoreCase(name)) {
+        all = all == null ? header.value() : all + ", " + header.value();
+      }
+    }
+    return Optional.ofNullable(all);
   }
 
   /** Whether the client wants {@code media} where there is JSON too. */

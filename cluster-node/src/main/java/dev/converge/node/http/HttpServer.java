@@ -205,6 +205,9 @@ public final class HttpServer {
   }
 
   private static Map<String, String> query(HttpRequest request) {
+    if (request.getUri().rawQueryString().isEmpty()) {
+      return Map.of();
+    }
     try {
       Map<String, String> values = new HashMap<>();
       request

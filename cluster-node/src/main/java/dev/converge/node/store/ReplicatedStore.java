@@ -269,7 +269,8 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   }
 
   private int required(Consistency consistency) {
-    return consistency.required(nodes());
+    // Counting the replicas costs more than a local read does.
+    return consistency.level() == Consistency.Level.LOCAL ? 1 : consistency.required(nodes());
   }
 
   /** The size of the present set of replicas; while there is none, of the configured one. */

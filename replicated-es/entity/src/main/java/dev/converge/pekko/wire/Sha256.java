@@ -6,10 +6,21 @@ import java.util.HexFormat;
 
 /** SHA-256. Thread-safe. */
 public final class Sha256 {
+  /** The digest that others are cloned from, which is quicker than a look-up by name. */
+  private static final MessageDigest PROTOTYPE = lookUp();
+
   private Sha256() {}
 
   /** A digest that nothing was added to. */
   public static MessageDigest digest() {
+    try {
+      return (MessageDigest) PROTOTYPE.clone();
+    } catch (CloneNotSupportedException e) {
+      return lookUp();
+    }
+  }
+
+  private static MessageDigest lookUp() {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
