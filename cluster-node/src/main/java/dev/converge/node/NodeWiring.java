@@ -175,6 +175,7 @@ final class NodeWiring {
             NodeStorage.openStore(config),
             NodeStorage.expiry(config));
     parts.add("store", store::close);
+    store.retiredWhere(replication.replicas()::isRetired);
     store.connect(
         connections.channel(STORE, PeerTransport.NONE), () -> members(replication.replicas()));
     cluster =

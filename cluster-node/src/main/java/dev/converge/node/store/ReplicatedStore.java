@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
@@ -67,6 +68,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
 
   private final StoreLoop loop;
   private volatile Supplier<Set<String>> replicas = Set::of;
+  private volatile Predicate<String> isRetired = name -> false;
   private @Nullable ActorRef actor;
 
   /**
@@ -182,6 +184,11 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   public void connect(PeerTransport connections, Supplier<Set<String>> members) {
     replicas = members;
     loop.connect(connections);
+  }
+
+  /** Names the nodes that are gone for good, so that no session waits for them. */
+  public void retiredWhere(Predicate<String> isRetired) {
+    this.isRetired = isRetired;
   }
 
   /**
@@ -379,6 +386,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
           Key.check(key);
           Set<String> others = new TreeSet<>(session.nodesOf(key));
           others.remove(writer.replica().name());
+          others.removeIf(isRetired);
           if (others.isEmpty()) {
             return CompletableFuture.completedFuture(local.entry(key));
           }

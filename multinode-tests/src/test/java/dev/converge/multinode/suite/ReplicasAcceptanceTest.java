@@ -158,9 +158,15 @@ class ReplicasAcceptanceTest extends Scenario {
     String seen =
         new Http(cluster.node(3)).get("/v1/entities/counter/a").header("Converge-Context");
     assertThat(countAfter(seen, "sooner").status()).isEqualTo(503);
+    String increment = "{\"type\": \"gcounter\", \"op\": \"increment\"}";
+    new Http(cluster.node(1)).post("/v1/data/in-session", increment);
+    String inStore =
+        new Http(cluster.node(3)).post("/v1/data/in-session", increment).header("Converge-Context");
+    assertThat(readAfter(inStore).status()).isEqualTo(503);
     retire(1, nameOf(3));
     awaitMembers("retired", epoch + 1, without(3), 1, 2);
     assertThat(countAfter(seen, "later").status()).isEqualTo(200);
+    assertThat(readAfter(inStore).status()).isEqualTo(200);
 
     nodes.heal();
     awaitMembers("back", epoch + 2, withNext(3), 1, 2, 3);
@@ -179,6 +185,11 @@ class ReplicasAcceptanceTest extends Scenario {
             "{\"command\": \"increment\"}",
             "Converge-Context",
             seen);
+  }
+
+  private Http.Answer readAfter(String seen) {
+    return new Http(cluster.node(1))
+        .get("/v1/data/in-session?read=session&timeout=500ms", "Converge-Context", seen);
   }
 
   @Order(5)

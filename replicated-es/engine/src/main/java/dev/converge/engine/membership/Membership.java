@@ -198,6 +198,14 @@ public final class Membership {
     return null;
   }
 
+  /** Returns whether a replica of this name was retired, and no member has the name now. */
+  public boolean isRetired(String name) {
+    return durable.changes.stream()
+            .flatMap(change -> change.retired().stream())
+            .anyMatch(replica -> replica.name().equals(name))
+        && set().members().stream().noneMatch(member -> member.name().equals(name));
+  }
+
   /**
    * Returns whether the shell may store an entry of a log: not of a fenced replica, nor past the
    * cut-off of a retired one.

@@ -378,6 +378,11 @@ final class Incarnation {
     return now != null && now.isGivenUp(rows);
   }
 
+  boolean isRetired(String name) {
+    Membership now = membership;
+    return now != null && now.isRetired(name);
+  }
+
   /** Returns the floor, always up to date, as minting an event requires. */
   VersionVector ownFloor() {
     Member now = member;

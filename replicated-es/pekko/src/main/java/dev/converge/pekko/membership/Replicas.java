@@ -143,6 +143,11 @@ public final class Replicas implements ReplicaState {
     return incarnation.isGivenUp(rows);
   }
 
+  /** Returns whether the node of this name was retired and has not joined again. */
+  public boolean isRetired(String name) {
+    return incarnation.isRetired(name);
+  }
+
   @Override
   public CompletionStage<Void> heldBy(int replicas, VersionVector rows, Duration limit) {
     return incarnation.confirmations().await(replicas, rows, limit);
