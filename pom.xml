@@ -58,6 +58,7 @@
     <postgresql.version>42.7.13</postgresql.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <nimbus.version>10.11.1</nimbus.version>
+    <caffeine.version>3.2.2</caffeine.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.18</slf4j.version>
     <logback.version>1.5.32</logback.version>
@@ -179,6 +180,11 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.ben-manes.caffeine</groupId>
+        <artifactId>caffeine</artifactId>
+        <version>${caffeine.version}</version>
       </dependency>
       <dependency>
         <groupId>com.nimbusds</groupId>

@@ -92,6 +92,11 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
+    <!-- The bounded caches of the devices' gateway. -->
+    <dependency>
+      <groupId>com.github.ben-manes.caffeine</groupId>
+      <artifactId>caffeine</artifactId>
+    </dependency>
     <!-- Tokens of identity providers. It has no dependencies of its own. -->
     <dependency>
       <groupId>com.nimbusds</groupId>

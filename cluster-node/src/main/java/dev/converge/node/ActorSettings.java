@@ -19,7 +19,7 @@ final class ActorSettings {
         .withFallback(
             ConfigFactory.parseString(
                 "pekko.http.server { max-connections = "
-                    + HttpApi.connections(config.httpAccess())
+                    + HttpApi.connections(config)
                     + ", parsing.max-content-length = "
                     + config.maxBodyBytes()
                     + " }"))

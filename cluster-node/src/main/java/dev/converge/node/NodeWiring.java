@@ -17,9 +17,12 @@ import dev.converge.node.lifecycle.DataFolderLock;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.metrics.NodeMetrics;
 import dev.converge.node.metrics.NodeState;
+import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.NodeTls;
 import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.store.StoreLimits;
+import dev.converge.node.sync.DeviceRegistry;
+import dev.converge.node.sync.Edge;
 import dev.converge.node.tracing.Telemetry;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
@@ -127,6 +130,7 @@ final class NodeWiring {
     hosted = CrdtTypes.addedTo(served, setup.ownTypes(), config.entities());
     List<EntityType<?, ?, ?>> types = new ArrayList<>(setup.ownTypes());
     hosted.forEach(type -> types.add(type.type()));
+    types.add(DeviceRegistry.TYPE);
     NodeClock clock = new NodeClock(wallMillis);
     ArteryPeerTransport transport = new ArteryPeerTransport(config.name(), addresses(config));
     PeerConnections connections =
@@ -236,6 +240,8 @@ final class NodeWiring {
             lastRows.report();
           }
         });
+    Optional<Edge> edge =
+        config.edge().enabled() ? Optional.of(startEdge(metrics.sync())) : Optional.empty();
     HttpApi http =
         HttpApi.start(
             system,
@@ -253,6 +259,7 @@ final class NodeWiring {
                     store::export,
                     replication.replicas()::level,
                     wallMillis)),
+            edge,
             metrics,
             telemetry.api(),
             takesTraffic,
@@ -263,6 +270,23 @@ final class NodeWiring {
     replication.over().thenAccept(over::complete);
     awaitWrites(replication.replicas());
     return new Departure(config.drainTime(), http, lastRows);
+  }
+
+  private Edge startEdge(SyncMetrics metrics) {
+    Edge edge =
+        new Edge(
+            config,
+            entities,
+            replication.replicas(),
+            database,
+            new LinkQuestions(replication.link()),
+            hosted,
+            HttpApi.conflicts(entities),
+            metrics,
+            system.executionContext()::execute,
+            ended);
+    parts.add("edge", edge::close);
+    return edge;
   }
 
   /**

@@ -12,6 +12,11 @@ import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.json.Json;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -108,6 +113,34 @@ class SyncOverThreeNodesTest {
     return changes.items().isEmpty()
         ? ""
         : String.valueOf(changes.items().get(0).state()).replace('"', '\'');
+  }
+
+  @Test
+  void cursors_presence_and_revocation_reach_the_other_nodes() throws Exception {
+    try (SyncSocketClient anna = new SyncSocketClient(at(0), "");
+        SyncSocketClient ben = new SyncSocketClient(at(1), "")) {
+      anna.say(
+          SyncSocketClient.hello("anna"), new Frame.Presence("cart", "room", Json.text("at 1")));
+      ben.say(SyncSocketClient.hello("ben"), new Frame.Presence("cart", "room", Json.text("at 2")));
+      await(
+          () ->
+              anna.next(Frame.Peers.class)
+                  .peers()
+                  .equals(List.of(new Frame.Peer("ben", "run", Json.text("at 2")))));
+
+      HttpClient http = HttpClient.newHttpClient();
+      HttpRequest.Builder third =
+          HttpRequest.newBuilder(URI.create("http://" + at(2) + "/v1/devices/ben"));
+      await(
+          () ->
+              http.send(third.build(), BodyHandlers.ofString())
+                  .body()
+                  .contains("\"online\":true,\"node\":\"node-2\""));
+      assertThat(http.send(third.DELETE().build(), BodyHandlers.discarding()).statusCode())
+          .isEqualTo(204);
+      assertThat(ben.next(Frame.Problem.class).code()).isEqualTo("revoked");
+      await(() -> anna.next(Frame.Peers.class).peers().isEmpty());
+    }
   }
 
   @Test

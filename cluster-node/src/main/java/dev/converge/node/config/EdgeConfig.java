@@ -1,25 +1,58 @@
 package dev.converge.node.config;
 
+import java.util.List;
+
 /**
  * Whether devices may sync with a node, and how much they may send. Immutable.
  *
  * @param enabled whether there is {@code POST /v1/sync}
  * @param maxWrites how many writes a message may have
  * @param maxWriteBytes how large the command of one may be, as JSON
+ * @param maxConnections how many WebSockets, event streams and waiting requests devices may have
+ * @param writesPerMinute the quota of each device at this node; 0 for none
+ * @param bytesPerDay the same in bytes of commands
+ * @param enrollers the names of tokens that may enrol devices, besides those of operators
  */
-public record EdgeConfig(boolean enabled, int maxWrites, int maxWriteBytes) {
+public record EdgeConfig(
+    boolean enabled,
+    int maxWrites,
+    int maxWriteBytes,
+    int maxConnections,
+    int writesPerMinute,
+    long bytesPerDay,
+    List<String> enrollers) {
   /** What {@code reference-converge.conf} says. */
   public static final EdgeConfig DEFAULT = new EdgeConfig(true, 500, 256 << 10);
 
   private static final int MOST_WRITES = 10_000;
   private static final int MOST_BYTES = 64 << 20;
 
+  /** Copies the list. */
+  public EdgeConfig {
+    enrollers = List.copyOf(enrollers);
+  }
+
+  /** Creates settings with the default for connections, and without quotas and enrollers. */
+  public EdgeConfig(boolean enabled, int maxWrites, int maxWriteBytes) {
+    this(enabled, maxWrites, maxWriteBytes, 10_000, 0, 0, List.of());
+  }
+
   /** Reads it from {@code converge.edge}. */
   static EdgeConfig of(Section edge) {
-    return new EdgeConfig(
-        edge.flag("enabled"),
-        edge.number(
-            "max-writes", 1, MOST_WRITES, "must be a whole number from 1 to " + MOST_WRITES),
-        (int) edge.bytes("max-write", 1_024, MOST_BYTES, "must be a size from 1 KiB to 64 MiB"));
+    Section quotas = edge.section("quotas");
+    EdgeConfig config =
+        new EdgeConfig(
+            edge.flag("enabled"),
+            edge.number(
+                "max-writes", 1, MOST_WRITES, "must be a whole number from 1 to " + MOST_WRITES),
+            (int) edge.bytes("max-write", 1_024, MOST_BYTES, "must be a size from 1 KiB to 64 MiB"),
+            edge.number(
+                "max-connections", 1, 1_000_000, "must be a whole number from 1 to 1000000"),
+            quotas.number(
+                "writes-per-minute", 0, 1_000_000, "must be a whole number from 0 to 1000000"),
+            quotas.bytes("bytes-per-day", 0, 1L << 40, "must be a size from 0 to 1 TiB"),
+            edge.texts("enrollers", name -> !name.isEmpty(), "must be a list of names of tokens"));
+    quotas.finish();
+    return config;
   }
 }

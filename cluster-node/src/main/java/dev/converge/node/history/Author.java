@@ -16,7 +16,8 @@ public final class Author {
    * an event's may be. Null for nobody's.
    */
   public static @Nullable String of(Principal who) {
-    if (who.isAnybody()) {
+    // A device's name stands in the names of its requests already.
+    if (who.isAnybody() || who.device().isPresent()) {
       return null;
     }
     StringBuilder name = new StringBuilder();

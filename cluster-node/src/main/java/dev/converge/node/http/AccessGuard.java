@@ -11,6 +11,7 @@ import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.TokensFile;
 import dev.converge.node.security.jwt.JwtCredentials;
+import dev.converge.node.sync.DeviceRegistry;
 import dev.converge.pekko.threads.Failures;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,7 @@ final class AccessGuard {
   private final Optional<NodeTls> tls;
   private final Optional<Credentials> credentials;
   private final Optional<CompletableFuture<Principal>> anybody;
+  private final Optional<Credentials> devices;
   private final Rates rates;
   private final SignIns signIns;
 
@@ -67,6 +69,17 @@ final class AccessGuard {
       Optional<Role> withoutToken,
       Rates rates,
       SignIns signIns) {
+    this(tls, credentials, Optional.empty(), withoutToken, rates, signIns);
+  }
+
+  private AccessGuard(
+      Optional<NodeTls> tls,
+      Optional<Credentials> credentials,
+      Optional<Credentials> devices,
+      Optional<Role> withoutToken,
+      Rates rates,
+      SignIns signIns) {
+    this.devices = devices;
     this.rates = rates;
     this.signIns = signIns;
     this.tls = tls;
@@ -78,9 +91,10 @@ final class AccessGuard {
   /**
    * The guard of a node.
    *
+   * @param devices knows the tokens of enrolled devices, also where the node asks for no others
    * @throws IllegalStateException if the file of tokens is not whole
    */
-  static AccessGuard of(NodeConfig node) {
+  static AccessGuard of(NodeConfig node, Optional<Credentials> devices) {
     AccessConfig config = node.access();
     Optional<Credentials> file = config.tokensFile().map(TokensFile::new);
     Optional<Credentials> jwt = config.jwt().map(JwtCredentials::new);
@@ -91,6 +105,7 @@ final class AccessGuard {
     return new AccessGuard(
         node.tls().map(NodeTls::of),
         credentials,
+        devices,
         withoutToken(config),
         new Rates(node.httpAccess().rates()),
         new SignIns(node.http().port()));
@@ -195,6 +210,10 @@ final class AccessGuard {
   }
 
   private static void check(Principal who, Router.Route route) {
+    if (who.device().isPresent() && !route.pattern().equals(SyncRoutes.PATH)) {
+      throw new Problem(
+          ProblemType.FORBIDDEN, "a device's token is for " + SyncRoutes.PATH + " only");
+    }
     route
         .access()
         .role()
@@ -235,11 +254,14 @@ final class AccessGuard {
    * Who that is, whatever he asks. Fails with a {@link Problem} 401 if nobody knows him (any more).
    */
   CompletionStage<Principal> who(HttpRequest request) {
+    Optional<String> token = shown(request);
+    if (devices.isPresent() && token.isPresent() && DeviceRegistry.isDeviceToken(token.get())) {
+      return whose(devices.get(), token.get());
+    }
     if (credentials.isEmpty()) {
       return nobody();
     }
     Credentials known = credentials.get();
-    Optional<String> token = shown(request);
     if (token.isPresent()) {
       return whose(known, token.get());
     }
@@ -265,7 +287,7 @@ final class AccessGuard {
   }
 
   private Optional<String> shown(HttpRequest request) {
-    return bearer(request).or(() -> signIns.token(request));
+    return bearer(request).or(() -> SyncSocket.token(request)).or(() -> signIns.token(request));
   }
 
   private static Optional<String> bearer(HttpRequest request) {

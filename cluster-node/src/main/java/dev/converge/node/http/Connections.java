@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,6 +40,11 @@ final class Connections {
   private final StreamWatch watch;
   private final AtomicInteger open = new AtomicInteger();
   private final AtomicInteger streams = new AtomicInteger();
+
+  /** Devices have a limit of their own: these count towards no other. */
+  private final AtomicInteger deviceStreams = new AtomicInteger();
+
+  private final AtomicInteger deviceRequests = new AtomicInteger();
 
   /** Of those who have a name; whoever has none is not in it. */
   private final Map<String, Integer> byName = new ConcurrentHashMap<>();
@@ -91,6 +97,43 @@ final class Connections {
   }
 
   /**
+   * Passes a device's WebSocket on until the node stops, with {@code lastWord}, or its token ends.
+   */
+  Flow<Message, Message, NotUsed> deviceSocket(
+      Flow<Message, Message, NotUsed> flow, Message lastWord, Call call) {
+    return counted(
+        watch.whileAllowed(
+            flow.via(new LastWord<>(openStreams, lastWord, message -> true)),
+            call.request(),
+            call.who(),
+            whyIsToldToTheNextRequest -> {}),
+        more -> {
+          opened(more);
+          deviceStreamed(more);
+        });
+  }
+
+  /** Counts a device's request, which may be a long poll, until it is answered. */
+  <T> CompletionStage<T> deviceRequest(CompletionStage<T> answer) {
+    deviceRequests.incrementAndGet();
+    return answer.whenComplete((done, error) -> deviceRequests.decrementAndGet());
+  }
+
+  int deviceRequests() {
+    return deviceRequests.get();
+  }
+
+  /** Returns how many connections devices are holding. */
+  int devices() {
+    return deviceStreams.get() + deviceRequests.get();
+  }
+
+  private void deviceStreamed(int more) {
+    deviceStreams.addAndGet(more);
+    end(streams.addAndGet(more));
+  }
+
+  /**
    * An answer, which may be a stream of events.
    *
    * @param request what it answers
@@ -99,7 +142,10 @@ final class Connections {
    */
   HttpResponse answer(HttpRequest request, Principal who, HttpResponse response) {
     if (EventStream.isOne(response)) {
-      checkStreams(who);
+      boolean isDevice = request.getUri().path().equals(SyncRoutes.PATH);
+      if (!isDevice) {
+        checkStreams(who);
+      }
       Flow<ByteString, ByteString, NotUsed> untilTheEnd =
           watch.whileAllowed(
               Flow.<ByteString>create()
@@ -107,7 +153,9 @@ final class Connections {
               request,
               who,
               whyIsToldToTheNextRequest -> {});
-      return EventStream.through(response, counted(untilTheEnd, more -> streamed(who, more)));
+      return EventStream.through(
+          response,
+          counted(untilTheEnd, isDevice ? this::deviceStreamed : more -> streamed(who, more)));
     }
     return response;
   }
@@ -117,7 +165,7 @@ final class Connections {
    * elsewhere.
    */
   HttpResponse released(HttpResponse response) {
-    return isLeaving || open.get() - streams.get() > limits.underWay()
+    return isLeaving || open.get() - streams.get() - deviceRequests.get() > limits.underWay()
         ? response.addHeader(Connection.create("close"))
         : response;
   }
@@ -184,7 +232,7 @@ final class Connections {
               + " streams open at this node already; follow several keys by one WebSocket at"
               + " /v1/stream, or raise converge.http.max-streams-each");
     }
-    if (streams.get() >= limits.streams()) {
+    if (streams.get() - deviceStreams.get() >= limits.streams()) {
       throw Problem.tooMany(
           limits.streams()
               + " streams are open at this node already; ask another, follow several keys by one"

@@ -150,7 +150,8 @@ final class EventStream {
     return bytes(events.flatMapConcat(event -> event.bytes(isNumbersAsText)));
   }
 
-  private static HttpResponse bytes(Source<ByteString, NotUsed> events) {
+  /** Answers with events that are encoded already. */
+  static HttpResponse bytes(Source<ByteString, NotUsed> events) {
     return HttpResponse.create()
         .addHeader(CacheControl.create(CacheDirectives.NO_CACHE))
         .addHeader(UNBUFFERED)

@@ -2,11 +2,12 @@ package dev.converge.node.http;
 
 import dev.converge.node.backup.NodeBackup;
 import dev.converge.node.cluster.ClusterRuntime;
-import dev.converge.node.config.HttpAccess;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.metrics.NodeMetrics;
 import dev.converge.node.store.DistributedData;
+import dev.converge.node.sync.Conflicts;
+import dev.converge.node.sync.Edge;
 import dev.converge.node.sync.Gateway;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.journal.ReplicaLog;
@@ -49,6 +50,7 @@ public final class HttpApi {
    * @param replicas the set of replicas; without it there are no routes for it
    * @param log the journal, for exports; without it there are none
    * @param backup of all that the node has
+   * @param edge serves devices; without it there are no routes for them
    * @param metrics what {@code /metrics} tells, and where requests are counted
    * @param telemetry where spans of requests go
    * @param ready whether the node takes requests, for its health
@@ -66,6 +68,7 @@ public final class HttpApi {
       Optional<Replicas> replicas,
       Optional<ReplicaLog> log,
       Optional<NodeBackup> backup,
+      Optional<Edge> edge,
       NodeMetrics metrics,
       OpenTelemetry telemetry,
       BooleanSupplier ready,
@@ -83,31 +86,27 @@ public final class HttpApi {
     them.ifPresent(all -> backup.ifPresent(it -> new BackupRoutes(it, all).addTo(router)));
     new StoreRoutes(store, new RequestMemory(System::nanoTime)).addTo(router);
     new FeedRoutes(FeedHost.of(entities.feed()), hosted, entities.names()).addTo(router);
-    Limits limits = Limits.of(system.settings().config(), config.httpAccess());
-    AccessGuard access = AccessGuard.of(config);
+    Limits limits =
+        Limits.of(system.settings().config(), config.httpAccess(), config.edge().maxConnections());
+    AccessGuard access = AccessGuard.of(config, edge.map(Edge::registry));
     Connections connections =
         new Connections(limits, metrics.http(), new StreamWatch(access, system));
-    new StreamRoutes(
-            store, host, hosted, connections, Materializer.matFromSystem(system.classicSystem()))
-        .addTo(router);
+    Materializer materializer = Materializer.matFromSystem(system.classicSystem());
+    new StreamRoutes(store, host, hosted, connections, materializer).addTo(router);
     new NodeRoutes(cluster, hosted.names(), ready, drain).addTo(router, config.faultsEnabled());
     new SessionRoutes(access).addTo(router);
     new MetricsRoutes(metrics).addTo(router);
     new TypeRoutes(hosted).addTo(router);
-    Optional<Gateway> gateway =
-        config.edge().enabled() && replicas.isPresent() && log.isPresent()
-            ? Optional.of(
-                SyncRoutes.gateway(
-                    system,
-                    config,
-                    entities,
-                    types,
-                    replicas.get(),
-                    log.get(),
-                    metrics.sync(),
-                    blocking))
-            : Optional.empty();
-    gateway.ifPresent(it -> new SyncRoutes(it).addTo(router));
+    if (edge.isPresent()) {
+      new SyncRoutes(
+              edge.get().gateway(),
+              connections,
+              config.edge().maxConnections(),
+              metrics.sync(),
+              materializer)
+          .addTo(router);
+      new DeviceRoutes(edge.get(), hosted, config.edge().enrollers()).addTo(router);
+    }
     OpenApi.addTo(router, hosted);
     HttpServer server =
         new HttpServer(
@@ -121,12 +120,17 @@ public final class HttpApi {
             connections,
             new RequestSpans(telemetry, config.tracing().showsIds()),
             limits.underWay());
-    return new HttpApi(server, connections, gateway, blocking);
+    return new HttpApi(server, connections, edge.map(Edge::gateway), blocking);
   }
 
   /** How many connections the server has to take, for the setting of Pekko HTTP. */
-  public static int connections(HttpAccess access) {
-    return Limits.connections(access.maxStreams());
+  public static int connections(NodeConfig config) {
+    return Limits.connections(config.httpAccess().maxStreams()) + config.edge().maxConnections();
+  }
+
+  /** Returns conflicts and decisions in the form of this API, for devices. */
+  public static Conflicts conflicts(Entities entities) {
+    return ConflictChoice.forDevices(new EntityJson(entities.names()));
   }
 
   /** From now on clients give their connections back with the next answer; all goes on. */

@@ -117,7 +117,7 @@ public final class HttpServer {
                 limit
                     .timeoutAccess()
                     .updateHandler(late -> guard.share(late, noAnswer().response())));
-    int others = underWay.getAndIncrement();
+    int others = underWay.getAndIncrement() - connections.deviceRequests();
     Visit visit = new Visit();
     CompletionStage<HttpResponse> answer;
     try {

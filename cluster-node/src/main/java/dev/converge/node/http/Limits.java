@@ -20,9 +20,10 @@ record Limits(int streams, int each, int underWay) {
     return maxStreams + ORDINARY;
   }
 
-  /** Those of a node with these settings. */
-  static Limits of(Config settings, HttpAccess access) {
-    return of(settings.getInt("pekko.http.server.max-connections"), access);
+  /** Those of a node with these settings, less the connections that were added for devices. */
+  static Limits of(Config settings, HttpAccess access, int devices) {
+    int all = settings.getInt("pekko.http.server.max-connections");
+    return of(Math.max(all - devices, Math.min(all, connections(access.maxStreams()))), access);
   }
 
   /** Streams get half of the connections at most, and requests three quarters of the others. */

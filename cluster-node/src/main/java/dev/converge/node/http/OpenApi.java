@@ -153,6 +153,7 @@ final class OpenApi {
   private static String description(String status) {
     return switch (status) {
       case "101" -> "The WebSocket";
+      case "201" -> "It is created";
       case "202" -> "It is done here and not yet everywhere that was asked for";
       case "204" -> "Done";
       default -> "The answer";

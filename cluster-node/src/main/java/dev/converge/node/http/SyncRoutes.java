@@ -1,79 +1,106 @@
 package dev.converge.node.http;
 
-import dev.converge.edge.protocol.Limits;
-import dev.converge.node.config.EdgeConfig;
-import dev.converge.node.config.NodeConfig;
-import dev.converge.node.entity.HostedType;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.edge.protocol.Compression;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.sync.Gateway;
-import dev.converge.pekko.Entities;
-import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.membership.Replicas;
-import java.util.Collection;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import org.apache.pekko.actor.typed.ActorSystem;
+import java.util.stream.StreamSupport;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.AcceptEncoding;
+import org.apache.pekko.http.javadsl.model.headers.ContentEncoding;
+import org.apache.pekko.http.javadsl.model.headers.HttpEncodings;
+import org.apache.pekko.stream.Materializer;
 
 /**
- * {@code POST /v1/sync}: messages of devices, see {@code docs/sync-protocol.md}. Whoever can send
- * one can give itself the name of any device, so without a token only programs on the same machine
- * are served.
+ * {@code /v1/sync}: messages of devices by POST, over a WebSocket, or as Server-Sent Events; see
+ * {@code docs/sync-protocol.md}. Whoever has no token could take the name of any device, so then
+ * only programs on the same machine are served.
  */
 final class SyncRoutes {
   static final String PATH = "/v1/sync";
   private static final String SESSION = "X-Session-Id";
 
   private final Gateway gateway;
+  private final Connections connections;
+  private final int maxConnections;
+  private final SyncMetrics metrics;
+  private final SyncSocket sockets;
+  private final SyncEvents events;
 
-  SyncRoutes(Gateway gateway) {
-    this.gateway = gateway;
-  }
-
-  /** The gateway of a node. */
-  static Gateway gateway(
-      ActorSystem<?> system,
-      NodeConfig config,
-      Entities entities,
-      Collection<HostedType<?, ?, ?>> types,
-      Replicas replicas,
-      ReplicaLog log,
+  SyncRoutes(
+      Gateway gateway,
+      Connections connections,
+      int maxConnections,
       SyncMetrics metrics,
-      Executor blocking) {
-    EdgeConfig edge = config.edge();
-    int message = (int) Math.min(config.maxBodyBytes(), Integer.MAX_VALUE);
-    return Gateway.at(
-        config.name(),
-        entities,
-        replicas,
-        log,
-        types,
-        new Limits(edge.maxWrites(), edge.maxWriteBytes(), message),
-        ConflictChoice.forDevices(new EntityJson(entities.names())),
-        metrics,
-        system.executionContext()::execute,
-        blocking);
+      Materializer materializer) {
+    this.gateway = gateway;
+    this.connections = connections;
+    this.maxConnections = maxConnections;
+    this.metrics = metrics;
+    this.sockets = new SyncSocket(gateway, connections, metrics, materializer);
+    this.events = new SyncEvents(gateway, metrics);
   }
 
   void addTo(Router router) {
     router.add("POST", PATH, Access.WRITE, this::answer);
+    router.add("GET", PATH, Access.READ, this::follow);
   }
 
   private CompletionStage<HttpResponse> answer(Call call) {
     call.onlyQuery();
+    admit(call);
+    metrics.bytes(
+        "up", "sent", call.request().entity().getContentLengthOption().orElse(call.body().length));
+    boolean takesGzip = takesGzip(call.request());
+    return connections
+        .deviceRequest(gateway.answer(call.header(SESSION), call.who(), call.body()))
+        .thenApply(
+            message -> {
+              byte[] sent = takesGzip ? Compression.pack(message) : message;
+              metrics.sent(message.length, sent.length);
+              HttpResponse response =
+                  HttpResponse.create().withEntity(ContentTypes.APPLICATION_JSON, sent);
+              return Compression.isPacked(sent)
+                  ? response.addHeader(ContentEncoding.create(HttpEncodings.GZIP))
+                  : response;
+            });
+  }
+
+  private static boolean takesGzip(HttpRequest request) {
+    return request.getHeader(AcceptEncoding.class).stream()
+        .flatMap(header -> StreamSupport.stream(header.getEncodings().spliterator(), false))
+        .filter(range -> range.matches(HttpEncodings.GZIP))
+        .findFirst()
+        .filter(range -> range.qValue() > 0)
+        .isPresent();
+  }
+
+  private CompletionStage<HttpResponse> follow(Call call) {
+    admit(call);
+    return call.request()
+        .getAttribute(AttributeKeys.webSocketUpgrade)
+        .<CompletionStage<HttpResponse>>map(
+            upgrade -> completedFuture(sockets.accept(call, upgrade)))
+        .orElseGet(() -> events.open(call));
+  }
+
+  private void admit(Call call) {
     if (call.who().isAnybody() && !isFromHere(call.request())) {
       throw new Problem(
           ProblemType.LOCAL_ONLY,
           "without a token this node syncs with programs on its own machine alone;"
               + " ./converge token create makes one");
     }
-    return gateway
-        .answer(call.header(SESSION), call.who(), call.body())
-        .thenApply(
-            message -> HttpResponse.create().withEntity(ContentTypes.APPLICATION_JSON, message));
+    if (connections.devices() >= maxConnections) {
+      throw Problem.tooMany(
+          maxConnections
+              + " devices are connected to this node already; ask another, or raise converge.edge.max-connections");
+    }
   }
 
   static boolean isFromHere(HttpRequest request) {

@@ -2,13 +2,40 @@ package dev.converge.node.metrics;
 
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Unit;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 
 /** What devices write over this node, and what becomes of it. Thread-safe; O(1). */
 public final class SyncMetrics {
+  /** Tenants beyond so many share the label {@code other}. */
+  private static final int TENANTS = 100;
+
+  /**
+   * The writes that wait on one device.
+   *
+   * @param tenant the name of the token that enrolled the device, or that it shows
+   */
+  public record Backlog(String tenant, long writes, long oldestMillis) {}
+
   private final Gauge sessions;
+  private final Gauge indexLag;
+  private final Counter failures;
+  private final Counter bytes;
+  private final Counter lookups;
+  private final Histogram apply;
+  private final Histogram behind;
+  private final Set<String> tenants = new HashSet<>();
+  private volatile Supplier<List<Backlog>> backlogs = List::of;
   private final Counter verdicts;
   private final Counter problems;
   private final Histogram latency;
@@ -40,6 +67,132 @@ public final class SyncMetrics {
             .classicOnly()
             .classicUpperBounds(0.01, 0.1, 0.5, 1, 5, 30, 60, 600, 3_600, 86_400, 604_800)
             .register(registry);
+    this.failures =
+        Counter.builder()
+            .name("converge_sync_failures")
+            .help("Writes of devices that were refused, or failed at this node.")
+            .register(registry);
+    this.bytes =
+        Counter.builder()
+            .name("converge_sync_bytes")
+            .help("Bytes of messages up and down, as JSON (raw) and after compression (sent).")
+            .labelNames("direction", "stage")
+            .register(registry);
+    this.lookups =
+        Counter.builder()
+            .name("converge_sync_lookups")
+            .help("Searches for changed entities, by what answered: memory, index or scan.")
+            .labelNames("source")
+            .register(registry);
+    this.indexLag =
+        Gauge.builder()
+            .name("converge_sync_index_lag")
+            .unit(Unit.SECONDS)
+            .help("For how long the scope index has failed to catch up with the journal.")
+            .register(registry);
+    this.apply =
+        Histogram.builder()
+            .name("converge_sync_apply")
+            .unit(Unit.SECONDS)
+            .help("Time to run and commit a batch of writes.")
+            .classicOnly()
+            .classicUpperBounds(0.005, 0.025, 0.1, 0.5, 1, 3)
+            .register(registry);
+    this.behind =
+        Histogram.builder()
+            .name("converge_sync_behind_rows")
+            .help("Rows of the journal that a device's checkpoint lacks when it asks for changes.")
+            .classicOnly()
+            .classicUpperBounds(0, 10, 100, 1_000, 10_000, 100_000, 1_000_000)
+            .register(registry);
+    byTenant(
+        registry,
+        "converge_sync_devices_online",
+        "Devices that are online at this node.",
+        one -> 1,
+        Double::sum);
+    byTenant(
+        registry,
+        "converge_sync_backlog_writes",
+        "Writes that wait on devices that are online.",
+        one -> (double) one.writes(),
+        Double::sum);
+    byTenant(
+        registry,
+        "converge_sync_backlog_oldest_seconds",
+        "Age of the oldest write that waits on a device that is online.",
+        one -> one.oldestMillis() / 1_000.0,
+        Math::max);
+  }
+
+  private void byTenant(
+      PrometheusRegistry registry,
+      String name,
+      String help,
+      ToDoubleFunction<Backlog> value,
+      BinaryOperator<Double> merge) {
+    GaugeWithCallback.builder()
+        .name(name)
+        .help(help)
+        .labelNames("tenant")
+        .callback(
+            gauge -> {
+              Map<String, Double> values = new HashMap<>();
+              backlogs
+                  .get()
+                  .forEach(
+                      one -> values.merge(label(one.tenant()), value.applyAsDouble(one), merge));
+              values.forEach((tenant, sum) -> gauge.call(sum, tenant));
+            })
+        .register(registry);
+  }
+
+  private synchronized String label(String tenant) {
+    if (tenants.size() < TENANTS) {
+      tenants.add(tenant);
+    }
+    return tenants.contains(tenant) ? tenant : "other";
+  }
+
+  /** Sets whom a scrape asks for the devices that are online. */
+  public void backlogsFrom(Supplier<List<Backlog>> devices) {
+    backlogs = devices;
+  }
+
+  /** Counts a write that was refused or has failed. */
+  public void failed() {
+    failures.inc();
+  }
+
+  /** Counts bytes {@code up} or {@code down}, {@code raw} or {@code sent}. */
+  public void bytes(String direction, String stage, long count) {
+    bytes.labelValues(direction, stage).inc(count);
+  }
+
+  /** Counts a message to a device, before and after compression. */
+  public void sent(long raw, long sent) {
+    bytes("down", "raw", raw);
+    bytes("down", "sent", sent);
+  }
+
+  /** Counts a search for changed entities. */
+  public void lookup(String source) {
+    lookups.labelValues(source).inc();
+  }
+
+  /** Sets for how long the scope index has been incomplete. */
+  public void indexLag(long nanos) {
+    indexLag.set(Unit.nanosToSeconds(nanos));
+  }
+
+  /** Records the time that a batch took. */
+  public void applied(long nanos) {
+    apply.observe(Unit.nanosToSeconds(nanos));
+  }
+
+  /** Records how far a device's checkpoint is behind. */
+  public void behind(long rows) {
+    behind.observe((double) rows);
   }
 
   /** So many sessions are known. */

@@ -1,5 +1,6 @@
 package dev.converge.node.sync;
 
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.SessionToken;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -35,6 +36,13 @@ record Checkpoint(SessionToken token, @Nullable Page page) {
     return prefixes.isEmpty()
         ? ""
         : Integer.toUnsignedString(List.copyOf(prefixes).hashCode(), Character.MAX_RADIX);
+  }
+
+  /** Counts the rows of all logs that {@code to} covers and {@code from} does not. */
+  static long rowsBetween(VersionVector from, VersionVector to) {
+    long[] rows = {0};
+    to.forEach((origin, lsn) -> rows[0] += Math.max(0, lsn - from.get(origin)));
+    return rows[0];
   }
 
   /** The text, for {@link #parse}. */

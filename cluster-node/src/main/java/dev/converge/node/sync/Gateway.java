@@ -1,97 +1,67 @@
 package dev.converge.node.sync;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.Compression;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.FrameProblem;
 import dev.converge.edge.protocol.Limits;
-import dev.converge.edge.protocol.Verdict;
-import dev.converge.edge.protocol.WriteItem;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.StoreLimitException;
 import dev.converge.node.sync.GatewaySession.Work;
-import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.ReadLevel;
-import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.threads.Failures;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What devices talk to: a message comes, a message goes, over whatever transport. Thread-safe;
- * nothing blocks.
+ * The server side of the sync protocol: a message comes, a message goes, over whatever transport.
+ * Thread-safe; nothing blocks.
  */
 public final class Gateway implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
-
-  /** So many entities are known by when they changed; a device that comes later costs more. */
-  private static final int RECENT = 100_000;
-
-  private static final Duration LONGEST_DELAY = Duration.ofSeconds(60);
-  private static final Duration SAFE_LIMIT = Duration.ofSeconds(30);
   private static final long SOON = 1_000;
+  private static final int LEAST_SESSIONS = 20_000;
 
-  private static final Frame.Problem STOPS =
+  /** The last word to a device when the node stops. */
+  public static final Frame.Problem STOPS =
       Frame.Problem.passing(
           Frame.Problem.NODE_STOPS, "this node is about to stop; go to another", SOON);
+
+  private static final Set<String> CAN =
+      Set.of(
+          Capabilities.GZIP,
+          Capabilities.PATCH,
+          Capabilities.PRESENCE,
+          Capabilities.WEBSOCKET,
+          Capabilities.WHERE);
 
   private final String name;
   private final NodeSide node;
   private final DeviceTypes types;
   private final Limits limits;
-  private final RecentChanges recent;
-  private final Admission admission;
+  private final Upstream upstream;
   private final Downstream downstream;
+  private final Rooms rooms = new Rooms();
   private final Sessions sessions;
   private final SyncMetrics metrics;
-  private final CompletableFuture<Void> closed = new CompletableFuture<>();
-
-  /**
-   * A gateway at a node.
-   *
-   * @param name the node's
-   * @param conflicts what conflicts and decisions are towards the outside
-   * @param executor for short work that follows commits
-   * @param blocking for what waits for the database
-   */
-  public static Gateway at(
-      String name,
-      Entities entities,
-      Replicas replicas,
-      ReplicaLog log,
-      Collection<HostedType<?, ?, ?>> types,
-      Limits limits,
-      Conflicts conflicts,
-      SyncMetrics metrics,
-      Executor executor,
-      Executor blocking) {
-    RecentChanges recent = new RecentChanges(RECENT, log.held(), executor);
-    log.addRowListener(recent);
-    return new Gateway(
-        name,
-        NodeSide.of(entities, replicas, blocking),
-        recent,
-        types,
-        limits,
-        conflicts,
-        metrics,
-        Pace.USUAL);
-  }
+  private volatile boolean isClosed;
 
   Gateway(
       String name,
@@ -101,16 +71,63 @@ public final class Gateway implements AutoCloseable {
       Limits limits,
       Conflicts conflicts,
       SyncMetrics metrics,
-      Pace pace) {
+      Pace pace,
+      EdgeConfig config) {
     this.name = name;
     this.node = node;
     this.types = new DeviceTypes(types);
     this.limits = limits;
-    this.recent = recent;
-    this.admission = new Admission(node, this.types, limits, conflicts, pace.earlier());
-    this.downstream = new Downstream(node, this.types, recent, pace);
+    Admission admission = new Admission(node, this.types, limits, conflicts, pace.earlier());
+    this.upstream =
+        new Upstream(
+            node, admission, new Quotas(config.writesPerMinute(), config.bytesPerDay()), metrics);
+    this.downstream = new Downstream(node, this.types, recent, metrics, pace);
     this.metrics = metrics;
-    this.sessions = new Sessions(System::nanoTime, metrics::sessions);
+    this.sessions =
+        new Sessions(
+            Math.max(LEAST_SESSIONS, 2 * config.maxConnections()), rooms, metrics::sessions);
+    metrics.backlogsFrom(this::backlogs);
+  }
+
+  /** A message on its way through. Used by one thread after the other. */
+  static final class Exchange {
+    private final Principal who;
+    private final Consumer<OpenSession> onHello;
+    private final List<Frame> answer = new ArrayList<>();
+    private @Nullable OpenSession session;
+
+    private Exchange(Principal who, Consumer<OpenSession> onHello) {
+      this.who = who;
+      this.onHello = onHello;
+    }
+
+    /** A problem ends the exchange, unless it is about a frame that only newer gateways know. */
+    private boolean isOver() {
+      return !answer.isEmpty()
+          && answer.get(answer.size() - 1) instanceof Frame.Problem problem
+          && !problem.code().equals(Frame.Problem.UNKNOWN_FRAME);
+    }
+  }
+
+  Exchange exchange(Optional<String> session, Principal who, Consumer<OpenSession> onHello) {
+    Exchange exchange = new Exchange(who, onHello);
+    exchange.session = session.map(id -> sessions.find(id, who)).orElse(null);
+    if (exchange.session != null) {
+      exchange.session.activity().spoke(node.now());
+    }
+    return exchange;
+  }
+
+  /**
+   * Opens a link for a WebSocket or an event stream.
+   *
+   * @param session an earlier one to go on with
+   * @param transport its name, for operators
+   */
+  public SyncLink link(Optional<String> session, Principal who, String transport) {
+    SyncLink link = new SyncLink(this, who, transport);
+    session.map(id -> sessions.find(id, who)).ifPresent(link::carry);
+    return link;
   }
 
   /**
@@ -121,264 +138,197 @@ public final class Gateway implements AutoCloseable {
    * @return the answer; does not fail
    */
   public CompletionStage<byte[]> answer(Optional<String> session, Principal who, byte[] message) {
-    if (closed.isDone()) {
-      return CompletableFuture.completedFuture(written(List.of(STOPS)));
-    }
-    List<Frame> frames;
+    return answer(exchange(session, who, open -> {}), message);
+  }
+
+  CompletionStage<byte[]> answer(Exchange exchange, byte[] message) {
+    List<Frame> frames = List.of();
     try {
-      frames = FrameCodec.read(message, limits);
+      byte[] json = Compression.unpack(message, limits.message());
+      metrics.bytes("up", "raw", json.length);
+      frames = FrameCodec.read(json, limits);
     } catch (FrameProblem e) {
-      return CompletableFuture.completedFuture(written(List.of(e.problem())));
+      exchange.answer.add(e.problem());
     }
-    Turn turn = new Turn(who, session.flatMap(id -> sessions.find(id, who)));
-    CompletionStage<Turn> all = CompletableFuture.completedFuture(turn);
+    return answer(exchange, frames).thenApply(FrameCodec::write);
+  }
+
+  CompletionStage<List<Frame>> answer(Exchange exchange, List<Frame> frames) {
+    if (isClosed) {
+      exchange.answer.add(STOPS);
+    }
+    CompletionStage<Void> all = CompletableFuture.allOf();
     for (Frame frame : frames) {
-      all = all.thenCompose(before -> before.isOver() ? all(before) : take(before, frame));
+      all =
+          all.thenCompose(before -> exchange.isOver() ? say() : take(exchange, frame))
+              .exceptionally(error -> List.of(failed(exchange, frame, error)))
+              .thenAccept(exchange.answer::addAll);
     }
-    return all.thenApply(done -> written(done.answer));
+    return all.thenApply(
+        done -> {
+          for (Frame frame : exchange.answer) {
+            if (frame instanceof Frame.Problem problem) {
+              metrics.problem(problem.code());
+              if (exchange.session != null && !isClosed) {
+                SyncLog.problem(exchange.session, problem);
+              }
+            }
+          }
+          return exchange.answer;
+        });
   }
 
-  private static CompletionStage<Turn> all(Turn turn) {
-    return CompletableFuture.completedFuture(turn);
+  private static CompletionStage<List<Frame>> say(Frame... frames) {
+    return completedFuture(List.of(frames));
   }
 
-  /** A message on its way through. */
-  private static final class Turn {
-    final Principal who;
-    Optional<Sessions.Open> session;
-    final List<Frame> answer = new ArrayList<>();
-
-    Turn(Principal who, Optional<Sessions.Open> session) {
-      this.who = who;
-      this.session = session;
-    }
-
-    /** A problem ends it, unless it is a frame that only newer gateways know. */
-    boolean isOver() {
-      return !answer.isEmpty()
-          && answer.get(answer.size() - 1) instanceof Frame.Problem problem
-          && !problem.code().equals(Frame.Problem.UNKNOWN_FRAME);
-    }
-
-    Turn say(Frame frame) {
-      answer.add(frame);
-      return this;
-    }
-  }
-
-  private byte[] written(List<Frame> answer) {
-    for (Frame frame : answer) {
-      if (frame instanceof Frame.Problem problem) {
-        metrics.problem(problem.code());
-      }
-    }
-    return FrameCodec.write(answer);
-  }
-
-  private CompletionStage<Turn> take(Turn turn, Frame frame) {
-    Frame.Problem foreign = Scoped.refusal(turn.who.scopes(), frame);
+  private CompletionStage<List<Frame>> take(Exchange exchange, Frame frame) {
+    Frame.Problem foreign = Scoped.refusal(exchange.who.scopes(), frame);
     if (foreign != null) {
-      return all(turn.say(foreign));
+      return say(foreign);
     }
     if (frame instanceof Frame.Hello hello) {
-      return all(turn.say(hello(turn, hello)));
+      Frame.Problem refusal = GatewaySession.refusal(hello);
+      return refusal != null
+          ? say(refusal)
+          : node.device(hello.device())
+              .thenApply(record -> List.of(hello(exchange, hello, record)));
     }
-    if (turn.session.isEmpty()) {
-      return all(
-          turn.say(
-              Frame.Problem.of(
-                  Frame.Problem.HELLO_FIRST, "this gateway does not know the session")));
+    OpenSession open = exchange.session;
+    if (open == null || open.end() != null) {
+      return say(Sessions.UNKNOWN);
     }
     Frame.Problem lost = GivenUp.refusal(node, frame);
     if (lost != null) {
-      return all(turn.say(lost));
+      return say(lost);
     }
-    Sessions.Open open = turn.session.get();
+    if (frame instanceof Frame.Presence presence) {
+      return say(presence(open, presence));
+    }
     Work work = open.with(session -> session.take(frame));
     if (work instanceof Work.Run run) {
-      return open.once(run.write(), node.now(), () -> run(open, turn.who, run.write()))
-          .thenApply(turn::say);
+      return upstream.write(open, run.write());
     }
     if (work instanceof Work.Send send) {
-      return send(turn, open, send.got());
+      upstream.watch(open);
+      return downstream.changes(open, send.got()).thenApply(changes -> withNews(open, changes));
     }
     if (work instanceof Work.Look look) {
-      return look(open, turn.who, look.read()).thenApply(turn::say);
+      return downstream.read(open, look.read()).thenApply(List::of);
     }
-    return all(turn.say(((Work.Say) work).frame()));
+    return say(((Work.Say) work).frame());
   }
 
-  private Frame hello(Turn turn, Frame.Hello hello) {
-    Frame.Problem refusal = GatewaySession.refusal(hello);
+  private Frame hello(Exchange exchange, Frame.Hello hello, DeviceRecord record) {
+    Frame.Problem refusal = record.refusal(hello.device(), exchange.who);
     if (refusal != null) {
       return refusal;
     }
-    Sessions.Open open = sessions.open(turn.session, turn.who, hello);
-    turn.session = Optional.of(open);
-    LOG.debug("sync {} of device {}, {}", open.id(), hello.device(), hello.client());
+    long now = node.now();
+    OpenSession open = exchange.session;
+    if (open != null && open.device().equals(hello.device())) {
+      open.hello(hello, now);
+    } else {
+      open = sessions.begin(exchange.who, record, hello, now);
+      review(open); // a revocation may have come since the record was read
+    }
+    exchange.session = open;
+    exchange.onHello.accept(open);
+    SyncLog.greeted(open);
     return new Frame.Welcome(
         Frame.PROTOCOL,
         name,
         open.id(),
-        node.now(),
+        now,
         types.versions(hello),
         hello.want(),
         limits,
-        types.remember());
+        types.remember(),
+        CAN);
   }
 
-  private CompletionStage<Frame.Verdicts> run(
-      Sessions.Open open, Principal who, Frame.Write write) {
-    return admission
-        .run(open.with(GatewaySession::device), who, write)
-        .thenApply(
-            verdicts -> {
-              count(write.items(), verdicts);
-              open.with(
-                  session -> {
-                    session.decided(verdicts);
-                    return session;
-                  });
-              watch(open);
-              return new Frame.Verdicts(write.batch(), verdicts, open.news());
-            });
+  private Frame presence(OpenSession open, Frame.Presence presence) {
+    Key.check(presence.id());
+    // As with filters, a type that this node does not have yet must not stop the sync.
+    return types.find(presence.type()) == null
+        ? new Frame.Peers(presence.type(), presence.id(), List.of())
+        : rooms.take(open, presence);
   }
 
-  private void count(List<WriteItem> items, List<Verdict> verdicts) {
-    long now = node.now();
-    for (int i = 0; i < items.size(); i++) {
-      metrics.verdict(verdicts.get(i).is().name().toLowerCase(Locale.ROOT));
-      if (verdicts.get(i).place() != null) {
-        metrics.stands(now - items.get(i).at());
-      }
+  private List<Frame> withNews(OpenSession open, Frame.Changes changes) {
+    Frame.Problem end = open.end();
+    if (end != null && !end.equals(STOPS)) {
+      return List.of(end);
     }
-  }
-
-  /** Has the session learn what a majority has, as long as there is something that it has not. */
-  private void watch(Sessions.Open open) {
-    SessionToken rows =
-        open.with(
-            session ->
-                session.unsafe().values().stream().reduce(SessionToken.EMPTY, SessionToken::merge));
-    if (rows.equals(SessionToken.EMPTY) || !open.beginsWatch()) {
-      return;
+    List<Frame> answer = new ArrayList<>(open.hasLink() ? List.of() : rooms.news(open));
+    List<WriteName> safe = open.with(GatewaySession::takeNews);
+    if (!safe.isEmpty()) {
+      answer.add(new Frame.Verdicts(0, List.of(), safe));
     }
-    node.safe(rows, SAFE_LIMIT)
-        .whenComplete(
-            (done, error) -> {
-              open.endsWatch();
-              if (error == null) {
-                open.safe(rows);
-                watch(open);
-              }
-            });
+    answer.add(changes);
+    return answer;
   }
 
-  private CompletionStage<Turn> send(Turn turn, Sessions.Open open, Frame.Got got) {
-    watch(open);
-    Wanted want = open.with(session -> Wanted.of(session.want()));
-    long delay = Math.min(got.delay(), LONGEST_DELAY.toMillis());
-    return changes(open, want, got, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delay))
-        .handle(
-            (changes, error) -> {
-              List<WriteName> safe = open.news();
-              if (!safe.isEmpty()) {
-                turn.say(new Frame.Verdicts(0, List.of(), safe));
-              }
-              return turn.say(error == null ? changes : problem(error));
-            });
-  }
-
-  /**
-   * What is new, as soon as something is.
-   *
-   * @param until when the answer goes out in any case, in nanoseconds
-   */
-  private CompletionStage<Frame.Changes> changes(
-      Sessions.Open open, Wanted want, Frame.Got got, long until) {
-    return changes(open, want, got)
-        .thenCompose(
-            changes -> {
-              long left = until - System.nanoTime();
-              boolean isNews = changes.more() || !changes.items().isEmpty() || open.hasNews();
-              return left <= 0 || isNews || closed.isDone()
-                  ? CompletableFuture.completedFuture(changes)
-                  : news(open, want, changes.from(), left)
-                      .thenCompose(came -> changes(open, want, got, until));
-            });
-  }
-
-  private CompletionStage<Frame.Changes> changes(Sessions.Open open, Wanted want, Frame.Got got) {
-    try {
-      return downstream.changes(want, got, type -> open.with(session -> session.hasCode(type)));
-    } catch (IllegalArgumentException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-  }
-
-  /**
-   * Completes when there may be something new for a device, or the time is over.
-   *
-   * @param from up to where it has been looked for: more may have come since
-   */
-  private CompletionStage<Void> news(Sessions.Open open, Wanted want, String from, long nanos) {
-    CompletableFuture<Void> changed = recent.next(Checkpoint.parse(from).token().positions(), want);
-    return CompletableFuture.anyOf(changed, open.nextNews(), closed)
-        .completeOnTimeout(null, nanos, TimeUnit.NANOSECONDS)
-        .thenApply(
-            done -> {
-              recent.forget(changed, want);
-              return null;
-            });
-  }
-
-  private CompletionStage<Frame> look(Sessions.Open open, Principal who, Frame.Read read) {
-    if (!who.scopes().hasEntity(read.type(), read.id())) {
-      return CompletableFuture.completedFuture(
-          new Frame.Answer(read.ask(), null, Scoped.refusal(read.type(), read.id())));
-    }
-    HostedType<?, ?, ?> type = types.find(read.type());
-    if (type == null) {
-      return CompletableFuture.completedFuture(
-          new Frame.Answer(
-              read.ask(),
-              null,
-              Frame.Problem.of(
-                  Frame.Problem.NOT_ALLOWED, "there is no entity type '" + read.type() + "'")));
-    }
-    try {
-      String after = read.after();
-      ReadLevel level =
-          read.strong()
-              ? ReadLevel.majority()
-              : after == null || after.isEmpty()
-                  ? ReadLevel.local()
-                  : ReadLevel.session(SessionToken.parse(after));
-      return downstream
-          .state(type, read.id(), level, open.with(session -> session.hasCode(read.type())))
-          .handle(
-              (state, error) ->
-                  new Frame.Answer(read.ask(), state, error == null ? null : problem(error)));
-    } catch (IllegalArgumentException e) {
-      return CompletableFuture.completedFuture(new Frame.Answer(read.ask(), null, problem(e)));
-    }
-  }
-
-  private static Frame.Problem problem(Throwable error) {
+  private static Frame failed(Exchange exchange, Frame frame, Throwable error) {
     Throwable cause = Failures.cause(error);
     String why = String.valueOf(cause.getMessage());
-    if (cause instanceof IllegalArgumentException) {
-      return Frame.Problem.of(Frame.Problem.BAD_FRAME, why);
+    boolean isBad =
+        cause instanceof IllegalArgumentException || cause instanceof StoreLimitException;
+    if (!(isBad
+        || cause instanceof EntityUnavailableException
+        || cause instanceof TimeoutException)) {
+      SyncLog.failed(exchange.session, cause);
     }
-    if (!(cause instanceof EntityUnavailableException || cause instanceof TimeoutException)) {
-      LOG.warn("a device got no answer", cause);
-    }
-    return Frame.Problem.passing(Frame.Problem.OVERLOADED, why, SOON);
+    Frame.Problem problem =
+        isBad
+            ? Frame.Problem.of(Frame.Problem.BAD_FRAME, why)
+            : Frame.Problem.passing(Frame.Problem.OVERLOADED, why, SOON);
+    return frame instanceof Frame.Read read ? new Frame.Answer(read.ask(), null, problem) : problem;
+  }
+
+  /** Ends the sessions of those among {@code devices} that were revoked or enrolled anew. */
+  void review(Predicate<String> devices) {
+    sessions.all().stream().filter(open -> devices.test(open.device())).forEach(this::review);
+  }
+
+  private void review(OpenSession open) {
+    node.device(open.device())
+        .thenAccept(
+            record -> {
+              if (!record.equals(open.record())) {
+                sessions.end(
+                    open,
+                    Objects.requireNonNullElse(
+                        record.refusal(open.device(), open.who()), Sessions.UNKNOWN));
+              }
+            });
+  }
+
+  private List<SyncMetrics.Backlog> backlogs() {
+    long now = node.now();
+    return sessions.devices(now).stream()
+        .filter(device -> device.isOnline(now))
+        .map(device -> device.backlog(now))
+        .toList();
+  }
+
+  /** Returns the limits of messages. */
+  public Limits limits() {
+    return limits;
+  }
+
+  Sessions sessions() {
+    return sessions;
+  }
+
+  Rooms rooms() {
+    return rooms;
   }
 
   /** Answers those who wait, and sends away who comes later. */
   @Override
   public void close() {
-    closed.complete(null);
+    isClosed = true;
+    sessions.all().forEach(open -> open.end(STOPS));
   }
 }

@@ -1,13 +1,14 @@
 package dev.converge.node.sync;
 
-import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.pekko.SessionToken;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,13 @@ import org.jspecify.annotations.Nullable;
  * out. Without threads, clocks and entities; not thread-safe.
  */
 final class GatewaySession {
+  private static final int MOST_BASES = 128;
+
   private Frame.Hello hello;
+  private Wanted want;
+
+  /** The tokens of the states sent last, by key, the latest at the end. */
+  private final Map<String, String> bases = new LinkedHashMap<>();
 
   /** Writes that stand here, with their places, and are not known to be at a majority of nodes. */
   private final SortedMap<WriteName, SessionToken> unsafe = new TreeMap<>();
@@ -43,6 +50,7 @@ final class GatewaySession {
   /** A session that begins with {@code hello}. */
   GatewaySession(Frame.Hello hello) {
     this.hello = hello;
+    this.want = Wanted.of(hello.want());
   }
 
   /** Why a device cannot be served; null if it can. */
@@ -65,14 +73,32 @@ final class GatewaySession {
   /** The device wants other entities. */
   void hello(Frame.Hello again) {
     hello = again;
+    want = Wanted.of(again.want());
   }
 
-  String device() {
-    return hello.device();
+  Frame.Hello hello() {
+    return hello;
   }
 
-  List<Filter> want() {
-    return hello.want();
+  Wanted want() {
+    return want;
+  }
+
+  /**
+   * Notes the state of an entity that is sent, as the base of its next patch.
+   *
+   * @param seen its token; null if it cannot be a base
+   * @return the token noted before
+   */
+  @Nullable String sent(String key, @Nullable String seen) {
+    String before = bases.remove(key);
+    if (seen != null) {
+      bases.put(key, seen);
+      if (bases.size() > MOST_BASES) {
+        bases.remove(bases.keySet().iterator().next());
+      }
+    }
+    return before;
   }
 
   /** Whether the device has the code of a type, and wants its states as bytes. */

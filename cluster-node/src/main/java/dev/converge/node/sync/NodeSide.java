@@ -1,16 +1,14 @@
 package dev.converge.node.sync;
 
-import dev.converge.pekko.Entities;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.membership.Replicas;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 
 /** What a gateway needs of its node. Thread-safe; nothing blocks. */
 interface NodeSide {
@@ -41,51 +39,14 @@ interface NodeSide {
 
   <C, E, S> EntityRef<C, E, S> entity(EntityType<C, E, S> type, String id);
 
-  /** What went wrong, out of what stages wrap it in. */
-  static Throwable cause(Throwable error) {
-    Throwable cause = error.getCause();
-    return error instanceof CompletionException && cause != null ? cause : error;
+  /** Asks the scope index as {@link RecentChanges#since}; empty if it does not know either. */
+  default CompletionStage<Optional<Listing>> changed(
+      VersionVector place, Wanted want, String after, int limit) {
+    return CompletableFuture.completedFuture(Optional.empty());
   }
 
-  /**
-   * A node.
-   *
-   * @param blocking for what waits for the database
-   */
-  static NodeSide of(Entities entities, Replicas replicas, Executor blocking) {
-    return new NodeSide() {
-      @Override
-      public long now() {
-        return entities.clock().now().millis();
-      }
-
-      @Override
-      public long finalTo() {
-        // Of the last millisecond there may be more.
-        return Math.max(0, entities.finalTime().millis() - 1);
-      }
-
-      @Override
-      public boolean isGivenUp(SessionToken rows) {
-        return replicas.isGivenUp(rows.positions());
-      }
-
-      @Override
-      public CompletionStage<Void> safe(SessionToken rows, Duration limit) {
-        return replicas.heldBy(0, rows.positions(), limit);
-      }
-
-      @Override
-      public CompletionStage<List<String>> ids(
-          EntityType<?, ?, ?> type, String prefix, String after, int limit) {
-        return CompletableFuture.supplyAsync(
-            () -> entities.idsWithErased(type, prefix, after, limit), blocking);
-      }
-
-      @Override
-      public <C, E, S> EntityRef<C, E, S> entity(EntityType<C, E, S> type, String id) {
-        return entities.get(type, id);
-      }
-    };
+  /** Looks a device up in the registry. */
+  default CompletionStage<DeviceRecord> device(String name) {
+    return CompletableFuture.completedFuture(DeviceRecord.UNKNOWN);
   }
 }

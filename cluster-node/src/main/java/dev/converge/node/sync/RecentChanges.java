@@ -1,26 +1,31 @@
 package dev.converge.node.sync;
 
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.journal.IdOrder;
 import dev.converge.pekko.journal.RowListener;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedSet;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Which entities have changed lately, so that a device that comes often costs no look at those that
- * have not. Of the last {@code capacity} that changed it knows the newest events. Thread-safe; a
- * commit costs O(rows).
+ * The entities that changed last, in memory, and the devices that wait for the next change. A
+ * device that syncs often costs no look at the database. Thread-safe; a commit costs O(rows · log
+ * capacity).
  */
 final class RecentChanges implements RowListener {
   private final int capacity;
@@ -30,12 +35,13 @@ final class RecentChanges implements RowListener {
   private final LinkedHashMap<String, VersionVector> newest = new LinkedHashMap<>();
 
   /** The keys of {@link #newest}, sorted. */
-  private final NavigableSet<String> keys = new TreeSet<>();
+  private final NavigableSet<String> keys = new TreeSet<>(IdOrder.BY_CODE_POINT);
 
-  /** Who waits for an entity, by its key; and for one of many, by what their keys begin with. */
-  private final Map<String, List<CompletableFuture<Void>>> waiting = new HashMap<>();
+  /** The same keys by the places of their newest events. */
+  private final Map<ReplicaId, NavigableMap<Long, String>> byPlace = new HashMap<>();
 
-  private final Map<String, List<CompletableFuture<Void>>> waitingForMany = new HashMap<>();
+  private final Map<String, Set<CompletableFuture<Void>>> waitingForKey = new HashMap<>();
+  private final Map<String, Set<CompletableFuture<Void>>> waitingForPrefix = new HashMap<>();
 
   /** All changes that this does not cover are in {@link #newest}. */
   private VersionVector since;
@@ -44,10 +50,10 @@ final class RecentChanges implements RowListener {
   private VersionVector upTo;
 
   /**
-   * Nothing has changed yet.
+   * Starts without changes.
    *
    * @param held what is in the journal already
-   * @param executor tells those who wait: the thread of a commit has other things to do
+   * @param executor wakes those who wait, so that the thread of a commit does not
    */
   RecentChanges(int capacity, VersionVector held, Executor executor) {
     this.capacity = capacity;
@@ -56,121 +62,171 @@ final class RecentChanges implements RowListener {
     this.upTo = held;
   }
 
-  /** {origin → LSN}: the changes up to here are known, or older than what is. */
+  /** Returns {origin → LSN} up to which commits have been taken in. */
   synchronized VersionVector upTo() {
     return upTo;
   }
 
   @Override
   public void committed(List<LogRow> rows) {
-    List<CompletableFuture<Void>> told = new ArrayList<>();
+    List<CompletableFuture<Void>> woken = new ArrayList<>();
     synchronized (this) {
       for (LogRow row : rows) {
-        take(row, told);
+        take(row, woken);
       }
     }
-    if (!told.isEmpty()) {
-      executor.execute(() -> told.forEach(waiter -> waiter.complete(null)));
+    wake(woken);
+  }
+
+  /**
+   * Accounts for rows of which no listener was told, as when a joining replica imports a journal.
+   */
+  void skipTo(VersionVector held) {
+    List<CompletableFuture<Void>> woken = new ArrayList<>();
+    synchronized (this) {
+      if (!upTo.covers(held)) {
+        skip(held, woken);
+      }
+    }
+    wake(woken);
+  }
+
+  private void skip(VersionVector to, List<CompletableFuture<Void>> woken) {
+    upTo = upTo.merge(to);
+    since = since.merge(to);
+    waitingForKey.values().forEach(woken::addAll);
+    waitingForPrefix.values().forEach(woken::addAll);
+  }
+
+  private void wake(List<CompletableFuture<Void>> woken) {
+    if (!woken.isEmpty()) {
+      executor.execute(() -> woken.forEach(waiter -> waiter.complete(null)));
     }
   }
 
-  private void take(LogRow row, List<CompletableFuture<Void>> told) {
+  private void take(LogRow row, List<CompletableFuture<Void>> woken) {
     long before = upTo.get(row.origin());
     if (row.lsn() > before + 1) {
-      // Rows came without a word, as a joining replica takes them: nothing is known of these.
-      newest.clear();
-      keys.clear();
-      since = since.merge(upTo).with(row.origin(), row.lsn() - 1);
+      skip(upTo.with(row.origin(), row.lsn() - 1), woken);
     }
     if (row.lsn() > before) {
       upTo = upTo.with(row.origin(), row.lsn());
     }
     if (row.entry() instanceof LogEntry.Event event) {
-      VersionVector known = newest.remove(event.key());
-      newest.put(
-          event.key(),
-          (known == null ? VersionVector.empty() : known).with(row.origin(), row.lsn()));
-      keys.add(event.key());
-      wake(event.key(), told);
+      String key = event.key();
+      VersionVector known = Objects.requireNonNullElse(newest.remove(key), VersionVector.empty());
+      newest.put(key, known.with(row.origin(), row.lsn()));
+      keys.add(key);
+      places(row.origin()).remove(known.get(row.origin()));
+      places(row.origin()).put(row.lsn(), key);
+      woken.addAll(Objects.requireNonNullElse(waitingForKey.remove(key), Set.of()));
+      for (int i = key.length(); i > 0 && !waitingForPrefix.isEmpty(); i--) {
+        woken.addAll(
+            Objects.requireNonNullElse(waitingForPrefix.remove(key.substring(0, i)), Set.of()));
+      }
       if (newest.size() > capacity) {
-        Iterator<Map.Entry<String, VersionVector>> entries = newest.entrySet().iterator();
-        Map.Entry<String, VersionVector> eldest = entries.next();
-        since = since.merge(eldest.getValue());
-        keys.remove(eldest.getKey());
-        entries.remove();
+        dropEldest();
       }
     }
   }
 
-  private void wake(String key, List<CompletableFuture<Void>> told) {
-    told.addAll(waiting.getOrDefault(key, List.of()));
-    waiting.remove(key);
-    for (int i = key.length(); i > 0 && !waitingForMany.isEmpty(); i--) {
-      List<CompletableFuture<Void>> waiters = waitingForMany.remove(key.substring(0, i));
-      told.addAll(waiters == null ? List.of() : waiters);
-    }
+  private NavigableMap<Long, String> places(ReplicaId origin) {
+    return byPlace.computeIfAbsent(origin, first -> new TreeMap<>());
+  }
+
+  private void dropEldest() {
+    Map.Entry<String, VersionVector> eldest = newest.entrySet().iterator().next();
+    since = since.merge(eldest.getValue());
+    eldest.getValue().entries().forEach((origin, lsn) -> places(origin).remove(lsn));
+    keys.remove(eldest.getKey());
+    newest.remove(eldest.getKey());
   }
 
   /**
-   * What is wanted and has changed behind {@code place}, {origin → LSN}; empty if that is so long
-   * ago that it is not known. O(keys that are wanted, and that have changed among many).
+   * Lists the first {@code limit} wanted keys behind {@code after} that changed since {@code
+   * place}; empty if that is too long ago. Walks the wanted keys or the changed ones, whichever are
+   * fewer.
    */
-  synchronized Optional<SortedSet<String>> since(VersionVector place, Wanted want) {
+  synchronized Optional<Listing> since(VersionVector place, Wanted want, String after, int limit) {
     if (!place.covers(since)) {
       return Optional.empty();
     }
-    SortedSet<String> changed = new TreeSet<>();
-    want.keys().forEach(key -> addIfChanged(place, key, changed));
-    for (String prefix : want.prefixes()) {
-      for (String key : keys.tailSet(prefix, true)) {
-        if (!key.startsWith(prefix)) {
-          break;
-        }
-        addIfChanged(place, key, changed);
-      }
+    List<String> changed = new ArrayList<>();
+    if (!walkWanted(place, want, after, limit, changed)) {
+      byPlace.forEach(
+          (origin, rows) ->
+              rows.tailMap(place.get(origin), false).values().stream()
+                  .filter(want::has)
+                  .forEach(changed::add));
     }
-    return Optional.of(changed);
+    return Optional.of(Listing.first(changed, after, limit));
   }
 
-  private void addIfChanged(VersionVector place, String key, SortedSet<String> changed) {
-    VersionVector last = newest.get(key);
-    if (last != null && !place.covers(last)) {
-      changed.add(key);
+  /** Gives up, returning false, after as many steps as there are rows behind {@code place}. */
+  private boolean walkWanted(
+      VersionVector place, Wanted want, String after, int limit, List<String> changed) {
+    long steps = Checkpoint.rowsBetween(place, upTo) - want.keys().size();
+    if (steps < 0) {
+      return false;
     }
+    want.keys().stream().filter(key -> hasChanged(key, place)).forEach(changed::add);
+    for (String prefix : want.prefixes()) {
+      int full = changed.size() + limit;
+      boolean isAhead = IdOrder.BY_CODE_POINT.compare(prefix, after) > 0;
+      for (String key : keys.tailSet(isAhead ? prefix : after, isAhead)) {
+        if (!key.startsWith(prefix) || changed.size() == full) {
+          break;
+        }
+        if (steps-- == 0) {
+          return false;
+        }
+        if (hasChanged(key, place)) {
+          changed.add(key);
+        }
+      }
+    }
+    return true;
+  }
+
+  private boolean hasChanged(String key, VersionVector place) {
+    VersionVector last = newest.get(key);
+    return last != null && !place.covers(last);
+  }
+
+  /** Returns true only if an entity is known to have no event behind {@code place}. */
+  synchronized boolean isUnchanged(String key, VersionVector place) {
+    return place.covers(since) && !hasChanged(key, place);
   }
 
   /**
-   * Completes when something that is wanted changes behind {@code place}; at once if it has. To be
-   * {@linkplain #forget forgotten} by whoever waits no longer. Costs as much as {@link #since}.
+   * Completes when something that is wanted changes behind {@code place}; at once if it has. The
+   * caller has to {@link #forget} it afterwards.
    */
   synchronized CompletableFuture<Void> next(VersionVector place, Wanted want) {
-    CompletableFuture<Void> changed = new CompletableFuture<>();
-    if (since(place, want).map(those -> !those.isEmpty()).orElse(true)) {
+    if (since(place, want, "", 1).map(those -> !those.keys().isEmpty()).orElse(true)) {
       return CompletableFuture.allOf();
     }
-    want.keys().forEach(key -> add(waiting, key, changed));
-    want.prefixes().forEach(prefix -> add(waitingForMany, prefix, changed));
+    CompletableFuture<Void> changed = new CompletableFuture<>();
+    want.keys().forEach(key -> add(waitingForKey, key, changed));
+    want.prefixes().forEach(prefix -> add(waitingForPrefix, prefix, changed));
     return changed;
   }
 
-  /** Somebody waits no longer. O(keys). */
+  /** Removes a waiter. O(keys). */
   synchronized void forget(CompletableFuture<Void> waiter, Wanted want) {
-    want.keys().forEach(key -> remove(waiting, key, waiter));
-    want.prefixes().forEach(prefix -> remove(waitingForMany, prefix, waiter));
+    want.keys().forEach(key -> remove(waitingForKey, key, waiter));
+    want.prefixes().forEach(prefix -> remove(waitingForPrefix, prefix, waiter));
   }
 
   private static void add(
-      Map<String, List<CompletableFuture<Void>>> to, String key, CompletableFuture<Void> waiter) {
-    to.computeIfAbsent(key, one -> new ArrayList<>(1)).add(waiter);
+      Map<String, Set<CompletableFuture<Void>>> to, String key, CompletableFuture<Void> waiter) {
+    to.computeIfAbsent(key, one -> new HashSet<>(2)).add(waiter);
   }
 
+  @SuppressWarnings("CollectionUndefinedEquality") // identity is meant
   private static void remove(
-      Map<String, List<CompletableFuture<Void>>> from, String key, CompletableFuture<Void> waiter) {
+      Map<String, Set<CompletableFuture<Void>>> from, String key, CompletableFuture<Void> waiter) {
     from.computeIfPresent(
-        key,
-        (one, waiters) -> {
-          waiters.removeIf(other -> other == waiter);
-          return waiters.isEmpty() ? null : waiters;
-        });
+        key, (one, waiters) -> waiters.remove(waiter) && waiters.isEmpty() ? null : waiters);
   }
 }

@@ -20,6 +20,9 @@ final class Scoped {
     if (frame instanceof Frame.Hello hello) {
       return refusal(scopes, hello.want());
     }
+    if (frame instanceof Frame.Presence room && !scopes.hasEntity(room.type(), room.id())) {
+      return refusal(room.type(), room.id());
+    }
     if (frame instanceof Frame.Got got) {
       return refusal(scopes, got.behind());
     }

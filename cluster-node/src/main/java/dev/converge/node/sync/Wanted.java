@@ -2,7 +2,6 @@ package dev.converge.node.sync;
 
 import dev.converge.edge.protocol.Filter;
 import dev.converge.pekko.peer.Keys;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
@@ -29,15 +28,7 @@ record Wanted(SortedSet<String> keys, SortedSet<String> prefixes) {
         Collections.unmodifiableSortedSet(keys), Collections.unmodifiableSortedSet(prefixes));
   }
 
-  /** Whether an entity is one of many that are wanted. */
-  boolean hasPrefixOf(String key) {
-    return prefixes.stream().anyMatch(key::startsWith);
-  }
-
-  /** What a change of an entity may have to be told for. */
-  List<String> all() {
-    List<String> all = new ArrayList<>(keys);
-    all.addAll(prefixes);
-    return all;
+  boolean has(String key) {
+    return keys.contains(key) || prefixes.stream().anyMatch(key::startsWith);
   }
 }

@@ -6,11 +6,14 @@
  * comes, a message of frames goes. Behind it
  *
  * <pre>
- * GatewaySession   what one device has said, and what follows from that
- * Admission        commands to entities, verdicts of what became of them
- * Refusals         when a "no" may be said
- * Downstream       states since a Checkpoint
- * RecentChanges    which entities have changed since
+ * Sessions, SyncLink   what each device has said, and its socket or stream
+ * Upstream             WriteThrottle, Quotas, then Admission: commands to entities, and verdicts
+ * Downstream           states since a Checkpoint, found by RecentChanges or the ScopeIndex
+ * EncodedStates        states and patches, made once for all devices
+ * Rooms, RoomRelay     presence with cursors, across nodes
+ * DeviceRegistry       enrolment, tokens, revocation
+ * DeviceDirectory      who is online, and how far behind
+ * Edge                 the wiring to a node
  * </pre>
  */
 @NullMarked

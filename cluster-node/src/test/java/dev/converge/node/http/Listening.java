@@ -60,7 +60,7 @@ final class Listening implements AutoCloseable {
                 .withFallback(ConfigFactory.load()));
     HttpMetrics metrics = new HttpMetrics(registry);
     Endpoint endpoint = new Endpoint("127.0.0.1", port);
-    Limits limits = Limits.of(system.settings().config(), http);
+    Limits limits = Limits.of(system.settings().config(), http, 0);
     connections = new Connections(limits, metrics, new StreamWatch(access, system));
     server =
         new HttpServer(

@@ -12,6 +12,7 @@ import dev.converge.edge.client.core.Moment;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.Limits;
+import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
@@ -137,7 +138,8 @@ class GatewayHistoriesTest {
           Limits.DEFAULT,
           NO_CONFLICTS,
           metrics,
-          new Pace(Duration.ZERO, 1 + random.nextInt(50), 1 + random.nextInt(4)));
+          new Pace(Duration.ZERO, 1 + random.nextInt(50), 1 + random.nextInt(4)),
+          EdgeConfig.DEFAULT);
     }
 
     private void want(SimulatedPhone phone) {

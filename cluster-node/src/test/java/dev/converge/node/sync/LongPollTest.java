@@ -8,6 +8,7 @@ import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.Limits;
 import dev.converge.engine.event.OriginId;
+import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
@@ -46,7 +47,8 @@ class LongPollTest {
           Limits.DEFAULT,
           GatewayHistoriesTest.NO_CONFLICTS,
           new SyncMetrics(new PrometheusRegistry()),
-          Pace.USUAL);
+          Pace.USUAL,
+          EdgeConfig.DEFAULT);
 
   private void write(String id) {
     String key = new TagsType().type().key(id);

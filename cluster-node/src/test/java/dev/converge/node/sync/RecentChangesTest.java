@@ -43,27 +43,31 @@ class RecentChangesTest {
     return Optional.of(new TreeSet<>(Set.of(keys)));
   }
 
+  private Optional<TreeSet<String>> since(VersionVector place, Wanted want) {
+    return recent.since(place, want, "", 10).map(page -> new TreeSet<>(page.keys()));
+  }
+
   @Test
   void tells_what_has_changed_behind_a_place() {
     row(A, 11, "t|x");
     row(B, 1, "t|y");
-    assertThat(recent.since(at(10, 0), ALL)).isEqualTo(keys("t|x", "t|y"));
-    assertThat(recent.since(at(11, 0), ALL)).isEqualTo(keys("t|y"));
-    assertThat(recent.since(at(10, 1), want("t|y"))).isEqualTo(keys());
+    assertThat(since(at(10, 0), ALL)).isEqualTo(keys("t|x", "t|y"));
+    assertThat(since(at(11, 0), ALL)).isEqualTo(keys("t|y"));
+    assertThat(since(at(10, 1), want("t|y"))).isEqualTo(keys());
     assertThat(recent.upTo()).isEqualTo(at(11, 1));
   }
 
   @Test
   void knows_that_it_does_not_know_what_is_long_ago_or_came_without_a_word() {
-    assertThat(recent.since(at(9, 0), ALL)).as("before it began").isEmpty();
+    assertThat(since(at(9, 0), ALL)).as("before it began").isEmpty();
     row(A, 11, "t|x");
     row(A, 12, "t|y");
     row(A, 13, "t|z");
-    assertThat(recent.since(at(10, 0), ALL)).as("the first was dropped").isEmpty();
-    assertThat(recent.since(at(11, 0), ALL)).isEqualTo(keys("t|y", "t|z"));
+    assertThat(since(at(10, 0), ALL)).as("the first was dropped").isEmpty();
+    assertThat(since(at(11, 0), ALL)).isEqualTo(keys("t|y", "t|z"));
     row(A, 20, "t|x");
-    assertThat(recent.since(at(13, 0), ALL)).as("six rows were taken over at once").isEmpty();
-    assertThat(recent.since(at(19, 0), ALL)).isEqualTo(keys("t|x"));
+    assertThat(since(at(13, 0), ALL)).as("six rows were taken over at once").isEmpty();
+    assertThat(since(at(19, 0), ALL)).isEqualTo(keys("t|x"));
   }
 
   @Test
@@ -83,15 +87,15 @@ class RecentChangesTest {
   void knows_those_among_many_and_wakes_who_waits_for_them() {
     row(A, 11, "t|north/x");
     row(A, 12, "t|south/y");
-    assertThat(recent.since(at(10, 0), many("t|north/"))).isEqualTo(keys("t|north/x"));
-    assertThat(recent.since(at(10, 0), many("t|"))).isEqualTo(keys("t|north/x", "t|south/y"));
-    assertThat(recent.since(at(10, 0), many("t|o", "tt|"))).isEqualTo(keys());
+    assertThat(since(at(10, 0), many("t|north/"))).isEqualTo(keys("t|north/x"));
+    assertThat(since(at(10, 0), many("t|"))).isEqualTo(keys("t|north/x", "t|south/y"));
+    assertThat(since(at(10, 0), many("t|o", "tt|"))).isEqualTo(keys());
     CompletableFuture<Void> north = recent.next(recent.upTo(), many("t|north/"));
     CompletableFuture<Void> gone = recent.next(recent.upTo(), many("t|north/"));
     recent.forget(gone, many("t|north/"));
     row(A, 13, "t|south/z");
     assertThat(north).isNotDone();
-    assertThat(recent.since(at(11, 0), many("t|"))).as("the first was dropped").isPresent();
+    assertThat(since(at(11, 0), many("t|"))).as("the first was dropped").isPresent();
     row(A, 14, "t|north/new");
     assertThat(north).isDone();
     assertThat(gone).isNotDone();

@@ -33,6 +33,8 @@ final class FuzzedRequests {
           "/v1/conflicts/@",
           "/v1/feed",
           "/v1/stream",
+          "/v1/devices",
+          "/v1/devices/@",
           "/v1/cluster",
           "/v1/session",
           "/v1/replicas",

@@ -10,8 +10,15 @@ import java.util.Optional;
  * @param role what he may do
  * @param scopes with which data
  * @param until when that ends; empty for never
+ * @param device the enrolled device whose own token this is; such a token is for syncing only
  */
-public record Principal(String name, Role role, Scopes scopes, Optional<Instant> until) {
+public record Principal(
+    String name, Role role, Scopes scopes, Optional<Instant> until, Optional<String> device) {
+  /** Creates a principal that is no enrolled device. */
+  public Principal(String name, Role role, Scopes scopes, Optional<Instant> until) {
+    this(name, role, scopes, until, Optional.empty());
+  }
+
   /** Whoever shows neither a token nor a certificate, where the node lets him in. */
   public static Principal anybody(Role role) {
     return new Principal("", role, Scopes.ALL, Optional.empty());

@@ -1,0 +1,148 @@
+package dev.converge.node.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.protocol.WriteName;
+import dev.converge.node.json.Fields;
+import dev.converge.node.json.Json;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.Role;
+import dev.converge.node.security.access.Scopes;
+import dev.converge.node.sync.DeviceDirectory;
+import dev.converge.node.sync.DeviceRegistry;
+import dev.converge.node.sync.Edge;
+import dev.converge.pekko.CommandRefusedException;
+import dev.converge.pekko.threads.Failures;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+
+/** {@code /v1/devices}: lists, enrols and revokes devices; see {@code docs/fleets.md}. */
+final class DeviceRoutes {
+  private static final String PATH = "/v1/devices";
+  private static final int MAX_SCOPES = 100;
+
+  private final DeviceRegistry registry;
+  private final DeviceDirectory directory;
+  private final HostedTypes types;
+  private final List<String> enrollers;
+
+  DeviceRoutes(Edge edge, HostedTypes types, List<String> enrollers) {
+    this.registry = edge.registry();
+    this.directory = edge.directory();
+    this.types = types;
+    this.enrollers = enrollers;
+  }
+
+  void addTo(Router router) {
+    router.add("GET", PATH, Access.READ, this::list);
+    router.add("POST", PATH, Access.WRITE, this::enrol);
+    router.add("GET", PATH + "/{device}", Access.READ, this::show);
+    router.add("DELETE", PATH + "/{device}", Access.OPERATE, this::revoke);
+  }
+
+  private CompletionStage<HttpResponse> list(Call call) {
+    call.onlyQuery("online", "prefix", "after", "limit");
+    ScopeCheck.all(call.who(), "the list of devices");
+    String online = call.query("online", "false");
+    if (!List.of("", "true", "false").contains(online)) {
+      throw Problem.badParameter(
+          "online", "query parameter 'online' is true or false, not '" + online + "'");
+    }
+    return directory
+        .list(
+            call.query("prefix", ""),
+            call.query("after", ""),
+            !online.equals("false"),
+            call.number("limit", 100, 1, DeviceDirectory.MAX_PAGE))
+        .thenApply(Answers::json);
+  }
+
+  private CompletionStage<HttpResponse> show(Call call) {
+    call.onlyQuery();
+    ScopeCheck.all(call.who(), "the list of devices");
+    String device = name(call.key("device"));
+    return directory
+        .list(device, "", false, 1)
+        .thenApply(
+            page -> {
+              JsonNode first = page.path("devices").path(0);
+              if (!first.path("device").asText().equals(device)) {
+                throw Problem.notFound(
+                    "no device '" + device + "' is enrolled or has synced lately");
+              }
+              return Answers.json(first);
+            });
+  }
+
+  private CompletionStage<HttpResponse> enrol(Call call) {
+    call.onlyQuery();
+    Principal who = call.who();
+    // A device's token outlives the one that made it, so not every writer may make one.
+    boolean isOperator = who.role() == Role.OPERATE && who.scopes().isAll();
+    if (!isOperator && !enrollers.contains(who.name())) {
+      throw new Problem(
+          ProblemType.FORBIDDEN,
+          "devices are enrolled by operators, and by the tokens that converge.edge.enrollers names");
+    }
+    Fields fields = call.fields();
+    String device = name(fields.text("device"));
+    List<String> reads = scopes(fields, "types", who.scopes().types(), "your token");
+    List<String> writes = scopes(fields, "writes", reads, "'types'");
+    fields.end();
+    return registry
+        .enrol(device, reads, writes, who, isOperator)
+        .handle(
+            (token, error) -> {
+              if (error != null) {
+                throw Failures.cause(error) instanceof CommandRefusedException taken
+                    ? Problem.conflict(String.valueOf(taken.getMessage()))
+                    : Problem.of(error);
+              }
+              return Answers.json(Json.object().put("device", device).put("token", token))
+                  .withStatus(StatusCodes.CREATED);
+            });
+  }
+
+  /** Reads scopes that lie within {@code outer}; those themselves if the field is absent. */
+  private List<String> scopes(Fields fields, String field, List<String> outer, String outerName) {
+    if (!fields.has(field)) {
+      return outer;
+    }
+    List<String> scopes = fields.texts(field);
+    if (scopes.size() > MAX_SCOPES) {
+      throw Problem.badRequest("'" + field + "' has at most " + MAX_SCOPES + " entries");
+    }
+    for (String scope : scopes) {
+      String[] parts = Call.checkKey(field, scope).split(":", 2);
+      if (types.find(parts[0]).isEmpty()) {
+        throw Problem.badRequest(
+            "'"
+                + field
+                + "' has entries such as note or note:north/; there is no entity type '"
+                + parts[0]
+                + "' here");
+      }
+      if (!new Scopes(List.of(), outer).hasEntity(parts[0], parts.length == 1 ? "" : parts[1])) {
+        throw new Problem(
+            ProblemType.FORBIDDEN, "'" + scope + "' is more than " + outerName + " allows");
+      }
+    }
+    return scopes;
+  }
+
+  private CompletionStage<HttpResponse> revoke(Call call) {
+    call.onlyQuery();
+    return registry
+        .revoke(name(call.key("device")), call.who())
+        .thenApply(done -> Answers.noContent());
+  }
+
+  private static String name(String device) {
+    try {
+      return WriteName.checkDevice(device);
+    } catch (IllegalArgumentException e) {
+      throw Problem.badParameter("device", String.valueOf(e.getMessage()));
+    }
+  }
+}

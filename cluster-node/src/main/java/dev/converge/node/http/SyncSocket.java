@@ -1,0 +1,142 @@
+package dev.converge.node.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.Compression;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.node.metrics.SyncMetrics;
+import dev.converge.node.security.access.Role;
+import dev.converge.node.sync.Gateway;
+import dev.converge.node.sync.SyncLink;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.ws.BinaryMessage;
+import org.apache.pekko.http.javadsl.model.ws.Message;
+import org.apache.pekko.http.javadsl.model.ws.TextMessage;
+import org.apache.pekko.http.javadsl.model.ws.WebSocketUpgrade;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * The sync protocol over a WebSocket. A device that does not read its answers is not read either.
+ */
+final class SyncSocket {
+  private static final String BEARER = "bearer.";
+
+  /** The messages of one device that are worked on at once. */
+  private static final int AT_ONCE = 8;
+
+  /** Enough for a full batch on a thin link. */
+  private static final Duration MESSAGE_TIME = Duration.ofMinutes(2);
+
+  private static final Message STOPS =
+      TextMessage.create(new String(FrameCodec.write(List.of(Gateway.STOPS)), UTF_8));
+
+  private final Gateway gateway;
+  private final Connections connections;
+  private final SyncMetrics metrics;
+  private final Materializer materializer;
+
+  SyncSocket(
+      Gateway gateway, Connections connections, SyncMetrics metrics, Materializer materializer) {
+    this.gateway = gateway;
+    this.connections = connections;
+    this.metrics = metrics;
+    this.materializer = materializer;
+  }
+
+  /** Finds a token among the subprotocols, the only header that a browser's WebSocket can set. */
+  static Optional<String> token(HttpRequest request) {
+    return request
+        .getAttribute(AttributeKeys.webSocketUpgrade)
+        .flatMap(upgrade -> protocols(upgrade).filter(one -> one.startsWith(BEARER)).findFirst())
+        .map(one -> one.substring(BEARER.length()));
+  }
+
+  private static Stream<String> protocols(WebSocketUpgrade upgrade) {
+    return StreamSupport.stream(upgrade.getRequestedProtocols().spliterator(), false);
+  }
+
+  HttpResponse accept(Call call, WebSocketUpgrade upgrade) {
+    call.onlyQuery("session");
+    if (!call.who().role().includes(Role.WRITE)) {
+      throw new Problem(
+          ProblemType.FORBIDDEN,
+          "a device's WebSocket takes the role write; with the role read, follow Server-Sent Events");
+    }
+    if (protocols(upgrade).noneMatch(Capabilities.SUBPROTOCOL::equals)) {
+      throw Problem.badRequest("ask for the subprotocol " + Capabilities.SUBPROTOCOL);
+    }
+    SyncLink link =
+        gateway.link(Optional.ofNullable(call.query().get("session")), call.who(), "websocket");
+    Flow<Message, Message, NotUsed> flow =
+        Flow.<Message>create()
+            .watchTermination(
+                (none, ended) -> {
+                  ended.whenComplete((done, error) -> link.close());
+                  return none;
+                })
+            .mapAsync(1, this::whole)
+            .mapAsyncUnordered(
+                AT_ONCE,
+                message -> {
+                  metrics.bytes("up", "sent", message.size());
+                  return link.answer(message.toArray());
+                })
+            .merge(pushes(link).map(FrameCodec::write), true)
+            .map(answer -> message(answer, link.takesGzip()));
+    return upgrade.handleMessagesWith(
+        connections.deviceSocket(flow, STOPS, call), Capabilities.SUBPROTOCOL);
+  }
+
+  /** Streams what the gateway says unasked, until the link is to be closed. */
+  static Source<List<Frame>, NotUsed> pushes(SyncLink link) {
+    return Source.unfoldAsync(
+            link,
+            same -> same.next().thenApply(next -> next.map(frames -> Pair.create(same, frames))))
+        .filterNot(List::isEmpty);
+  }
+
+  /** Collects a message; of one that is too large, just enough for the gateway to say so. */
+  private CompletionStage<ByteString> whole(Message message) {
+    if (message.isStrict()) {
+      return completedFuture(
+          message.isText()
+              ? ByteString.fromString(message.asTextMessage().getStrictText())
+              : message.asBinaryMessage().getStrictData());
+    }
+    Source<ByteString, ?> pieces =
+        message.isText()
+            ? message.asTextMessage().getStreamedText().map(ByteString::fromString)
+            : message.asBinaryMessage().getStreamedData();
+    int limit = gateway.limits().message();
+    return pieces
+        .completionTimeout(MESSAGE_TIME)
+        .runFold(
+            ByteString.emptyByteString(),
+            (all, piece) -> all.size() > limit ? all : all.concat(piece),
+            materializer);
+  }
+
+  private Message message(byte[] answer, boolean takesGzip) {
+    byte[] sent = takesGzip ? Compression.pack(answer) : answer;
+    metrics.sent(answer.length, sent.length);
+    return Compression.isPacked(sent)
+        ? BinaryMessage.create(ByteString.fromArrayUnsafe(sent))
+        : TextMessage.create(new String(sent, UTF_8));
+  }
+}

@@ -1,0 +1,137 @@
+package dev.converge.node.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.node.sync.EncodedStates.Encoded;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.peer.Keys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One {@code changes} frame in the making: first the entities that the device names as behind, then
+ * those of a listing, until the frame is full. Used by one thread after the other.
+ */
+final class ChangesPage {
+  /** So many entities are read side by side. */
+  private static final int AT_ONCE = 64;
+
+  /** The usual bytes of an item beside its id and state. */
+  private static final int ENVELOPE = 64;
+
+  private final EncodedStates states;
+  private final OpenSession open;
+  private final Checkpoint from;
+  private final Wanted behind;
+  private final @Nullable String end;
+  private final int room;
+  private final List<String> keys;
+  private final List<EntityState> items = new ArrayList<>();
+  private int next;
+  private long size;
+
+  ChangesPage(
+      EncodedStates states,
+      OpenSession open,
+      Checkpoint from,
+      Wanted behind,
+      Listing listing,
+      int room) {
+    this.states = states;
+    this.open = open;
+    this.from = from;
+    this.behind = behind;
+    this.end = listing.end();
+    this.room = room;
+    this.keys = new ArrayList<>(behind.keys());
+    listing.keys().stream().filter(key -> !behind.keys().contains(key)).forEach(keys::add);
+  }
+
+  CompletionStage<ChangesPage> fill() {
+    if (isFull()) {
+      return completedFuture(this);
+    }
+    List<CompletableFuture<Optional<Encoded>>> reads = new ArrayList<>();
+    for (String key : keys.subList(next, Math.min(keys.size(), next + AT_ONCE))) {
+      reads.add(states.latest(key, open.with(session -> session.hasCode(Keys.typeOf(key)))));
+    }
+    return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
+        .thenCompose(
+            done -> {
+              for (int i = 0; i < reads.size() && !isFull(); i++) {
+                String key = keys.get(next++);
+                reads.get(i).join().ifPresent(state -> add(key, state));
+              }
+              return fill();
+            });
+  }
+
+  /**
+   * A device asks again for named states that it could not take. So that they cannot hold up the
+   * listing, they are not held to its room, and one listed key always follows them.
+   */
+  private boolean isFull() {
+    int named = behind.keys().size();
+    return next == keys.size()
+        || (next < named ? size >= Pace.USUAL.size() : next > named && size >= room);
+  }
+
+  private void add(String key, Encoded encoded) {
+    EntityState state = encoded.state();
+    boolean hasChanged = state.erased() != null || !from.token().covers(encoded.seen());
+    if (!hasChanged && !behind.has(key)) {
+      return;
+    }
+    if (meetsConditions(encoded)) {
+      items.add(states.send(open, key, encoded, behind.has(key)));
+      size += ENVELOPE + key.length() + encoded.size();
+    } else if (behind.keys().contains(key)
+        || (hasChanged && !from.token().equals(SessionToken.EMPTY))) {
+      open.with(session -> session.sent(key, null));
+      items.add(EntityState.gone(state.type(), state.id(), state.seen()));
+      size += ENVELOPE + key.length();
+    }
+  }
+
+  private boolean meetsConditions(Encoded encoded) {
+    Supplier<JsonNode> shown = encoded.shown();
+    boolean isRejected = false;
+    for (Filter filter : open.hello().want()) {
+      if (filter.has(encoded.state().type(), encoded.state().id())) {
+        if (shown == null || filter.where().isEmpty() || filter.matches(shown.get())) {
+          return true;
+        }
+        isRejected = true;
+      }
+    }
+    return !isRejected;
+  }
+
+  /** Returns the frame. {@code upTo} is the token that holds after the last page. */
+  Frame.Changes frame(long ask, SessionToken upTo, long finalTo) {
+    String last = next < keys.size() ? keys.get(next - 1) : end;
+    Checkpoint reached;
+    if (last == null) {
+      // Not what other gateways have sent beyond that: of an entity that the device wants since a
+      // moment ago they had nothing to send, and it has not come here.
+      reached = new Checkpoint(upTo, null);
+    } else if (next < behind.keys().size()) {
+      reached = from;
+    } else {
+      reached =
+          new Checkpoint(
+              from.token(),
+              new Checkpoint.Page(upTo, last, Checkpoint.question(behind.prefixes())));
+    }
+    return new Frame.Changes(ask, items, reached.text(), finalTo, last != null);
+  }
+}

@@ -1,0 +1,155 @@
+package dev.converge.node.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.edge.protocol.Compression;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.Limits;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.PeerQuestions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BinaryOperator;
+import java.util.function.LongSupplier;
+
+/**
+ * The devices of the whole cluster, for operators: the registry joined with the sessions of all
+ * nodes that answer. Nodes are asked when somebody looks, so presence costs no writes. Thread-safe.
+ */
+public final class DeviceDirectory {
+  /** The most devices of a page. */
+  public static final int MAX_PAGE = 500;
+
+  private static final String TOPIC = "devices";
+  private static final Duration LIMIT = Duration.ofSeconds(3);
+
+  private static final Comparator<ObjectNode> LATEST =
+      Comparator.<ObjectNode, Boolean>comparing(one -> one.path("online").asBoolean())
+          .thenComparing(one -> Instant.parse(one.path("lastSeen").asText()));
+
+  private final String self;
+  private final Sessions sessions;
+  private final DeviceRegistry registry;
+  private final PeerQuestions peers;
+  private final LongSupplier clock;
+
+  DeviceDirectory(
+      String self,
+      Sessions sessions,
+      DeviceRegistry registry,
+      PeerQuestions peers,
+      LongSupplier clock,
+      Executor executor) {
+    this.self = self;
+    this.sessions = sessions;
+    this.registry = registry;
+    this.peers = peers;
+    this.clock = clock;
+    peers.answer(
+        TOPIC,
+        query ->
+            CompletableFuture.supplyAsync(
+                () -> Compression.pack(FrameCodec.bytes(local(FrameCodec.json(query)))), executor));
+  }
+
+  /** Lists devices by name, as {@code GET /v1/devices} shows them. */
+  public CompletionStage<ObjectNode> list(
+      String prefix, String after, boolean onlineOnly, int limit) {
+    ObjectNode query =
+        Json.object()
+            .put("prefix", prefix)
+            .put("after", after)
+            .put("online", onlineOnly)
+            .put("limit", limit + 1);
+    List<CompletableFuture<Optional<JsonNode>>> reports = new ArrayList<>();
+    reports.add(completedFuture(Optional.of(local(query))));
+    for (String peer : peers.peers()) {
+      reports.add(
+          peers
+              .ask(peer, TOPIC, FrameCodec.bytes(query), LIMIT)
+              .thenApply(
+                  answer ->
+                      Optional.of(
+                          FrameCodec.json(Compression.unpack(answer, Limits.DEFAULT.message()))))
+              .exceptionally(silent -> Optional.empty())
+              .toCompletableFuture());
+    }
+    return CompletableFuture.allOf(reports.toArray(CompletableFuture[]::new))
+        .thenCompose(done -> registry.names(prefix, after, onlineOnly ? 0 : limit + 1))
+        .thenCompose(
+            registered ->
+                page(
+                    reports.stream().flatMap(one -> one.join().stream()).toList(),
+                    registered,
+                    limit));
+  }
+
+  private JsonNode local(JsonNode query) {
+    long now = clock.getAsLong();
+    String prefix = query.path("prefix").asText();
+    String after = query.path("after").asText();
+    Collection<Activity> all = sessions.devices(now);
+    ObjectNode report =
+        Json.object()
+            .put("node", self)
+            .put("online", all.stream().filter(one -> one.isOnline(now)).count());
+    all.stream()
+        .filter(one -> one.device().startsWith(prefix) && one.device().compareTo(after) > 0)
+        .filter(one -> !query.path("online").asBoolean() || one.isOnline(now))
+        .sorted(Comparator.comparing(Activity::device))
+        .limit(Math.min(query.path("limit").asInt(), MAX_PAGE + 1))
+        .map(one -> one.json(self, now))
+        .forEach(report.putArray("devices")::add);
+    return report;
+  }
+
+  private CompletionStage<ObjectNode> page(
+      List<JsonNode> reports, List<String> registered, int limit) {
+    Map<String, ObjectNode> devices = new TreeMap<>();
+    for (JsonNode report : reports) {
+      for (JsonNode one : report.path("devices")) {
+        devices.merge(one.path("device").asText(), (ObjectNode) one, BinaryOperator.maxBy(LATEST));
+      }
+    }
+    registered.forEach(
+        name -> devices.putIfAbsent(name, Json.object().put("device", name).put("online", false)));
+    List<ObjectNode> shown = devices.values().stream().limit(limit).toList();
+    ObjectNode page = Json.object();
+    page.putArray("devices").addAll(shown);
+    page.put("online", reports.stream().mapToLong(report -> report.path("online").asLong()).sum());
+    reports.stream()
+        .map(report -> report.path("node").asText())
+        .sorted()
+        .forEach(page.putArray("nodes")::add);
+    page.set("next", devices.size() > limit ? shown.get(limit - 1).get("device") : page.nullNode());
+    return CompletableFuture.allOf(
+            shown.stream().map(this::addEntry).toArray(CompletableFuture[]::new))
+        .thenApply(done -> page);
+  }
+
+  private CompletableFuture<Void> addEntry(ObjectNode device) {
+    return registry
+        .find(device.path("device").asText())
+        .thenAccept(
+            entry -> {
+              device.put("enrolled", entry.isEnrolled()).put("revoked", entry.revoked());
+              if (entry.isEnrolled()) {
+                device.put("enrolledBy", entry.by());
+                entry.types().forEach(device.putArray("scopes")::add);
+                entry.writes().forEach(device.putArray("writes")::add);
+              }
+            });
+  }
+}

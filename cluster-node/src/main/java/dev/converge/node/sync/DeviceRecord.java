@@ -1,0 +1,76 @@
+package dev.converge.node.sync;
+
+import dev.converge.edge.protocol.Frame;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.Role;
+import dev.converge.node.security.access.Scopes;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A device's entry in the registry: the state of its {@link DeviceEntity}.
+ *
+ * @param hash SHA-256 of its token, in hexadecimal digits; empty if it was never enrolled
+ * @param by the name of the token that enrolled it
+ * @param types the entities that it may read, as {@link Scopes#types}
+ * @param writes those of them that it may write
+ * @param until the end of its token in milliseconds since 1970; 0 for never
+ * @param revocations how often it has been revoked
+ */
+record DeviceRecord(
+    String hash,
+    String by,
+    List<String> types,
+    List<String> writes,
+    long until,
+    boolean revoked,
+    long revocations) {
+  static final DeviceRecord UNKNOWN = new DeviceRecord("", "", List.of(), List.of(), 0, false, 0);
+
+  boolean isEnrolled() {
+    return !hash.isEmpty();
+  }
+
+  DeviceRecord with(boolean isRevoked, long count) {
+    return new DeviceRecord(hash, by, types, writes, until, isRevoked, count);
+  }
+
+  /** Returns the principal of the device's own token. */
+  Principal principal(String device) {
+    return new Principal(
+        "device:" + device,
+        Role.WRITE,
+        new Scopes(List.of(), types),
+        until == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(until)),
+        Optional.of(device));
+  }
+
+  /** Narrows a session's principal to what the device may write. */
+  Principal writer(Principal who) {
+    return isEnrolled()
+        ? new Principal(
+            who.name(), who.role(), new Scopes(List.of(), writes), who.until(), who.device())
+        : who;
+  }
+
+  /** Says why {@code who} may not sync as this device; null if it may. */
+  Frame.@Nullable Problem refusal(String device, Principal who) {
+    if (who.device().isPresent() && !who.device().get().equals(device)) {
+      return Frame.Problem.of(
+          Frame.Problem.NOT_ALLOWED,
+          "the token is for the device '" + who.device().get() + "', not '" + device + "'");
+    }
+    if (revoked) {
+      return Frame.Problem.of(
+          Frame.Problem.REVOKED,
+          "This device was revoked. What you wrote is kept, and is sent once an operator enrols it again.");
+    }
+    return isEnrolled() && !who.equals(principal(device))
+        ? Frame.Problem.of(
+            Frame.Problem.NOT_ALLOWED,
+            "the device '" + device + "' is enrolled, and syncs with its own token only")
+        : null;
+  }
+}

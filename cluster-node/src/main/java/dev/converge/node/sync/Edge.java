@@ -1,0 +1,186 @@
+package dev.converge.node.sync;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Limits;
+import dev.converge.node.config.EdgeConfig;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.metrics.SyncMetrics;
+import dev.converge.pekko.Entities;
+import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.PeerQuestions;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.membership.Replicas;
+import dev.converge.pekko.threads.Worker;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/**
+ * All that a node runs for devices, wired together. Changes are tracked from the first device on,
+ * so a node without devices pays nothing for them. Thread-safe.
+ */
+public final class Edge implements AutoCloseable {
+  /** The entities whose last change is kept in memory. */
+  private static final int RECENT = 100_000;
+
+  private static final Duration TICK = Duration.ofSeconds(5);
+
+  private final Entities entities;
+  private final Replicas replicas;
+  private final ReplicaLog log;
+  private final Worker worker;
+  private final RecentChanges recent;
+  private final IndexFollower index;
+  private final DeviceRegistry registry;
+  private final Gateway gateway;
+  private final RoomRelay relay;
+  private final DeviceDirectory directory;
+  private boolean isTracking;
+
+  /**
+   * The rows held at the last tick: listeners have long been told of them, unless they were
+   * imported.
+   */
+  private VersionVector heldBefore;
+
+  /**
+   * Starts the edge of a node.
+   *
+   * @param conflicts what conflicts and decisions are towards the outside
+   * @param executor for short work that follows commits
+   * @param ended is given an error that ends one of the threads
+   */
+  public Edge(
+      NodeConfig config,
+      Entities entities,
+      Replicas replicas,
+      ReplicaLog log,
+      PeerQuestions peers,
+      Collection<HostedType<?, ?, ?>> types,
+      Conflicts conflicts,
+      SyncMetrics metrics,
+      Executor executor,
+      CompletableFuture<Throwable> ended) {
+    this.entities = entities;
+    this.replicas = replicas;
+    this.log = log;
+    EdgeConfig edge = config.edge();
+    Limits limits =
+        new Limits(
+            edge.maxWrites(),
+            edge.maxWriteBytes(),
+            (int) Math.min(config.maxBodyBytes(), Integer.MAX_VALUE));
+    NodeSide node = new ThisNode();
+    worker = new Worker("edge", 2, ended);
+    heldBefore = log.held();
+    recent = new RecentChanges(RECENT, heldBefore, executor);
+    index = new IndexFollower(config.dataDir(), log, metrics, ended);
+    registry = new DeviceRegistry(entities, log, worker);
+    gateway =
+        new Gateway(
+            config.name(), node, recent, types, limits, conflicts, metrics, Pace.USUAL, edge);
+    relay = new RoomRelay(config.name(), gateway.rooms(), peers, node::now, executor);
+    directory =
+        new DeviceDirectory(
+            config.name(), gateway.sessions(), registry, peers, node::now, executor);
+    registry.follow(device -> executor.execute(() -> gateway.review(device::equals)));
+    worker.repeat(TICK, TICK, () -> tick(node.now()));
+  }
+
+  /** Returns the way in for messages of devices. */
+  public Gateway gateway() {
+    return gateway;
+  }
+
+  /** Returns the enrolled and revoked devices. */
+  public DeviceRegistry registry() {
+    return registry;
+  }
+
+  /** Returns the list of devices for operators. */
+  public DeviceDirectory directory() {
+    return directory;
+  }
+
+  private synchronized void track() {
+    if (!isTracking) {
+      index.start();
+      log.addRowListener(recent);
+      recent.skipTo(log.held());
+      registry.reload();
+      isTracking = true;
+    }
+  }
+
+  private void tick(long now) {
+    if (!recent.upTo().covers(heldBefore)) {
+      registry.reload();
+      recent.skipTo(heldBefore);
+      gateway.review(device -> true);
+    }
+    heldBefore = log.held();
+    gateway.sessions().expire(now);
+    gateway.rooms().expire(now);
+    relay.refresh();
+  }
+
+  @Override
+  public void close() {
+    worker.shutdown();
+    index.close();
+  }
+
+  private final class ThisNode implements NodeSide {
+    @Override
+    public long now() {
+      return entities.clock().now().millis();
+    }
+
+    @Override
+    public long finalTo() {
+      // Of the last millisecond there may be more.
+      return Math.max(0, entities.finalTime().millis() - 1);
+    }
+
+    @Override
+    public boolean isGivenUp(SessionToken rows) {
+      return replicas.isGivenUp(rows.positions());
+    }
+
+    @Override
+    public CompletionStage<Void> safe(SessionToken rows, Duration limit) {
+      return replicas.heldBy(0, rows.positions(), limit);
+    }
+
+    @Override
+    public CompletionStage<List<String>> ids(
+        EntityType<?, ?, ?> type, String prefix, String after, int limit) {
+      return CompletableFuture.supplyAsync(
+          () -> entities.idsWithErased(type, prefix, after, limit), worker);
+    }
+
+    @Override
+    public CompletionStage<Optional<Listing>> changed(
+        VersionVector place, Wanted want, String after, int limit) {
+      return index.since(place, want, after, limit);
+    }
+
+    @Override
+    public CompletionStage<DeviceRecord> device(String name) {
+      track(); // every session begins with this question
+      return registry.find(name);
+    }
+
+    @Override
+    public <C, E, S> EntityRef<C, E, S> entity(EntityType<C, E, S> type, String id) {
+      return entities.get(type, id);
+    }
+  }
+}

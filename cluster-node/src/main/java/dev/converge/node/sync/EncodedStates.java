@@ -1,0 +1,213 @@
+package dev.converge.node.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.node.entity.HostedType;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityDamagedException;
+import dev.converge.pekko.EntityErasedException;
+import dev.converge.pekko.ReadLevel;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.StateCodec;
+import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.threads.Failures;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * States as devices get them. An entity that many devices follow is read and encoded once for each
+ * change, and recent versions are kept as the bases of patches. Thread-safe.
+ */
+final class EncodedStates {
+  private static final Logger LOG = LoggerFactory.getLogger(EncodedStates.class);
+  private static final Duration LIMIT = Duration.ofSeconds(5);
+
+  /** The estimated heap of each of the two caches. */
+  private static final long CACHE_BYTES = 32 << 20;
+
+  /** A patch of a smaller state saves less than its token costs. */
+  private static final int PATCH_FROM = 200;
+
+  /**
+   * An entity, ready to be sent.
+   *
+   * @param shown the state as HTTP shows it, for conditions; null if the entity is erased
+   * @param size the bytes of the state as JSON
+   */
+  record Encoded(
+      EntityState state, SessionToken seen, @Nullable Supplier<JsonNode> shown, int size) {}
+
+  private record Name(String key, boolean code) {}
+
+  private record Read(VersionVector at, CompletableFuture<Optional<Encoded>> result, int size) {}
+
+  /** A whole state if {@code base} is null, else the form sent to those who have {@code base}. */
+  private record Version(String key, int form, String seen, @Nullable String base) {}
+
+  private final NodeSide node;
+  private final DeviceTypes types;
+  private final RecentChanges recent;
+
+  // Expires soon, since a repair changes a state without a commit.
+  private final Cache<Name, Read> reads =
+      Caffeine.newBuilder()
+          .executor(Runnable::run)
+          .expireAfterWrite(Duration.ofSeconds(10))
+          .maximumWeight(CACHE_BYTES)
+          .<Name, Read>weigher((name, read) -> heap(read.size()))
+          .build();
+
+  private final Cache<Version, Encoded> versions =
+      Caffeine.newBuilder()
+          .executor(Runnable::run)
+          .expireAfterAccess(Duration.ofMinutes(30))
+          .maximumWeight(CACHE_BYTES)
+          .<Version, Encoded>weigher((version, state) -> heap(state.size()))
+          .build();
+
+  EncodedStates(NodeSide node, DeviceTypes types, RecentChanges recent) {
+    this.node = node;
+    this.types = types;
+    this.recent = recent;
+  }
+
+  private static int heap(int jsonBytes) {
+    return (int) Math.min(Integer.MAX_VALUE, 1_000 + 5L * jsonBytes);
+  }
+
+  /**
+   * Returns an entity with all that was committed before the call; empty if its journal is damaged
+   * here, or there is no such type.
+   *
+   * @param code whether the state is wanted as the bytes of its codec
+   */
+  CompletableFuture<Optional<Encoded>> latest(String key, boolean code) {
+    HostedType<?, ?, ?> type = types.find(Keys.typeOf(key));
+    if (type == null) {
+      return completedFuture(Optional.empty());
+    }
+    Name name = new Name(key, code);
+    Read cached = reads.getIfPresent(name);
+    if (cached != null
+        && !cached.result().isCompletedExceptionally()
+        && recent.isUnchanged(key, cached.at())) {
+      return cached.result();
+    }
+    VersionVector at = recent.upTo();
+    CompletableFuture<Optional<Encoded>> result =
+        read(type, Keys.idOf(key), ReadLevel.session(SessionToken.of(at)), code)
+            .thenApply(Optional::of)
+            .exceptionallyCompose(error -> skipIfDamaged(key, error))
+            .toCompletableFuture();
+    Read begun = new Read(at, result, 0);
+    reads.put(name, begun);
+    return result.thenApply(
+        found -> {
+          reads
+              .asMap()
+              .replace(name, begun, new Read(at, result, found.map(Encoded::size).orElse(0)));
+          return found;
+        });
+  }
+
+  private static CompletionStage<Optional<Encoded>> skipIfDamaged(String key, Throwable error) {
+    if (Failures.cause(error) instanceof EntityDamagedException damage) {
+      LOG.warn("{} is not sent to devices: {}", key, damage.getMessage());
+      return completedFuture(Optional.empty());
+    }
+    return CompletableFuture.failedFuture(error);
+  }
+
+  /** Reads an entity at a level, past the cache. */
+  <C, E, S> CompletionStage<Encoded> read(
+      HostedType<C, E, S> type, String id, ReadLevel level, boolean code) {
+    return node.entity(type.type(), id)
+        .get(level, LIMIT)
+        .thenApply(answer -> encode(type, id, answer, code))
+        .exceptionallyCompose(
+            error -> {
+              if (!(Failures.cause(error) instanceof EntityErasedException erased)) {
+                return CompletableFuture.failedFuture(error);
+              }
+              SessionToken seen = SessionToken.of(recent.upTo());
+              String why = String.valueOf(erased.getMessage());
+              return completedFuture(
+                  new Encoded(
+                      EntityState.erased(type.type().name(), id, seen.text(), 0, why),
+                      seen,
+                      null,
+                      0));
+            });
+  }
+
+  private static <S> Encoded encode(
+      HostedType<?, ?, S> type, String id, EntityAnswer<S> answer, boolean code) {
+    String name = type.type().name();
+    String seen = answer.token().text();
+    long time = answer.time().millis();
+    S state = answer.state();
+    @Nullable StateCodec<S> codec = type.type().states();
+    if (!code || codec == null) {
+      JsonNode shown = type.state(state);
+      return new Encoded(
+          EntityState.shown(name, id, seen, time, shown),
+          answer.token(),
+          () -> shown,
+          FrameCodec.bytes(shown).length);
+    }
+    String bytes = Base64.getEncoder().encodeToString(codec.encode(state));
+    String version = SessionToken.of(answer.version()).text();
+    return new Encoded(
+        new EntityState(
+            name, id, seen, time, TextNode.valueOf(bytes), codec.version(), version, null),
+        answer.token(),
+        () -> type.state(state),
+        bytes.length());
+  }
+
+  /**
+   * Notes that a state goes to a session, and returns the smallest form that its device can use.
+   *
+   * @param whole whether the device has asked for the whole state
+   */
+  EntityState send(OpenSession open, String key, Encoded next, boolean whole) {
+    EntityState state = next.state();
+    if (!open.hello().can().contains(Capabilities.PATCH)) {
+      return state;
+    }
+    boolean isLarge = next.size() >= PATCH_FROM;
+    String before = open.with(session -> session.sent(key, isLarge ? state.seen() : null));
+    if (!isLarge) {
+      return state;
+    }
+    versions.put(new Version(key, state.form(), state.seen(), null), next);
+    Encoded base =
+        whole || before == null
+            ? null
+            : versions.getIfPresent(new Version(key, state.form(), before, null));
+    return base == null
+        ? state
+        : versions
+            .get(
+                new Version(key, state.form(), state.seen(), before),
+                version ->
+                    new Encoded(
+                        state.against(base.state()), next.seen(), next.shown(), next.size()))
+            .state();
+  }
+}

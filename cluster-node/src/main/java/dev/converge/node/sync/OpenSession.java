@@ -1,0 +1,166 @@
+package dev.converge.node.sync;
+
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.node.security.access.Principal;
+import dev.converge.pekko.SessionToken;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A {@link GatewaySession} with its lock, and with those who wait for its news. Thread-safe. */
+final class OpenSession {
+  private final String id;
+  private final Principal who;
+  private final DeviceRecord record;
+  private final GatewaySession session;
+  private final Activity activity;
+  private final DecidedBatches batches = new DecidedBatches();
+  private final AtomicBoolean isWatched = new AtomicBoolean();
+  private final List<CompletableFuture<Void>> polls = new ArrayList<>(1);
+
+  /** Rooms whose members have changed since the device was told. */
+  private final Set<String> changedRooms = new LinkedHashSet<>();
+
+  /** The socket or stream that pushes for this session. */
+  private @Nullable SyncLink link;
+
+  private Frame.@Nullable Problem end;
+
+  OpenSession(String id, Principal who, DeviceRecord record, Frame.Hello hello, long now) {
+    this.id = id;
+    this.who = who;
+    this.record = record;
+    this.session = new GatewaySession(hello);
+    this.activity = new Activity(id, record.isEnrolled() ? record.by() : who.name(), hello, now);
+  }
+
+  String id() {
+    return id;
+  }
+
+  Principal who() {
+    return who;
+  }
+
+  /** Returns the device's entry in the registry as it was when the session began. */
+  DeviceRecord record() {
+    return record;
+  }
+
+  Activity activity() {
+    return activity;
+  }
+
+  DecidedBatches batches() {
+    return batches;
+  }
+
+  /** Is true while somebody waits for a majority to have the session's writes. */
+  AtomicBoolean isWatched() {
+    return isWatched;
+  }
+
+  String device() {
+    return activity.device();
+  }
+
+  synchronized Frame.Hello hello() {
+    return session.hello();
+  }
+
+  synchronized void hello(Frame.Hello again, long now) {
+    session.hello(again);
+    activity.hello(again, now);
+  }
+
+  synchronized <T extends @Nullable Object> T with(Function<GatewaySession, T> use) {
+    return use.apply(session);
+  }
+
+  synchronized void decided(List<Verdict> verdicts) {
+    session.decided(verdicts);
+    activity.decided(verdicts);
+  }
+
+  /** Notes that a majority has these rows. */
+  void safe(SessionToken rows) {
+    announce(() -> session.safe(rows));
+  }
+
+  void roomChanged(String room) {
+    announce(() -> changedRooms.add(room));
+  }
+
+  synchronized List<String> takeChangedRooms() {
+    List<String> rooms = List.copyOf(changedRooms);
+    changedRooms.clear();
+    return rooms;
+  }
+
+  /** Ends the session, and tells the device why if it is listening. */
+  void end(Frame.Problem why) {
+    announce(() -> end = why);
+  }
+
+  synchronized Frame.@Nullable Problem end() {
+    return end;
+  }
+
+  synchronized boolean hasLink() {
+    return link != null;
+  }
+
+  synchronized void attach(SyncLink to, String transport) {
+    link = to;
+    activity.connected(transport);
+  }
+
+  /** Returns false if the session has moved to another link. */
+  synchronized boolean detach(SyncLink from) {
+    if (link != from) {
+      return false;
+    }
+    link = null;
+    activity.disconnected();
+    return true;
+  }
+
+  private void announce(Runnable change) {
+    List<CompletableFuture<Void>> woken;
+    SyncLink pushing;
+    synchronized (this) {
+      change.run();
+      woken = hasNews() ? List.copyOf(polls) : List.of();
+      pushing = link;
+    }
+    if (pushing != null) {
+      pushing.wake();
+    }
+    woken.forEach(poll -> poll.complete(null));
+  }
+
+  /** Tells whether a waiting {@code got} is to be answered although no state has changed. */
+  synchronized boolean hasNews() {
+    return end != null || session.hasNews() || (link == null && !changedRooms.isEmpty());
+  }
+
+  /** Completes {@code poll} when there is news; to be {@linkplain #forget forgotten} afterwards. */
+  void wakeOnNews(CompletableFuture<Void> poll) {
+    announce(() -> polls.add(poll));
+  }
+
+  synchronized void forget(CompletableFuture<Void> poll) {
+    polls.removeIf(other -> other == poll);
+  }
+
+  @Override
+  public String toString() {
+    return "sync=" + id + " device=" + device();
+  }
+}

@@ -1,0 +1,178 @@
+package dev.converge.node.sync;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Frame.Peer;
+import dev.converge.pekko.peer.Keys;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of rooms, with their cursors: those at this gateway, and those that {@link RoomRelay}
+ * reports of others. A room has the key of an entity, so scopes apply. Nothing is stored.
+ * Thread-safe.
+ */
+final class Rooms {
+  /** A session that joins more leaves the room in which it has been silent longest. */
+  static final int ROOMS_EACH = 16;
+
+  /** The members shown of each gateway. Later ones see the room without being seen. */
+  static final int SHOWN = 100;
+
+  /** The milliseconds for which a gateway's report counts. */
+  static final long REPORT_LIFE = 15_000;
+
+  private record Report(List<Peer> peers, long at) {}
+
+  private final Map<String, Map<OpenSession, Peer>> local = new HashMap<>();
+  private final Map<OpenSession, Set<String>> joined = new HashMap<>();
+
+  /** By room and node. */
+  private final Map<String, Map<String, Report>> remote = new HashMap<>();
+
+  private volatile Consumer<String> relay = room -> {};
+
+  /** Tells {@code listener} of each room whose local members change. */
+  void onLocalChange(Consumer<String> listener) {
+    relay = listener;
+  }
+
+  /** Joins, updates or leaves; returns the others in the room. */
+  Frame.Peers take(OpenSession session, Frame.Presence presence) {
+    String room = Keys.key(presence.type(), presence.id());
+    JsonNode state = presence.state();
+    if (state == null) {
+      leave(session, room);
+      return frame(room, List.of());
+    }
+    Peer self = new Peer(session.device(), session.hello().run(), state);
+    String dropped;
+    synchronized (this) {
+      Map<OpenSession, Peer> members = local.computeIfAbsent(room, first -> new LinkedHashMap<>());
+      // An earlier session of the same run may not have timed out yet.
+      members
+          .entrySet()
+          .removeIf(
+              other -> other.getKey() != session && name(other.getValue()).equals(name(self)));
+      members.put(session, self);
+      Set<String> rooms = joined.computeIfAbsent(session, first -> new LinkedHashSet<>());
+      rooms.remove(room);
+      rooms.add(room);
+      dropped = rooms.size() > ROOMS_EACH ? rooms.iterator().next() : null;
+    }
+    if (dropped != null) {
+      leave(session, dropped);
+    }
+    if (session.end() != null) {
+      leaveAll(session); // it has ended meanwhile, and nobody else would take it out
+    }
+    tell(room, session);
+    relay.accept(room);
+    return others(session, room);
+  }
+
+  private void leave(OpenSession session, String room) {
+    synchronized (this) {
+      joined.computeIfPresent(
+          session, (key, rooms) -> rooms.remove(room) && rooms.isEmpty() ? null : rooms);
+      local.computeIfPresent(
+          room,
+          (key, members) -> members.remove(session) != null && members.isEmpty() ? null : members);
+    }
+    tell(room, session);
+    relay.accept(room);
+  }
+
+  void leaveAll(OpenSession session) {
+    roomsOf(session).forEach(room -> leave(session, room));
+  }
+
+  boolean has(OpenSession session) {
+    return !roomsOf(session).isEmpty();
+  }
+
+  private synchronized List<String> roomsOf(OpenSession session) {
+    return List.copyOf(joined.getOrDefault(session, Set.of()));
+  }
+
+  private void tell(String room, @Nullable OpenSession except) {
+    List<OpenSession> members;
+    synchronized (this) {
+      members = List.copyOf(local.getOrDefault(room, Map.of()).keySet());
+    }
+    members.stream().filter(member -> member != except).forEach(member -> member.roomChanged(room));
+  }
+
+  /** Takes the rooms that have changed for a session. A slow reader gets the newest list only. */
+  List<Frame> news(OpenSession session) {
+    return session.takeChangedRooms().stream().<Frame>map(room -> others(session, room)).toList();
+  }
+
+  private Frame.Peers others(OpenSession session, String room) {
+    Map<String, Peer> all = new TreeMap<>();
+    synchronized (this) {
+      remote
+          .getOrDefault(room, Map.of())
+          .values()
+          .forEach(report -> report.peers().forEach(peer -> all.put(name(peer), peer)));
+      localMembers(room).peers().forEach(peer -> all.put(name(peer), peer));
+    }
+    all.remove(session.device() + '.' + session.hello().run());
+    return frame(room, List.copyOf(all.values()));
+  }
+
+  synchronized Frame.Peers localMembers(String room) {
+    return frame(room, local.getOrDefault(room, Map.of()).values().stream().limit(SHOWN).toList());
+  }
+
+  synchronized List<String> localRooms() {
+    return List.copyOf(local.keySet());
+  }
+
+  /** Replaces the members that another gateway has in a room. */
+  void reported(String node, Frame.Peers members, long now) {
+    String room = Keys.key(members.type(), members.id());
+    Report before;
+    synchronized (this) {
+      before =
+          remote
+              .computeIfAbsent(room, first -> new TreeMap<>())
+              .put(node, new Report(members.peers(), now));
+    }
+    if (before == null || !before.peers().equals(members.peers())) {
+      tell(room, null);
+    }
+  }
+
+  /** Drops the members of gateways that have stopped reporting. */
+  void expire(long now) {
+    List<String> changed = new ArrayList<>();
+    synchronized (this) {
+      remote.forEach(
+          (room, reports) -> {
+            reports.values().removeIf(report -> report.peers().isEmpty());
+            if (reports.values().removeIf(report -> now - report.at() > REPORT_LIFE)) {
+              changed.add(room);
+            }
+          });
+      remote.values().removeIf(Map::isEmpty);
+    }
+    changed.forEach(room -> tell(room, null));
+  }
+
+  private static String name(Peer peer) {
+    return peer.device() + '.' + peer.run();
+  }
+
+  private static Frame.Peers frame(String room, List<Peer> peers) {
+    return new Frame.Peers(Keys.typeOf(room), Keys.idOf(room), peers);
+  }
+}

@@ -1,0 +1,109 @@
+package dev.converge.node.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.node.security.access.Principal;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A device's WebSocket or event stream: it carries one session at a time, and lets the gateway
+ * speak unasked. Thread-safe.
+ */
+public final class SyncLink {
+  private final Gateway gateway;
+  private final Principal who;
+  private final String transport;
+  private volatile @Nullable OpenSession session;
+  private volatile CompletableFuture<Void> woken = new CompletableFuture<>();
+  private volatile boolean isClosed;
+
+  SyncLink(Gateway gateway, Principal who, String transport) {
+    this.gateway = gateway;
+    this.who = who;
+    this.transport = transport;
+  }
+
+  /** Answers a message, compressed or not. Does not fail. */
+  public CompletionStage<byte[]> answer(byte[] message) {
+    return gateway.answer(exchange(), message);
+  }
+
+  /** Answers a frame that a transport makes in the device's place. Does not fail. */
+  public CompletionStage<List<Frame>> answer(Frame frame) {
+    return gateway.answer(exchange(), List.of(frame));
+  }
+
+  private Gateway.Exchange exchange() {
+    OpenSession open = session;
+    return gateway.exchange(Optional.ofNullable(open).map(OpenSession::id), who, this::carry);
+  }
+
+  void carry(OpenSession open) {
+    OpenSession before = session;
+    session = open;
+    open.attach(this, transport);
+    if (before != null && before != open) {
+      release(before);
+    }
+    if (isClosed) {
+      release(open);
+    }
+    wake();
+  }
+
+  /** Tells whether the device reads compressed messages. */
+  public boolean takesGzip() {
+    OpenSession open = session;
+    return open != null && open.hello().can().contains(Capabilities.GZIP);
+  }
+
+  /**
+   * Waits for the next message to push; empty when the link is to be closed. Called again only when
+   * the device has taken the last one.
+   */
+  public CompletionStage<Optional<List<Frame>>> next() {
+    CompletableFuture<Void> wait = new CompletableFuture<>();
+    woken = wait;
+    if (isClosed) {
+      return completedFuture(Optional.empty());
+    }
+    OpenSession open = session;
+    Frame.Problem end = open == null ? null : open.end();
+    if (end != null) {
+      isClosed = true;
+      return completedFuture(Optional.of(List.of(end)));
+    }
+    List<Frame> news = open == null ? List.of() : gateway.rooms().news(open);
+    // An empty message makes the caller ask again; a chain of stages would grow with the link's
+    // age.
+    return news.isEmpty()
+        ? wait.thenApply(done -> Optional.of(news))
+        : completedFuture(Optional.of(news));
+  }
+
+  void wake() {
+    woken.complete(null);
+  }
+
+  /** Takes the device out of its rooms. Its session can be resumed. */
+  public void close() {
+    isClosed = true;
+    OpenSession open = session;
+    if (open != null) {
+      release(open);
+    }
+    wake();
+  }
+
+  private void release(OpenSession open) {
+    if (open.detach(this)) {
+      gateway.rooms().leaveAll(open);
+    }
+  }
+}

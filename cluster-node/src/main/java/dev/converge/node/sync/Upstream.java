@@ -1,0 +1,164 @@
+package dev.converge.node.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteItem;
+import dev.converge.node.metrics.SyncMetrics;
+import dev.converge.pekko.SessionToken;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * The way up: holds a batch to the gateway's capacity and the device's quota, has {@link Admission}
+ * run it, and watches until a majority has it. Thread-safe.
+ */
+final class Upstream {
+  private static final Duration SAFE_LIMIT = Duration.ofSeconds(30);
+
+  /** Writes that wait for a node which is cut off must not keep the others out for longer. */
+  private static final long LONGEST_TURN = 2_000;
+
+  private static final long SHORTEST_PAUSE = 1_000;
+  private static final int SMALL_BATCH = 50;
+
+  private final NodeSide node;
+  private final Admission admission;
+  private final Quotas quotas;
+  private final SyncMetrics metrics;
+  private final WriteThrottle throttle =
+      new WriteThrottle(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+
+  Upstream(NodeSide node, Admission admission, Quotas quotas, SyncMetrics metrics) {
+    this.node = node;
+    this.admission = admission;
+    this.quotas = quotas;
+    this.metrics = metrics;
+  }
+
+  /** Answers with the verdicts, behind a {@code slow} if writes were put off. */
+  CompletionStage<List<Frame>> write(OpenSession open, Frame.Write write) {
+    return open.batches()
+        .once(
+            write,
+            node.now(),
+            isRepeat ->
+                run(open, write, isRepeat).thenApply(verdicts -> decided(open, write, verdicts)))
+        .thenApply(
+            verdicts ->
+                verdicts.items().stream()
+                    .filter(Upstream::isPutOff)
+                    .findFirst()
+                    .map(
+                        first ->
+                            List.<Frame>of(new Frame.Slow(first.after(), SMALL_BATCH), verdicts))
+                    .orElse(List.of(verdicts)));
+  }
+
+  private static boolean isPutOff(Verdict verdict) {
+    return verdict.is() == Verdict.Is.WAIT
+        && (Frame.Problem.OVERLOADED.equals(verdict.rule())
+            || Frame.Problem.TOO_MANY.equals(verdict.rule()));
+  }
+
+  /**
+   * Runs a batch. A repeated message may have been applied the first time, so what is put off then
+   * stays undecided.
+   */
+  private CompletionStage<List<Verdict>> run(
+      OpenSession open, Frame.Write write, boolean isRepeat) {
+    List<WriteItem> items = write.items();
+    return throttle
+        .acquire(items.size())
+        .thenCompose(
+            isAdmitted -> {
+              if (!isAdmitted) {
+                return completedFuture(
+                    putOff(
+                        items,
+                        isRepeat ? Verdict.UNDECIDED : Frame.Problem.OVERLOADED,
+                        "the gateway is busy",
+                        throttle.pause(items.size())));
+              }
+              CompletableFuture<Void> turn = new CompletableFuture<>();
+              var unused =
+                  turn.completeOnTimeout(null, LONGEST_TURN, TimeUnit.MILLISECONDS)
+                      .thenRun(() -> throttle.release(items.size()));
+              return withinQuota(open, write, isRepeat)
+                  .whenComplete((verdicts, error) -> turn.complete(null));
+            });
+  }
+
+  private CompletionStage<List<Verdict>> withinQuota(
+      OpenSession open, Frame.Write write, boolean isRepeat) {
+    List<WriteItem> items = write.items();
+    Quotas.Grant grant = quotas.take(open.device(), items, node.now());
+    List<Verdict> rest =
+        putOff(
+            items.subList(grant.items(), items.size()),
+            isRepeat ? Verdict.UNDECIDED : Frame.Problem.TOO_MANY,
+            "the device is over its quota (converge.edge.quotas)",
+            Math.max(SHORTEST_PAUSE, grant.after()));
+    Frame.Write granted =
+        rest.isEmpty()
+            ? write
+            : new Frame.Write(write.batch(), write.until(), items.subList(0, grant.items()));
+    long began = System.nanoTime();
+    return admission
+        .run(open.device(), open.record().writer(open.who()), granted)
+        .thenApply(
+            verdicts -> {
+              metrics.applied(System.nanoTime() - began);
+              return Stream.concat(verdicts.stream(), rest.stream()).toList();
+            });
+  }
+
+  private static List<Verdict> putOff(List<WriteItem> items, String rule, String why, long after) {
+    return items.stream()
+        .map(item -> new Verdict(item.name(), Verdict.Is.WAIT, null, rule, why, null, after))
+        .toList();
+  }
+
+  private Frame.Verdicts decided(OpenSession open, Frame.Write write, List<Verdict> verdicts) {
+    long now = node.now();
+    for (int i = 0; i < verdicts.size(); i++) {
+      Verdict verdict = verdicts.get(i);
+      metrics.verdict(verdict.is().name().toLowerCase(Locale.ROOT));
+      if (verdict.place() != null) {
+        metrics.stands(now - write.items().get(i).at());
+      } else if (verdict.is() == Verdict.Is.REFUSED || Verdict.UNDECIDED.equals(verdict.rule())) {
+        metrics.failed();
+      }
+    }
+    SyncLog.decided(open, verdicts, now);
+    open.decided(verdicts);
+    watch(open);
+    return new Frame.Verdicts(write.batch(), verdicts, open.with(GatewaySession::takeNews));
+  }
+
+  /** Tells the session when a majority has its writes, for as long as some are not safe. */
+  void watch(OpenSession open) {
+    SessionToken rows =
+        open.with(
+            session ->
+                session.unsafe().values().stream().reduce(SessionToken.EMPTY, SessionToken::merge));
+    if (rows.equals(SessionToken.EMPTY) || open.isWatched().getAndSet(true)) {
+      return;
+    }
+    node.safe(rows, SAFE_LIMIT)
+        .whenComplete(
+            (done, error) -> {
+              open.isWatched().set(false);
+              if (error == null) {
+                open.safe(rows);
+                watch(open);
+              }
+            });
+  }
+}
