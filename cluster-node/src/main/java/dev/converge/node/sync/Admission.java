@@ -5,7 +5,10 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.edge.protocol.Checksum;
 import dev.converge.edge.protocol.Decision;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.FrameProblem;
 import dev.converge.edge.protocol.Limits;
+import dev.converge.edge.protocol.Parts;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.edge.protocol.WriteName;
@@ -65,6 +68,7 @@ final class Admission {
 
   private static final Duration PAUSE = Duration.ofMillis(50);
   private static final long SOON = 1_000;
+  private static final long PARTS_BYTES = 64 << 20;
 
   /** Of these nothing came, so that who was made on top of them lacks nothing. */
   private static final Set<Verdict.Is> NOTHING = EnumSet.of(Verdict.Is.NONE, Verdict.Is.REFUSED);
@@ -74,6 +78,7 @@ final class Admission {
   private final Limits limits;
   private final Conflicts conflicts;
   private final Duration earlier;
+  private final PartStore parts;
 
   /**
    * For the devices of a node.
@@ -83,6 +88,7 @@ final class Admission {
   Admission(
       NodeSide node, DeviceTypes types, Limits limits, Conflicts conflicts, Duration earlier) {
     this.earlier = earlier;
+    this.parts = new PartStore(limits.item(), Math.max(PARTS_BYTES, limits.item()), node::now);
     this.node = node;
     this.types = types;
     this.limits = limits;
@@ -153,7 +159,7 @@ final class Admission {
           Frame.Problem foreign = Scoped.refusal(item.type(), item.id());
           throw refused(item, foreign.code(), foreign.detail());
         }
-        Ready ready = prepare(batch, item);
+        Ready ready = prepare(batch, whole(sender(device, who), item));
         byEntity
             .computeIfAbsent(item.type() + '|' + item.id(), key -> new ArrayList<>())
             .add(ready);
@@ -171,6 +177,34 @@ final class Admission {
                 return write.items().stream().map(it -> batch.verdicts.get(it.name())).toList();
               }
             });
+  }
+
+  /** Takes a piece of a large command. */
+  Frame piece(String device, Principal who, Frame.Piece piece) {
+    return parts.take(sender(device, who), piece);
+  }
+
+  private static String sender(String device, Principal who) {
+    return device + ' ' + who.name();
+  }
+
+  /** Puts the command that came in pieces in the place of its reference. */
+  private WriteItem whole(String sender, WriteItem item) throws Bad {
+    String sum = Parts.referredTo(item.command());
+    if (sum == null) {
+      return item;
+    }
+    byte[] command = parts.whole(sender, sum);
+    if (command == null) {
+      throw parts.isTooLarge(sender, sum)
+          ? tooLarge(item)
+          : new Bad(Verdict.again(item.name(), Parts.MISSING, "its parts are not here", 0));
+    }
+    try {
+      return item.withCommand(FrameCodec.json(command));
+    } catch (FrameProblem e) {
+      throw refused(item, "command", e.problem().detail());
+    }
   }
 
   /** An item that is not run. */
@@ -196,8 +230,7 @@ final class Admission {
     }
     byte[] content = Checksum.content(item.type(), item.id(), item.command());
     if (content.length > limits.item()) {
-      throw refused(
-          item, Frame.Problem.TOO_LARGE, "a command has at most " + limits.item() + " bytes");
+      throw tooLarge(item);
     }
     String sum = Checksum.of(content);
     if (!sum.equals(item.sum())) {
@@ -226,6 +259,11 @@ final class Admission {
 
   private Bad refused(WriteItem item, String rule, String why) {
     return new Bad(Refusals.of(item, rule, why, node.finalTo()));
+  }
+
+  private Bad tooLarge(WriteItem item) {
+    return refused(
+        item, Frame.Problem.TOO_LARGE, "a command has at most " + limits.item() + " bytes");
   }
 
   private static Bad later(WriteItem item, String why) {
@@ -258,7 +296,8 @@ final class Admission {
               .thenCompose(answer -> stands(type.type(), ref, item, answer));
     }
     Fields fields = Fields.of("the command", item.command());
-    C command = type.command(fields.text("command"), fields);
+    C given = type.command(fields.text("command"), fields);
+    C command = item.how() == WriteItem.Corrected.UNKNOWN ? given : type.madeAt(given, item.at());
     fields.end();
     return options ->
         ref.run(command, options).thenCompose(answer -> stands(type.type(), ref, item, answer));

@@ -11,6 +11,9 @@ public final class Capabilities {
   /** The gateway evaluates {@link Filter#where()}. */
   public static final String WHERE = "where";
 
+  /** The gateway takes large commands in {@link Parts}. */
+  public static final String PARTS = "parts";
+
   /** The gateway has rooms, see {@link Frame.Presence}. */
   public static final String PRESENCE = "presence";
 

@@ -28,6 +28,11 @@ public final class Checksum {
 
   /** As {@link #of(String, String, JsonNode)}, of what {@link #content} gave. */
   public static String of(byte[] content) {
+    return sha256(content, LENGTH);
+  }
+
+  /** Returns the first bytes of SHA-256 in hexadecimal digits. */
+  static String sha256(byte[] content, int length) {
     byte[] hash;
     try {
       hash = MessageDigest.getInstance("SHA-256").digest(content);
@@ -35,7 +40,7 @@ public final class Checksum {
       throw new IllegalStateException("each JDK has SHA-256", e);
     }
     StringBuilder text = new StringBuilder();
-    for (int i = 0; i < LENGTH; i++) {
+    for (int i = 0; i < length; i++) {
       text.append(Character.forDigit((hash[i] >> 4) & 15, 16));
       text.append(Character.forDigit(hash[i] & 15, 16));
     }

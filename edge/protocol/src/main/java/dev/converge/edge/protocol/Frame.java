@@ -182,6 +182,20 @@ public sealed interface Frame {
   record Slow(long millis, int items) implements Frame {}
 
   /**
+   * From the device: a piece of a large command, see {@link Parts}. Answered by {@link Have}.
+   *
+   * @param ask a number that is given back
+   * @param sum SHA-256 of the whole command, in hexadecimal digits
+   * @param size the bytes of the whole command
+   * @param at the offset of this piece
+   * @param bytes the piece in base64; empty to ask how much is there
+   */
+  record Piece(long ask, String sum, int size, int at, String bytes) implements Frame {}
+
+  /** From the gateway: it has the first {@code upTo} of the {@code size} bytes of a command. */
+  record Have(long ask, int upTo, int size) implements Frame {}
+
+  /**
    * From the gateway: the answer to {@link Hello}.
    *
    * @param protocol the one to speak

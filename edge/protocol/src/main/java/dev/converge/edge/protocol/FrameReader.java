@@ -33,6 +33,15 @@ final class FrameReader {
       case "presence" -> presence(part);
       case "peers" -> peers(part);
       case "slow" -> new Frame.Slow(part.number("ms", 0), part.small("items", 0));
+      case "part" ->
+          new Frame.Piece(
+              part.number("ask"),
+              part.checked("sum", part.text("sum"), Parts::checkSum),
+              part.small("size", 0),
+              part.small("at", 0),
+              part.has("bytes") ? part.text("bytes") : "");
+      case "have" ->
+          new Frame.Have(part.number("ask"), part.small("upTo", 0), part.small("size", 0));
       case "welcome" -> welcome(part);
       case "verdicts" -> verdicts(part);
       case "changes" ->

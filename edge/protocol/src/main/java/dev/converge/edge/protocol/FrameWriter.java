@@ -37,6 +37,13 @@ final class FrameWriter {
       return peers(peers);
     } else if (frame instanceof Frame.Slow slow) {
       return number(number(named("slow"), "ms", slow.millis()), "items", slow.items());
+    } else if (frame instanceof Frame.Piece piece) {
+      ObjectNode node = named("part").put("ask", piece.ask()).put("sum", piece.sum());
+      number(node.put("size", piece.size()), "at", piece.at());
+      return piece.bytes().isEmpty() ? node : node.put("bytes", piece.bytes());
+    } else if (frame instanceof Frame.Have have) {
+      return number(named("have").put("ask", have.ask()), "upTo", have.upTo())
+          .put("size", have.size());
     } else if (frame instanceof Frame.Welcome welcome) {
       return welcome(welcome);
     } else if (frame instanceof Frame.Verdicts verdicts) {

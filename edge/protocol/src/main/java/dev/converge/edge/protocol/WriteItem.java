@@ -48,4 +48,9 @@ public record WriteItem(
   public WriteItem {
     own = List.copyOf(own);
   }
+
+  /** Returns this write with another form of its command; the checksum stays. */
+  public WriteItem withCommand(JsonNode other) {
+    return new WriteItem(name, type, id, other, seen, own, at, how, schema, tried, sum);
+  }
 }
