@@ -54,6 +54,7 @@
     <!-- A module that cannot do without a banned library names it here, with its reason. -->
     <banned.exception>none:none</banned.exception>
     <sqlite.version>3.53.4.0</sqlite.version>
+    <java-websocket.version>1.6.0</java-websocket.version>
     <hikari.version>5.1.0</hikari.version>
     <postgresql.version>42.7.13</postgresql.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -175,6 +176,11 @@
         <groupId>org.xerial</groupId>
         <artifactId>sqlite-jdbc</artifactId>
         <version>${sqlite.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.java-websocket</groupId>
+        <artifactId>Java-WebSocket</artifactId>
+        <version>${java-websocket.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>

@@ -18,7 +18,11 @@ final class WritingDevice {
   /** Writes of the device "b" wait for the disk, those of others for the operating system. */
   static EdgeClient open(File folder, String name, List<String> gateways) {
     EdgeConfig config =
-        EdgeConfig.in(folder).device(name).gateway(gateways.toArray(String[]::new)).settings(QUICK);
+        EdgeConfig.in(folder)
+            .device(name)
+            .gateway(gateways.toArray(String[]::new))
+            .settings(QUICK)
+            .httpOnly(); // faults act on requests
     return EdgeClient.open(name.equals("b") ? config.survivingPowerLoss() : config);
   }
 

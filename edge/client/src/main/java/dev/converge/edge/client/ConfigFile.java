@@ -1,6 +1,7 @@
 package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
@@ -11,6 +12,7 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -59,6 +61,9 @@ final class ConfigFile {
       File authorities = new File(transport.text("authorities"));
       config = config.trust(inFolderOf(file, authorities));
     }
+    if (transport.oneOf("kind", "websocket", "http").equals("http")) {
+      config = config.httpOnly();
+    }
     List<String> gateways = transport.texts("gateways");
     config = config.gateway(gateways.toArray(String[]::new)).settings(settings(storage, transport));
     storage.end();
@@ -102,7 +107,8 @@ final class ConfigFile {
   }
 
   private static EdgeConfig type(EdgeConfig before, String name, Fields type) {
-    EdgeConfig config = READY_MADE.contains(name) ? before : before.documents(name);
+    EdgeConfig config =
+        type.flag("readyMade", READY_MADE.contains(name)) ? before : before.documents(name);
     String level = type.oneOf("read", "session", "strong", "eventual");
     ReadLevel read =
         switch (level) {
@@ -112,7 +118,12 @@ final class ConfigFile {
           default -> ReadLevel.session();
         };
     WritePolicy write =
-        new WritePolicy(type.oneOf("write", "local", "majority").equals("majority"));
+        new WritePolicy(
+            type.oneOf("write", "local", "majority").equals("majority"),
+            Priority.valueOf(
+                type.oneOf("priority", "normal", "critical", "high", "low")
+                    .toUpperCase(Locale.ROOT)),
+            type.flag("coalesce", false) ? Coalescer.readyMade() : null);
     type.end();
     return config.read(name, read).write(name, write);
   }

@@ -1,12 +1,13 @@
 package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
 import dev.converge.edge.client.core.Area;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.Known;
+import dev.converge.edge.client.core.NetworkQuality;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Phase;
 import dev.converge.edge.client.core.Queued;
@@ -14,20 +15,28 @@ import dev.converge.edge.client.core.Self;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.shell.HttpTransport;
 import dev.converge.edge.client.shell.Transport;
+import dev.converge.edge.client.shell.WebSocketTransport;
 import dev.converge.edge.client.store.Damage;
 import dev.converge.edge.client.store.DeviceStore;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.client.store.SqliteStore;
 import dev.converge.edge.client.view.EngineView;
+import dev.converge.edge.protocol.CanonicalJson;
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.entity.HostedType;
-import dev.converge.pekko.SessionToken;
+import dev.converge.node.entity.ListType;
+import dev.converge.node.entity.TextType;
+import dev.converge.node.entity.ValueType;
+import dev.converge.node.json.Json;
 import java.io.File;
 import java.math.BigInteger;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +51,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,31 +74,44 @@ public final class EdgeClient implements AutoCloseable {
 
   private final Map<String, EngineView<?, ?, ?>> types = new TreeMap<>();
   private final Map<Long, CompletableFuture<QueuedWrite>> verdicts = new ConcurrentHashMap<>();
-  private final Map<Long, CompletableFuture<News.Answered>> answers = new ConcurrentHashMap<>();
+
   private final List<CompletableFuture<News.Synced>> syncs = new CopyOnWriteArrayList<>();
   private final List<Consumer<News>> listeners = new CopyOnWriteArrayList<>();
   private final Map<String, ConflictRule> rules = new ConcurrentHashMap<>();
-  private final AtomicLong asks = new AtomicLong();
+
+  private final AtomicLong ids = new AtomicLong();
   private final Loop loop;
   private final Shown shown;
-  private final Map<String, ReadLevel> levels;
+  final Reads reads;
   private final Map<String, WritePolicy> policies;
   private final @Nullable Damage damage;
+  private volatile Frame.@Nullable Problem stopped;
 
   EdgeClient(EdgeConfig config, DeviceStore store, Transport transport, @Nullable Damage damage) {
     this.damage = damage;
-    this.levels = config.levels();
+
     this.policies = config.writes();
     Map<String, Integer> schemas = new HashMap<>();
-    for (HostedType<?, ?, ?> type : config.types()) {
+    List<HostedType<?, ?, ?>> all =
+        new ArrayList<>(List.of(new ValueType(), new TextType(), new ListType()));
+    all.addAll(config.types()); // later, so that they win a name
+    for (HostedType<?, ?, ?> type : all) {
       EngineView<?, ?, ?> view = new EngineView<>(type);
       types.put(type.type().name(), view);
       schemas.put(type.type().name(), view.schema());
     }
     Function<String, Self> self =
-        device -> new Self(device, name(), config.client(), schemas, new TreeSet<>(types.keySet()));
-    this.loop = new Loop(config.settings(), self, store, transport, this::hear);
+        device ->
+            new Self(
+                device,
+                name(),
+                config.client(),
+                schemas,
+                new TreeSet<>(types.keySet()),
+                Set.of(Capabilities.GZIP, Capabilities.PATCH));
+    this.loop = new Loop(config.settings(), self, store, transport, this::prepare);
     this.shown = new Shown(loop);
+    this.reads = new Reads(loop, shown, this::type, config.levels());
   }
 
   /**
@@ -98,13 +121,13 @@ public final class EdgeClient implements AutoCloseable {
    *     process uses it
    */
   public static EdgeClient open(EdgeConfig config) {
-    return open(
-        config,
+    HttpTransport http =
         new HttpTransport(
             config.gateways(),
             config.credential(),
             config.authorities(),
-            config.settings().answer()));
+            config.settings().answer());
+    return open(config, config.triesWebSocket() ? new WebSocketTransport(http) : http);
   }
 
   /** As {@link #open(EdgeConfig)}, over a transport of one's own. */
@@ -138,18 +161,51 @@ public final class EdgeClient implements AutoCloseable {
 
   /** An entity; from now on the device wants to have it. */
   public EdgeEntity entity(String type, String id) {
-    return new EdgeEntity(this, wanted(type, id));
+    return new EdgeEntity(this, wanted(type, id), handling(type));
   }
 
   /** A document; from now on the device wants to have it. */
   public EdgeDocument document(String type, String id) {
-    return new EdgeDocument(this, wanted(type, id));
+    return new EdgeDocument(this, wanted(type, id), handling(type));
+  }
+
+  /** A text; from now on the device wants to have it. */
+  public EdgeText text(String id) {
+    return new EdgeText(this, wanted("text", id), handling("text"));
+  }
+
+  /** A list; from now on the device wants to have it. */
+  public EdgeList list(String id) {
+    return new EdgeList(this, wanted("list", id), handling("list"));
+  }
+
+  /**
+   * A value of a kind such as {@code orset} or {@code pncounter}; from now on the device wants to
+   * have it.
+   */
+  public EdgeValue value(String kind, String id) {
+    return new EdgeValue(this, wanted("value", id), handling("value"), kind);
+  }
+
+  /**
+   * Makes an id for a new entity, also offline. It is final: no other device makes the same, so the
+   * cluster keeps it and references to it stay as they are.
+   */
+  public String newId(String prefix) {
+    return prefix + author() + "." + ids.incrementAndGet();
+  }
+
+  /** Returns a name that only this run of this device has. */
+  String author() {
+    Self self = loop.state().self();
+    return self.device() + "." + self.run();
   }
 
   private EntityName wanted(String type, String id) {
     type(type);
     EntityName name = new EntityName(type, id);
-    if (loop.state().entities().get(name) == null) {
+    Known known = loop.state().entities().get(name);
+    if (known == null || known.isMatch()) {
       loop.take(new Input.Want(Set.of(name)));
     }
     return name;
@@ -167,8 +223,29 @@ public final class EdgeClient implements AutoCloseable {
    * @param prefix the empty text for all of the type
    */
   public void want(String type, String prefix) {
+    want(type, prefix, Map.of());
+  }
+
+  /**
+   * As {@link #want(String, String)}, but only while their states meet conditions. An entity that
+   * stops meeting them leaves the device, unless it was opened.
+   *
+   * @param where for paths such as {@code fields.state}, a value or a list of the values allowed
+   */
+  public void want(String type, String prefix, Map<String, ?> where) {
     type(type);
-    loop.take(new Input.WantAll(new Area(type, prefix)));
+    Area area = new Area(type, prefix, where.isEmpty() ? "" : CanonicalJson.text(Json.tree(where)));
+    Set<Area> all = new HashSet<>(Set.of(area));
+    loop.state().areas().forEach((other, isLacking) -> all.add(other));
+    if (all.stream()
+            .flatMap(one -> one.filter().where().values().stream())
+            .mapToInt(List::size)
+            .sum()
+        > Filter.MAX_VALUES) {
+      throw new IllegalArgumentException(
+          "the conditions of a device have at most " + Filter.MAX_VALUES + " values in all");
+    }
+    loop.take(new Input.WantAll(area));
   }
 
   /**
@@ -176,7 +253,14 @@ public final class EdgeClient implements AutoCloseable {
    * one by one. Pending writes still reach the cluster.
    */
   public void leaveAll(String type, String prefix) {
-    loop.take(new Input.LeaveAll(new Area(type, prefix)));
+    loop.state()
+        .areas()
+        .forEach(
+            (area, isLacking) -> {
+              if (area.type().equals(type) && area.prefix().equals(prefix)) {
+                loop.take(new Input.LeaveAll(area));
+              }
+            });
   }
 
   /** All entities that the device has, or wants to have, in order. */
@@ -208,7 +292,7 @@ public final class EdgeClient implements AutoCloseable {
                 names.add(name);
               }
             });
-    return query.run(names, this::view);
+    return query.run(names, reads::view);
   }
 
   /**
@@ -254,93 +338,63 @@ public final class EdgeClient implements AutoCloseable {
     return view;
   }
 
-  WritePolicy policy(EntityName name) {
-    return policies.getOrDefault(name.type(), WritePolicy.DEFAULT);
+  private WritePolicy policy(String type) {
+    return policies.getOrDefault(type, WritePolicy.DEFAULT);
   }
 
-  Written write(EntityName name, JsonNode command) {
+  private Handling handling(String type) {
+    WritePolicy policy = policy(type);
+    return policy.equals(WritePolicy.DEFAULT)
+        ? Handling.DEFAULT
+        : new Handling(policy.priority(), policy.coalescer() != null, 0);
+  }
+
+  Written write(EntityName name, Handling handling, Supplier<JsonNode> make) {
     EngineView<?, ?, ?> type = type(name.type());
-    CompletableFuture<QueuedWrite> verdict = new CompletableFuture<>();
     synchronized (loop) {
-      shown.add(name, type, command);
-      Queued made = loop.write(name, type.schema(), command);
-      verdicts.put(made.seq(), verdict);
-      return new Written(made.seq(), view(name), verdict);
-    }
-  }
-
-  View view(EntityName name) {
-    synchronized (loop) {
-      Shown.One one = shown.of(name, type(name.type()));
-      List<String> problems = new ArrayList<>(one.problems);
-      String erased = one.confirmed == null ? null : one.confirmed.erased();
-      if (erased != null) {
-        problems.add("erased: " + erased);
+      Queued needed = loop.state().queue().get(handling.needs());
+      if (needed != null && needed.status() == Status.REFUSED) {
+        throw new RefusedException("it needs write " + needed.seq() + ", which was refused");
       }
-      return new View(
-          erased == null ? one.stack.value() : NullNode.instance,
-          one.writes.size(),
-          one.confirmed != null,
-          one.writes.isEmpty() && loop.state().isFinal(name),
-          age(loop.state()),
-          problems);
+      JsonNode command = make.get();
+      long seq =
+          shown.add(
+              name,
+              type,
+              command,
+              () ->
+                  loop.write(
+                      name, type.schema(), command, handling, policy(name.type()).coalescer()));
+      return new Written(
+          seq,
+          reads.view(name),
+          verdicts.computeIfAbsent(seq, number -> new CompletableFuture<>()));
     }
   }
 
-  private @Nullable Duration age(DeviceState state) {
-    long age = Math.max(0, loop.now().wall() - state.lastSync());
-    return state.lastSync() == 0 ? null : Duration.ofMillis(age);
-  }
-
-  String token(EntityName name) {
-    Known known = loop.state().entities().get(name);
-    return (known == null ? SessionToken.EMPTY : known.seen()).text();
-  }
-
-  CompletableFuture<View> read(EntityName name) {
-    return read(name, levels.getOrDefault(name.type(), ReadLevel.session()));
-  }
-
-  CompletableFuture<View> read(EntityName name, ReadLevel level) {
-    View here = view(name);
-    String after = level.after();
-    boolean isEnough =
-        switch (level.kind()) {
-          case STRONG -> false;
-          case CAUSAL ->
-              after == null || SessionToken.parse(token(name)).covers(SessionToken.parse(after));
-          case SESSION -> true;
-          case EVENTUAL ->
-              here.age() != null
-                  && level.maxStaleness() != null
-                  && here.age().compareTo(level.maxStaleness()) <= 0;
-        };
-    if (isEnough) {
-      return CompletableFuture.completedFuture(here);
-    }
-    long ask = asks.incrementAndGet();
-    CompletableFuture<News.Answered> answer = new CompletableFuture<>();
-    answers.put(ask, answer);
-    loop.take(new Input.Ask(ask, name, level.kind() == ReadLevel.Kind.STRONG, after));
-    return answer.thenApply(
-        answered -> {
-          if (answered.state() == null && level.kind() != ReadLevel.Kind.EVENTUAL) {
-            throw new OfflineException(
-                "no gateway can say what " + name + " is: " + answered.problem());
-          }
-          return view(name);
-        });
+  EdgeRoom join(EntityName name, Object state, Consumer<List<Frame.Peer>> watcher) {
+    JsonNode first = EdgeRoom.checked(state);
+    EdgeRoom room =
+        new EdgeRoom(
+            loop,
+            name,
+            listen(
+                news -> {
+                  if (news instanceof News.Peers peers && peers.room().equals(name)) {
+                    watcher.accept(peers.peers());
+                  }
+                }));
+    room.announce(first);
+    return room;
   }
 
   Runnable watch(EntityName name, Consumer<View> watcher) {
-    Consumer<News> listener =
+    return listen(
         news -> {
           if (news instanceof News.Changed changed && changed.entity().equals(name)) {
-            watcher.accept(view(name));
+            watcher.accept(reads.view(name));
           }
-        };
-    listeners.add(listener);
-    return () -> listeners.remove(listener);
+        });
   }
 
   /** Calls with all that happens, on a thread of the client's, until the result is run. */
@@ -349,23 +403,36 @@ public final class EdgeClient implements AutoCloseable {
     return () -> listeners.remove(listener);
   }
 
-  private void hear(News news) {
-    if (news instanceof News.Moved moved && moved.write().status() != Status.PENDING) {
-      Queued write = moved.write();
-      boolean isEarly =
-          write.status() == Status.SENDING
-              || (write.status() == Status.APPLIED && policy(write.entity()).awaitsMajority());
-      CompletableFuture<QueuedWrite> verdict = isEarly ? null : verdicts.remove(write.seq());
+  private Runnable prepare(News news) {
+    if (news instanceof News.Stopped stop) {
+      stopped = stop.problem();
+    }
+    if (news instanceof News.Moved moved && isConfirmed(moved.write())) {
+      CompletableFuture<QueuedWrite> verdict = verdicts.remove(moved.write().seq());
       if (verdict != null) {
-        verdict.complete(QueuedWrite.of(write, loop.command(write.seq())));
+        QueuedWrite write = QueuedWrite.of(moved.write(), loop.command(moved.write().seq()));
+        return () -> {
+          verdict.complete(write);
+          hear(news);
+        };
       }
-    } else if (news instanceof News.Conflict conflict) {
+    }
+    return () -> hear(news);
+  }
+
+  private boolean isConfirmed(Queued write) {
+    return switch (write.status()) {
+      case PENDING, SENDING -> false;
+      case APPLIED -> !policy(write.entity().type()).awaitsMajority();
+      case SAFE, REFUSED, ASKED -> true;
+    };
+  }
+
+  private void hear(News news) {
+    if (news instanceof News.Conflict conflict) {
       resolve(conflict.write());
     } else if (news instanceof News.Answered answered) {
-      CompletableFuture<News.Answered> answer = answers.remove(answered.ask());
-      if (answer != null) {
-        answer.complete(answered);
-      }
+      reads.answered(answered);
     } else if (news instanceof News.Synced synced) {
       syncs.forEach(waiting -> waiting.complete(synced));
       syncs.removeIf(CompletableFuture::isDone);
@@ -406,7 +473,8 @@ public final class EdgeClient implements AutoCloseable {
       JsonNode choice =
           rule == null
               ? null
-              : rule.decide(QueuedWrite.of(write, loop.command(write.seq())), view(write.entity()));
+              : rule.decide(
+                  QueuedWrite.of(write, loop.command(write.seq())), reads.view(write.entity()));
       if (choice != null) {
         queue().decide(write.seq(), choice);
         isDecided = true;
@@ -437,6 +505,20 @@ public final class EdgeClient implements AutoCloseable {
         isThere
             ? new Input.Wake(true)
             : new Input.Lost(loop.state().link(), "there is no network", 0));
+  }
+
+  /** The platform says that there is a network of this quality now. */
+  public void networkChanged(NetworkQuality quality) {
+    loop.take(new Input.Network(quality));
+    networkChanged(true);
+  }
+
+  /**
+   * Says why the device has stopped, if it has: it was revoked, or its program is too old. Its
+   * writes are kept.
+   */
+  public Optional<Frame.Problem> stopped() {
+    return loop.state().phase() == Phase.STOPPED ? Optional.ofNullable(stopped) : Optional.empty();
   }
 
   /** Ends the sync. What is pending stays on the disk. */

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param client the name and version of the program, for logs
  * @param settings times and sizes
  * @param writes by type, how writes are treated; {@link WritePolicy#DEFAULT} for all others
+ * @param triesWebSocket whether a WebSocket is tried before plain HTTP
  */
 public record EdgeConfig(
     @Nullable File folder,
@@ -43,7 +44,8 @@ public record EdgeConfig(
     Map<String, ReadLevel> levels,
     String client,
     Settings settings,
-    Map<String, WritePolicy> writes) {
+    Map<String, WritePolicy> writes,
+    boolean triesWebSocket) {
   /** Copies the collections. */
   public EdgeConfig {
     levels = Map.copyOf(levels);
@@ -75,7 +77,8 @@ public record EdgeConfig(
         levels,
         client,
         settings,
-        Map.of());
+        Map.of(),
+        true);
   }
 
   /** With the authorities of the JVM. */
@@ -178,6 +181,11 @@ public record EdgeConfig(
     return with(next -> next.writes.put(type, policy));
   }
 
+  /** Without WebSockets: each message is a request. */
+  public EdgeConfig httpOnly() {
+    return with(next -> next.triesWebSocket = false);
+  }
+
   /** With other times and sizes. */
   public EdgeConfig settings(Settings other) {
     return with(next -> next.settings = other);
@@ -197,7 +205,8 @@ public record EdgeConfig(
         next.levels,
         client,
         next.settings,
-        next.writes);
+        next.writes,
+        next.triesWebSocket);
   }
 
   /** A mutable copy of this configuration. */
@@ -208,6 +217,7 @@ public record EdgeConfig(
     @Nullable File authorities = authorities();
     boolean survivesPowerLoss = survivesPowerLoss();
     Settings settings = settings();
+    boolean triesWebSocket = triesWebSocket();
     final List<HostedType<?, ?, ?>> types = new ArrayList<>(types());
     final Map<String, ReadLevel> levels = new HashMap<>(levels());
     final Map<String, WritePolicy> writes = new HashMap<>(writes());

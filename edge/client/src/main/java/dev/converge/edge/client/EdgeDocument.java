@@ -1,15 +1,34 @@
 package dev.converge.edge.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.Handling;
+import dev.converge.edge.client.core.Priority;
+import dev.converge.node.entity.PathEdit;
+import dev.converge.node.entity.PathEdits;
 import dev.converge.node.json.Json;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A document on a device. */
 public final class EdgeDocument extends EdgeEntity {
-  EdgeDocument(EdgeClient client, EntityName name) {
-    super(client, name);
+  EdgeDocument(EdgeClient client, EntityName name, Handling handling) {
+    super(client, name, handling);
+  }
+
+  @Override
+  public EdgeDocument priority(Priority priority) {
+    return new EdgeDocument(client, name, super.priority(priority).handling);
+  }
+
+  @Override
+  public EdgeDocument after(Written needed) {
+    return new EdgeDocument(client, name, super.after(needed).handling);
   }
 
   /** Sets these fields, removes those whose value is null, and leaves the others. */
@@ -20,6 +39,63 @@ public final class EdgeDocument extends EdgeEntity {
   /** Lets the document have just these fields. */
   public Written replace(Map<String, ? extends @Nullable Object> fields) {
     return write(command("replace", fields));
+  }
+
+  /** Assigns a value at a path such as {@code address.city}, and leaves all beside it. */
+  public Written set(String path, Object value) {
+    return editAt(PathEdit.Op.SET, path, Json.tree(value));
+  }
+
+  /** Removes the value at a path. */
+  public Written unset(String path) {
+    return editAt(PathEdit.Op.UNSET, path, NullNode.instance);
+  }
+
+  /** Adds to the number at a path. Concurrent increments add up. */
+  public Written increment(String path, Number by) {
+    return editAt(PathEdit.Op.INCREMENT, path, Json.tree(by));
+  }
+
+  /**
+   * Adds an element to the array at a path, in which elements are unique by value or by their
+   * {@code id}.
+   */
+  public Written push(String path, Object element) {
+    return editAt(PathEdit.Op.PUSH, path, Json.tree(element));
+  }
+
+  /** Removes an element from the array at a path, by value or by its {@code id}. */
+  public Written pull(String path, Object element) {
+    return editAt(PathEdit.Op.PULL, path, Json.tree(element));
+  }
+
+  /** Makes several edits as one write. */
+  public Written edit(List<PathEdit> edits) {
+    return write(editing(edits));
+  }
+
+  /** Lets {@code change} alter a copy of the fields, and writes the difference as edits by path. */
+  public Written update(Consumer<ObjectNode> change) {
+    return writeFrom(
+        shown -> {
+          ObjectNode after = Json.object().setAll(fields(shown.path("fields").deepCopy()));
+          change.accept(after);
+          return editing(PathEdits.between(fields(shown.path("fields")), fields(after)));
+        });
+  }
+
+  private Written editAt(PathEdit.Op op, String path, JsonNode value) {
+    return edit(List.of(new PathEdit(op, List.of(path.split("\\.", -1)), value)));
+  }
+
+  private static JsonNode editing(List<PathEdit> edits) {
+    return Json.object().put("command", "edit").set("edits", Json.tree(edits));
+  }
+
+  private static Map<String, JsonNode> fields(JsonNode object) {
+    Map<String, JsonNode> fields = new TreeMap<>();
+    object.properties().forEach(field -> fields.put(field.getKey(), field.getValue()));
+    return fields;
   }
 
   /** Deletes the document. */

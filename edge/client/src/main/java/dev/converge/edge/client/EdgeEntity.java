@@ -2,17 +2,44 @@ package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.Handling;
+import dev.converge.edge.client.core.Priority;
+import dev.converge.edge.protocol.Frame;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** An entity on a device. Thread-safe. */
 public class EdgeEntity {
-  private final EdgeClient client;
-  private final EntityName name;
+  final EdgeClient client;
+  final EntityName name;
+  final Handling handling;
 
-  EdgeEntity(EdgeClient client, EntityName name) {
+  EdgeEntity(EdgeClient client, EntityName name, Handling handling) {
     this.client = client;
     this.name = name;
+    this.handling = handling;
+  }
+
+  /** Returns its id. */
+  public String id() {
+    return name.id();
+  }
+
+  /** Returns a handle on the same entity whose writes have this priority. */
+  public EdgeEntity priority(Priority priority) {
+    return new EdgeEntity(
+        client, name, new Handling(priority, handling.coalesces(), handling.needs()));
+  }
+
+  /**
+   * Returns a handle on the same entity whose writes wait until a node has taken {@code needed},
+   * and are refused if that is.
+   */
+  public EdgeEntity after(Written needed) {
+    return new EdgeEntity(
+        client, name, new Handling(handling.priority(), handling.coalesces(), needed.number()));
   }
 
   /**
@@ -23,17 +50,34 @@ public class EdgeEntity {
    * @throws dev.converge.edge.client.store.StoreException if it cannot be stored
    */
   public Written write(JsonNode command) {
-    return client.write(name, command);
+    return client.write(name, handling, () -> command);
+  }
+
+  /**
+   * Makes a command from the value that is shown, and writes it before anything else changes that.
+   */
+  final Written writeFrom(UnaryOperator<JsonNode> command) {
+    return client.write(name, handling, () -> command.apply(view().value()));
+  }
+
+  /**
+   * Joins the room of this entity: see who else has it open, and where their cursors are.
+   *
+   * @param state anything for the others to see, of at most 1,024 bytes as JSON
+   * @param watcher called with all others whenever they change, on a thread of the client's
+   */
+  public EdgeRoom join(Object state, Consumer<List<Frame.Peer>> watcher) {
+    return client.join(name, state, watcher);
   }
 
   /** What is here, with own writes. */
   public View view() {
-    return client.view(name);
+    return client.reads.view(name);
   }
 
   /** What is as new as the configuration asks for this type: see {@link EdgeConfig#read}. */
   public CompletableFuture<View> read() {
-    return client.read(name);
+    return client.reads.read(name);
   }
 
   /**
@@ -41,7 +85,7 @@ public class EdgeEntity {
    * had.
    */
   public CompletableFuture<View> read(ReadLevel level) {
-    return client.read(name, level);
+    return client.reads.read(name, level);
   }
 
   /**
@@ -54,6 +98,6 @@ public class EdgeEntity {
 
   /** Which events are in the confirmed state: for {@link ReadLevel#causal} elsewhere. */
   public String token() {
-    return client.token(name);
+    return client.reads.token(name);
   }
 }

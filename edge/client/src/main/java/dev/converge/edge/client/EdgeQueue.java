@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * The writes of a device, for people to look at. Those that were refused, or are uncertain, stay
@@ -32,10 +33,16 @@ public final class EdgeQueue {
 
   /** All that are remembered, in the order in which they were made. */
   public List<QueuedWrite> all() {
+    return select(write -> true);
+  }
+
+  /** Reads the commands of the selected writes alone: a long queue does not fit into memory. */
+  private List<QueuedWrite> select(Predicate<Queued> which) {
     synchronized (loop) {
       DeviceState state = loop.state();
       List<Queued> writes = new ArrayList<>(state.queue().open());
       writes.addAll(state.queue().done());
+      writes.removeIf(which.negate());
       writes.sort(Comparator.comparingLong(Queued::seq));
       List<QueuedWrite> shown = new ArrayList<>();
       writes.forEach(write -> shown.add(QueuedWrite.of(write, loop.command(write.seq()))));
@@ -45,13 +52,12 @@ public final class EdgeQueue {
 
   /** Those that wait for a decision: refused, or uncertain. */
   public List<QueuedWrite> refused() {
-    List<QueuedWrite> left = new ArrayList<>();
-    for (QueuedWrite write : all()) {
-      if (write.status().isLeft()) {
-        left.add(write);
-      }
-    }
-    return left;
+    return select(write -> write.status().isLeft());
+  }
+
+  /** Those whose conflict waits for a person: see {@link #decide}. */
+  public List<QueuedWrite> conflicts() {
+    return select(write -> write.conflict() != null);
   }
 
   /** Forgets a write that waits for a decision. */

@@ -6,9 +6,12 @@ import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.DeviceSync;
 import dev.converge.edge.client.core.Effect;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.Moment;
 import dev.converge.edge.client.core.News;
+import dev.converge.edge.client.core.Patches;
+import dev.converge.edge.client.core.Phase;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Self;
 import dev.converge.edge.client.core.Settings;
@@ -18,6 +21,7 @@ import dev.converge.edge.client.store.StoreException;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
@@ -25,7 +29,6 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,7 +49,14 @@ final class Loop implements Transport.Listener, AutoCloseable {
 
   private final DeviceStore store;
   private final Transport transport;
-  private final Consumer<News> listener;
+
+  /**
+   * Called under the lock, while the store still has what the news is about; its result runs
+   * outside.
+   */
+  private final Function<News, Runnable> listener;
+
+  private final SyncLog log;
   private final ScheduledThreadPoolExecutor timer = executor("converge-sync");
   private final ScheduledThreadPoolExecutor teller = executor("converge-sync-news");
   private final long start = System.nanoTime();
@@ -59,13 +69,14 @@ final class Loop implements Transport.Listener, AutoCloseable {
       Function<String, Self> self,
       DeviceStore store,
       Transport transport,
-      Consumer<News> listener) {
+      Function<News, Runnable> listener) {
     this.settings = settings;
     this.self = self;
     this.store = store;
     this.transport = transport;
     this.listener = listener;
     this.state = load();
+    this.log = new SyncLog(state.self().device());
   }
 
   private static ScheduledThreadPoolExecutor executor(String name) {
@@ -108,18 +119,31 @@ final class Loop implements Transport.Listener, AutoCloseable {
   }
 
   /**
-   * Takes a command of the application.
+   * Takes a command of the application, and returns the number of the write that holds it.
    *
    * @throws StoreException if it could not be stored; then nothing has happened
    */
-  synchronized Queued write(EntityName name, int schema, JsonNode command) {
-    long seq = state.nextSeq();
-    take(new Input.Command(name, schema, command.toString().length()), command);
-    Queued made = state.queue().get(seq);
-    if (made == null) {
-      throw new IllegalStateException("write " + seq + " is not in the queue");
+  synchronized long write(
+      EntityName name,
+      int schema,
+      JsonNode command,
+      Handling handling,
+      @Nullable Coalescer coalescer) {
+    if (isClosed) {
+      throw new IllegalStateException("the device is closed");
     }
-    return made;
+    Queued last = state.coalescible(name, handling);
+    JsonNode merged =
+        last == null || coalescer == null
+            ? null
+            : coalescer.merge(store.command(last.seq()), command);
+    if (last != null && merged != null) {
+      take(new Input.Coalesced(last, merged.toString().length()), merged);
+      return last.seq();
+    }
+    long seq = state.nextSeq();
+    take(new Input.Command(name, schema, command.toString().length(), handling), command);
+    return seq;
   }
 
   void take(Input input) {
@@ -151,7 +175,16 @@ final class Loop implements Transport.Listener, AutoCloseable {
     } catch (StoreException e) {
       // What was decided is not stored, so it has not been: as after a start.
       transport.close(state.link());
+      DeviceState before = state;
       state = load();
+      before
+          .rooms()
+          .forEach(
+              (room, presence) ->
+                  state = DeviceSync.step(state, now(), new Input.Announce(presence)).state());
+      if (before.phase() == Phase.PAUSED) {
+        state = DeviceSync.step(state, now(), new Input.Pause()).state();
+      }
       throw e;
     } finally {
       sleep();
@@ -167,8 +200,11 @@ final class Loop implements Transport.Listener, AutoCloseable {
       transport.send(send.link(), List.of(send.frame()));
     } else if (effect instanceof Effect.SendWrites writes) {
       transport.send(writes.link(), List.of(writes.frame(store::command)));
+    } else if (effect instanceof Effect.SendPart part) {
+      transport.send(part.link(), List.of(part.frame(store::command)));
     } else if (effect instanceof Effect.Tell tell) {
-      teller.execute(() -> listener.accept(tell.news()));
+      log.told(tell.news());
+      teller.execute(listener.apply(tell.news()));
     }
   }
 
@@ -202,8 +238,24 @@ final class Loop implements Transport.Listener, AutoCloseable {
   }
 
   @Override
-  public void received(long link, List<Frame> message) {
-    take(new Input.Received(link, message));
+  public synchronized void received(long link, List<Frame> message) {
+    if (isClosed || link != state.link()) {
+      return;
+    }
+    List<Frame> frames = new ArrayList<>();
+    for (Frame frame : message) {
+      if (frame instanceof Frame.Welcome welcome) {
+        log.welcomed(welcome);
+      }
+      frames.add(
+          frame instanceof Frame.Changes changes ? Patches.applied(changes, store::state) : frame);
+    }
+    take(new Input.Received(link, frames));
+  }
+
+  @Override
+  public void progress(long link) {
+    take(new Input.Progress(link));
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,10 @@ final class Shown {
     final @Nullable EntityState confirmed;
     final EngineView<?, ?, ?>.Stack stack;
     final List<Long> writes = new ArrayList<>();
+
+    /** The {@code PendingQueue.stamp} for which the writes were last compared with the queue. */
+    @Nullable Object stamp;
+
     final List<String> problems = new ArrayList<>();
 
     private One(
@@ -62,13 +67,17 @@ final class Shown {
   One of(EntityName name, EngineView<?, ?, ?> type) {
     DeviceState state = loop.state();
     Known known = state.entities().get(name);
+    One one = kept.get(name);
+    Object stamp = state.queue().stamp(name);
+    if (one != null && one.known == known && one.stamp == stamp) {
+      return one;
+    }
     List<Long> writes = new ArrayList<>();
     for (Queued write : state.queue().of(name)) {
       if (write.isOnTop()) {
         writes.add(write.seq());
       }
     }
-    One one = kept.get(name);
     if (one == null || one.known != known || !one.writes.equals(writes)) {
       EntityState confirmed = loop.confirmed(name);
       one = new One(known, confirmed, type.stack(name.id(), confirmed));
@@ -77,20 +86,29 @@ final class Shown {
       }
       kept.put(name, one);
     }
+    one.stamp = stamp;
     return one;
   }
 
   /**
-   * Puts a command on top of what is shown, before it is in the queue.
+   * Puts a command on top of what is shown, then has it stored. Returns the number of its write.
    *
    * @throws RefusedException if it breaks a rule; what is shown stays as it is
    */
-  void add(EntityName name, EngineView<?, ?, ?> type, JsonNode command) {
+  long add(EntityName name, EngineView<?, ?, ?> type, JsonNode command, LongSupplier store) {
     One one = of(name, type);
     String refusal = one.stack.add(command);
     if (refusal != null) {
       throw new RefusedException(refusal);
     }
-    one.writes.add(loop.state().nextSeq()); // if it is not stored, this fits no queue
+    kept.remove(name); // in case it is not stored, or merged into another
+    long next = loop.state().nextSeq();
+    long seq = store.getAsLong();
+    if (seq == next) {
+      one.writes.add(seq);
+      one.stamp = loop.state().queue().stamp(name);
+      kept.put(name, one);
+    }
+    return seq;
   }
 }

@@ -3,6 +3,7 @@ package dev.converge.edge.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Settings;
 import java.io.File;
 import java.io.IOException;
@@ -41,9 +42,10 @@ class ConfigFileTest {
                'authorities': '/etc/ca.crt',
                'backoff': {'initial': '250ms', 'max': '5m', 'jitter': 0.5}, 'every': '2m',
                'debounce': '0s', 'poll': '10s', 'answer': '3s', 'batch': 7, 'batchSize': 9000,
-               'maxTries': 3},
+               'maxTries': 3, 'kind': 'http'},
              'types': {'note': {}, 'price': {'read': 'eventual', 'maxStaleness': '1h'},
-               'counter': {'read': 'strong'}}}
+               'text': {'readyMade': true, 'write': 'majority', 'priority': 'high'},
+               'counter': {'read': 'strong', 'coalesce': true}}}
             """);
     assertThat(config.device()).isEqualTo("till-7");
     assertThat(config.folder()).isEqualTo(new File("/var/till"));
@@ -57,6 +59,10 @@ class ConfigFileTest {
     assertThat(config.types())
         .extracting(type -> type.type().name())
         .containsExactly("counter", "cart", "note", "price");
+    assertThat(config.triesWebSocket()).isFalse();
+    assertThat(config.writes())
+        .containsEntry("text", WritePolicy.DEFAULT.majority().priority(Priority.HIGH))
+        .hasEntrySatisfying("counter", policy -> assertThat(policy.coalescer()).isNotNull());
     assertThat(config.levels())
         .containsEntry("price", ReadLevel.eventual(Duration.ofHours(1)))
         .containsEntry("counter", ReadLevel.strong());

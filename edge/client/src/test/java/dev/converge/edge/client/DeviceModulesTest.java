@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class DeviceModulesTest {
   private static final JavaClasses ALL =
       new ClassFileImporter()
-          .withImportOption(place -> !place.contains("/test/") && !place.contains("/test-classes/"))
+          .withImportOption(place -> !place.contains("test/") && !place.contains("/test-classes/"))
           .importPackages("dev.converge.edge");
 
   @Test

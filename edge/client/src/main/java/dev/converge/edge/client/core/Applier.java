@@ -41,13 +41,23 @@ final class Applier {
       }
       case NONE -> turn.put(write.ledToNothing());
       case REFUSED -> turn.put(write.left(Status.REFUSED, verdict.rule(), verdict.why()));
-      case RENAMED -> turn.put(write.renamed(new WriteName(turn.self.run(), turn.nextNumber++)));
+      case RENAMED -> renamed(turn, write);
       case WAIT -> {
         Queued waiting = Verdict.UNDECIDED.equals(verdict.rule()) ? write : write.notTaken(tried);
         turn.put(waiting.later(later, write.tries(), verdict.why()));
       }
       case AGAIN -> again(turn, write.notTaken(tried), verdict, later);
     }
+  }
+
+  private static void renamed(Turn turn, Queued write) {
+    // In a disk that was put back, this is an early form of a write that grew before it was sent.
+    boolean isContained =
+        write.handling().coalesces() && !write.name().run().equals(turn.self.run());
+    turn.put(
+        isContained
+            ? write.ledToNothing()
+            : write.renamed(new WriteName(turn.self.run(), turn.nextNumber++)));
   }
 
   private static void again(Turn turn, Queued write, Verdict verdict, long later) {
@@ -88,7 +98,9 @@ final class Applier {
     EntityName name = new EntityName(state.type(), state.id());
     Known known = turn.entities.get(name);
     if (known == null && turn.isInArea(name)) {
-      known = new Known(SessionToken.EMPTY, 0, false);
+      known = Known.ABSENT;
+    } else if (known == null && !state.gone() && turn.mayMatch(name)) {
+      known = Known.ABSENT.match(true);
     }
     if (known == null) {
       return; // not wanted any more
@@ -96,6 +108,20 @@ final class Applier {
     SessionToken seen = token(state.seen());
     boolean isMore = seen.covers(known.seen());
     boolean isAllThereIs = known.time() > 0 && known.time() <= finalTo;
+    if (state.gone()) {
+      if (known.isMatch() && !turn.isInArea(name) && !turn.isStale && (isMore || isAllThereIs)) {
+        turn.leave(name);
+      } else {
+        turn.behind(name, known);
+      }
+      return;
+    }
+    if (state.patch() != null) { // the shell did not have its base
+      if (!known.seen().equals(seen)) {
+        turn.behind(name, known);
+      }
+      return;
+    }
     if (isUnsure(turn, name, seen) || !(isMore || isAllThereIs)) {
       turn.behind(name, known);
       return;
@@ -103,7 +129,12 @@ final class Applier {
     if (isMore && known.seen().covers(seen) && !known.isBehind()) {
       return; // it is here
     }
-    turn.take(name, state, new Known(seen, state.time(), false));
+    Known taken = new Known(seen, state.time(), false, known.isMatch());
+    turn.take(name, state, taken);
+    if (known.isBehind() && turn.isStale) {
+      // The session may not know that it is wanted: its checkpoints would pass over changes.
+      turn.behind(name, taken);
+    }
     for (Queued write : turn.queue.of(name)) {
       if (write.status() == Status.APPLIED || write.status() == Status.SAFE) {
         SessionToken place = write.place();

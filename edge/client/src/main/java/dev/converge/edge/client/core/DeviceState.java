@@ -1,8 +1,9 @@
 package dev.converge.edge.client.core;
 
 import dev.converge.crdt.persistent.PersistentMap;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Parts;
 import dev.converge.pekko.SessionToken;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +29,13 @@ import org.jspecify.annotations.Nullable;
  * @param counter numbers batches and questions
  * @param session the gateway that it talks to; null if there is none
  * @param isStale whether it wants other entities than it has told the gateway
- * @param isNew whether it has met no gateway since it was started
+ * @param startUntil the cluster's time until which writes of earlier runs may be taken; 0 before
+ *     the first gateway is met
  * @param round what has come of the sync under way; null if there is none
  * @param asks what the application wants to read from a gateway
+ * @param pacing the sizes of messages
+ * @param transfers the progress of the sync under way
+ * @param rooms the rooms that it has joined, with its state there
  */
 public record DeviceState(
     Settings settings,
@@ -51,9 +56,12 @@ public record DeviceState(
     long counter,
     @Nullable Session session,
     boolean isStale,
-    boolean isNew,
+    long startUntil,
     News.@Nullable Synced round,
-    PersistentMap<Long, Input.Ask> asks) {
+    PersistentMap<Long, Input.Ask> asks,
+    Pacing pacing,
+    Transfers transfers,
+    PersistentMap<EntityName, Frame.Presence> rooms) {
   /** Of {@link #wakeAt}: never by itself. */
   public static final long NEVER = Long.MAX_VALUE;
 
@@ -67,9 +75,16 @@ public record DeviceState(
       Settings settings, Self self, Contents contents, long gateway, Moment now) {
     PendingQueue queue = PendingQueue.EMPTY;
     long last = 0;
+    PersistentMap<EntityName, Known> entities = PersistentMap.copyOf(contents.entities());
+    PersistentMap<Area, Boolean> areas = PersistentMap.copyOf(contents.areas());
     for (Queued write : contents.writes()) {
       queue = queue.put(write.old());
       last = Math.max(last, write.seq());
+      if (!write.isDone() || isIn(areas, write.entity())) {
+        entities =
+            entities.putIfAbsent(
+                write.entity(), isIn(areas, write.entity()) ? Known.ABSENT : Known.NOTHING);
+      }
     }
     return new DeviceState(
         settings,
@@ -77,8 +92,8 @@ public record DeviceState(
         queue,
         last + 1,
         1,
-        PersistentMap.copyOf(contents.entities()),
-        PersistentMap.copyOf(contents.areas()),
+        entities,
+        areas,
         contents.checkpoint(),
         contents.finalTo(),
         contents.lastSync(),
@@ -90,8 +105,11 @@ public record DeviceState(
         0,
         null,
         false,
-        true,
+        0,
         null,
+        PersistentMap.empty(),
+        Pacing.on(NetworkQuality.GOOD),
+        Transfers.NONE,
         PersistentMap.empty());
   }
 
@@ -106,12 +124,7 @@ public record DeviceState(
   }
 
   static boolean isIn(PersistentMap<Area, Boolean> areas, EntityName name) {
-    for (Map.Entry<Area, Boolean> area : areas) {
-      if (area.getKey().has(name)) {
-        return true;
-      }
-    }
-    return false;
+    return areas.findKey((area, isLacking) -> area.where().isEmpty() && area.has(name)) != null;
   }
 
   /**
@@ -120,7 +133,36 @@ public record DeviceState(
    */
   public boolean isFinal(EntityName name) {
     Known known = entities.get(name);
-    return known != null && !known.isBehind() && known.time() <= finalTo;
+    return known != null && isFetched(name) && known.time() <= finalTo;
+  }
+
+  /** Tells whether the checkpoint holds for an entity: its state is here, or there was none. */
+  public boolean isFetched(EntityName name) {
+    Known known = entities.get(name);
+    return known != null
+        && !known.isBehind()
+        && (!known.equals(Known.ABSENT)
+            || areas.findKey((area, isLacking) -> isLacking && area.has(name)) == null);
+  }
+
+  /**
+   * Finds the write into which a further command may be merged: never sent, and made from the same
+   * state.
+   */
+  public @Nullable Queued coalescible(EntityName name, Handling handling) {
+    Queued last = queue.last(name);
+    Known known = entities.get(name);
+    return last != null
+            && known != null
+            && handling.coalesces()
+            && last.handling().equals(handling)
+            && last.status() == Status.PENDING
+            && last.lastTry() == 0
+            && last.size() < Parts.THRESHOLD
+            && last.name().run().equals(self.run())
+            && last.seen().equals(known.seen())
+        ? last
+        : null;
   }
 
   /** Tells whether anybody is known to have written an entity. */

@@ -25,6 +25,9 @@ public final class DeviceSync {
   /** How long a batch may take to become events. */
   private static final long BATCH_TIME = 15_000;
 
+  /** How often a gateway that holds pieces is tried again before the next one. */
+  private static final int STAYS = 3;
+
   private DeviceSync() {}
 
   /**
@@ -69,6 +72,11 @@ public final class DeviceSync {
     } else if (input instanceof Input.Lost lost) {
       if (lost.link() == turn.link && !turn.phase.isAtRest() && turn.phase != Phase.OFFLINE) {
         fail(turn, lost.why(), lost.after());
+      }
+    } else if (input instanceof Input.Progress progress) {
+      if (progress.link() == turn.link
+          && (turn.phase == Phase.SYNCING || turn.phase == Phase.HANDSHAKE)) {
+        turn.expect();
       }
     } else if (input instanceof Input.Pause) {
       end(turn, "paused");
@@ -125,15 +133,24 @@ public final class DeviceSync {
     }
     turn.link++;
     turn.go(Phase.CONNECTING);
-    turn.due = turn.now.steady() + turn.settings.answer();
+    turn.expect();
     turn.send(new Effect.Open(turn.link, turn.gateway));
   }
 
   /** The gateway is of no use now: the next one, after a while. */
   static void fail(Turn turn, String why, long after) {
+    Session session = turn.session;
+    if (session != null && (!session.flying().isEmpty() || turn.transfers.awaitsPiece())) {
+      turn.pacing = turn.pacing.up(turn.pacing.up().halved());
+    } else if (session != null && session.asked() != 0) {
+      turn.pacing = turn.pacing.down(turn.pacing.down().halved());
+    }
+    // The pieces of a large command are at this gateway alone.
+    Transfers.Large large = turn.transfers.large();
+    boolean staysHere = large != null && large.upTo() > 0 && turn.failures < STAYS && after == 0;
     end(turn, why);
     turn.failures++;
-    turn.gateway++;
+    turn.gateway += staysHere ? 0 : 1;
     turn.due =
         turn.now.steady()
             + Math.max(after, turn.settings.backoff(turn.failures, turn.now.chance()));
@@ -149,6 +166,7 @@ public final class DeviceSync {
 
   /** Ends the connection and what depends on it. What is under way has no verdict then. */
   private static void end(Turn turn, @Nullable String why) {
+    Rooms.disconnected(turn);
     turn.send(new Effect.Close(turn.link));
     turn.link++;
     turn.session = null;

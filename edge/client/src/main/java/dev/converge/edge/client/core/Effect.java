@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.protocol.Checksum;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Parts;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.edge.protocol.WriteName;
 import java.util.ArrayList;
@@ -19,7 +20,8 @@ public sealed interface Effect {
    * Store all of this, or nothing; then give {@link Input.Stored}. If it fails, drop the machine's
    * state and start again from what is stored.
    *
-   * @param made a write whose command is to be stored with it, or null
+   * @param made a write whose command is to be stored with it, in place of any with its number, or
+   *     null
    * @param writes writes that have changed
    * @param forgotten writes that are not needed any more
    * @param states states of entities
@@ -30,6 +32,7 @@ public sealed interface Effect {
    * @param checkpoint the new one, or null
    * @param finalTo see {@link DeviceState#finalTo}
    * @param lastSync when a sync was last through, by the device's clock; 0: as before
+   * @param matches the {@link Known#isMatch} of entities, stored after their states
    */
   record Save(
       @Nullable Queued made,
@@ -41,7 +44,8 @@ public sealed interface Effect {
       @Nullable Map<Area, Boolean> areas,
       @Nullable String checkpoint,
       long finalTo,
-      long lastSync)
+      long lastSync,
+      Map<EntityName, Boolean> matches)
       implements Effect {}
 
   /**
@@ -75,7 +79,7 @@ public sealed interface Effect {
                 write.name(),
                 name.type(),
                 name.id(),
-                command,
+                draft.isInParts() ? Parts.reference(command) : command,
                 write.seen().text(),
                 draft.own(),
                 draft.at(),
@@ -93,8 +97,18 @@ public sealed interface Effect {
    *
    * @param own see {@link WriteItem#own}
    * @param at when it was made, by the cluster's time
+   * @param isInParts whether the gateway has the command already, see {@link SendPart}
    */
-  record Draft(Queued write, List<WriteName> own, long at, WriteItem.Corrected how) {}
+  record Draft(
+      Queued write, List<WriteName> own, long at, WriteItem.Corrected how, boolean isInParts) {}
+
+  /** Send at most {@code length} bytes of a large command, from the offset {@code at}. */
+  record SendPart(long link, long ask, long seq, int at, int length) implements Effect {
+    /** Makes the frame, given the commands of writes by their {@link Queued#seq}. */
+    public Frame.Piece frame(LongFunction<JsonNode> commands) {
+      return Parts.piece(ask, commands.apply(seq), at, length);
+    }
+  }
 
   /** Tell the application. */
   record Tell(News news) implements Effect {}

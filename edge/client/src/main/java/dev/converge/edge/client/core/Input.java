@@ -8,7 +8,24 @@ import org.jspecify.annotations.Nullable;
 /** What happens to a device. */
 public sealed interface Input {
   /** The application writes. Its command has been checked, and stays with the shell. */
-  record Command(EntityName entity, int schema, int size) implements Input {}
+  record Command(EntityName entity, int schema, int size, Handling handling) implements Input {
+    /** Creates an ordinary write. */
+    public Command(EntityName entity, int schema, int size) {
+      this(entity, schema, size, Handling.DEFAULT);
+    }
+  }
+
+  /** The shell has merged a command into the write that {@link DeviceState#coalescible} found. */
+  record Coalesced(Queued into, int size) implements Input {}
+
+  /** A long message is still arriving. */
+  record Progress(long link) implements Input {}
+
+  /** The platform reports another network. */
+  record Network(NetworkQuality quality) implements Input {}
+
+  /** The application joins a room, changes its state there, or leaves. */
+  record Announce(Frame.Presence presence) implements Input {}
 
   /** What {@link Effect.Save} asked for is stored. */
   record Stored() implements Input {}

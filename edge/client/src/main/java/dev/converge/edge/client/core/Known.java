@@ -8,12 +8,27 @@ import dev.converge.pekko.SessionToken;
  * @param seen which events are in the confirmed state; nothing if there is none
  * @param time of the newest of them
  * @param isBehind whether a gateway may have something newer that is covered by the checkpoint
+ * @param isMatch whether it is wanted only as long as it meets the conditions of an {@link Area}
  */
-public record Known(SessionToken seen, long time, boolean isBehind) {
+public record Known(SessionToken seen, long time, boolean isBehind, boolean isMatch) {
+  /** In an area, and not written up to the checkpoint. */
+  static final Known ABSENT = new Known(SessionToken.EMPTY, 0, false);
+
   /** Wanted, and not here. */
   static final Known NOTHING = new Known(SessionToken.EMPTY, 0, true);
 
-  Known behind() {
-    return isBehind ? this : new Known(seen, time, true);
+  /** Creates one that is wanted without conditions. */
+  public Known(SessionToken seen, long time, boolean isBehind) {
+    this(seen, time, isBehind, false);
+  }
+
+  /** Returns a copy with another {@link #isMatch}. */
+  public Known match(boolean is) {
+    return new Known(seen, time, isBehind, is);
+  }
+
+  /** Returns a copy that is behind. */
+  public Known behind() {
+    return isBehind ? this : new Known(seen, time, true, isMatch);
   }
 }

@@ -1,9 +1,7 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -13,12 +11,12 @@ final class Messages {
 
   static void hello(Turn turn) {
     turn.go(Phase.HANDSHAKE);
-    turn.due = turn.now.steady() + turn.settings.answer();
+    turn.expect();
     turn.isStale = false;
     SortedSet<EntityName> names = new TreeSet<>();
     turn.entities.forEach(
         (name, known) -> {
-          if (!turn.isInArea(name)) {
+          if (!known.isMatch() && !turn.isInArea(name)) {
             names.add(name);
           }
         });
@@ -42,12 +40,13 @@ final class Messages {
                 self.run(),
                 self.client(),
                 self.types(),
-                Rounds.filters(names, turn.areas, false),
+                Filters.of(names, turn.areas, false),
                 self.code(),
                 turn.now.wall(),
                 turn.lastSync,
                 pending[0],
-                turn.now.wall() - oldest[0])));
+                turn.now.wall() - oldest[0],
+                self.can())));
   }
 
   static void take(Turn turn, List<Frame> frames) {
@@ -61,13 +60,10 @@ final class Messages {
         if (turn.phase == Phase.HANDSHAKE) {
           Session session = Session.of(welcome, turn.now);
           Rounds.leaveOld(turn, session);
-          if (turn.isNew) {
-            long until = DeviceSync.until(session, turn.now);
-            turn.queue.open().stream()
-                .filter(Queued::isUnsure)
-                .forEach(write -> turn.put(write.tried(until)));
-            turn.isNew = false;
+          if (turn.startUntil == 0) {
+            turn.startUntil = DeviceSync.until(session, turn.now);
           }
+          Rooms.rejoin(turn, session);
           turn.asks.forEach((number, ask) -> Requests.send(turn, ask));
           Rounds.start(turn, session);
         }
@@ -81,70 +77,26 @@ final class Messages {
   private static boolean isNews(Frame frame) {
     return frame instanceof Frame.Changes changes
         ? !changes.items().isEmpty()
-        : frame instanceof Frame.Verdicts verdicts && !verdicts.safe().isEmpty();
+        : frame instanceof Frame.Peers
+            || (frame instanceof Frame.Verdicts verdicts && !verdicts.safe().isEmpty());
   }
 
   private static void take(Turn turn, Session session, Frame frame, boolean isNews) {
     if (frame instanceof Frame.Verdicts verdicts) {
       if (verdicts.batch() == session.batch()) { // else it comes again, or too late
-        verdicts.items().forEach(verdict -> Applier.verdict(turn, verdict));
+        Uploads.verdicts(turn, session, verdicts.items());
       }
       Applier.safe(turn, verdicts.safe());
     } else if (frame instanceof Frame.Changes changes) {
-      changes(turn, changes, isNews);
+      Downloads.changes(turn, changes, isNews);
+    } else if (frame instanceof Frame.Have have) {
+      Uploads.have(turn, have);
+    } else if (frame instanceof Frame.Slow slow) {
+      turn.pacing = turn.pacing.slowed(turn.now.steady() + slow.millis(), slow.items());
+    } else if (frame instanceof Frame.Peers peers) {
+      turn.tell(new News.Peers(new EntityName(peers.type(), peers.id()), peers.peers()));
     } else if (frame instanceof Frame.Answer answer) {
       answer(turn, answer);
-    }
-  }
-
-  /**
-   * States have come.
-   *
-   * @param isNews whether the message has told anything
-   */
-  private static void changes(Turn turn, Frame.Changes changes, boolean isNews) {
-    for (EntityState state : changes.items()) {
-      Applier.state(turn, state, changes.finalTo());
-    }
-    Session session = Objects.requireNonNull(turn.session);
-    turn.checkpoint = changes.from();
-    if (!changes.more()) {
-      whole(turn, changes);
-    }
-    if (turn.phase == Phase.SYNCING) {
-      Rounds.count(turn, 0, changes.items().size(), 0, 0);
-    }
-    if (changes.ask() == session.asked()) {
-      turn.session = session.asking(0, !changes.more());
-    } else if (changes.ask() == session.poll()) {
-      turn.session = session.polling(0, session.pollAt());
-      boolean isEarly = !isNews && turn.now.steady() < session.pollAt() + turn.settings.poll() / 2;
-      if (turn.phase == Phase.IDLE && !isEarly) { // else the next sync asks again
-        Rounds.poll(turn, turn.session);
-      }
-      if (turn.phase == Phase.IDLE && !session.lacking().isEmpty()) {
-        turn.due = turn.now.steady(); // to take the states that could not be taken
-      }
-    }
-  }
-
-  /** All has come that was there when the gateway answered. */
-  private static void whole(Turn turn, Frame.Changes changes) {
-    long before = turn.finalTo;
-    turn.finalTo = changes.finalTo();
-    turn.entities.forEach(
-        (name, known) -> {
-          if (known.time() > before && known.time() <= turn.finalTo) {
-            turn.tell(new News.Changed(name)); // to its last form
-          }
-        });
-    if (turn.session != null && changes.ask() == turn.session.asked() && !turn.isStale) {
-      turn.areas.forEach(
-          (area, isLacking) -> {
-            if (isLacking) {
-              turn.areas = turn.areas.put(area, false);
-            }
-          });
     }
   }
 

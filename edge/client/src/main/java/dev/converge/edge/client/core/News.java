@@ -2,6 +2,7 @@ package dev.converge.edge.client.core;
 
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What an application may want to know. */
@@ -36,4 +37,7 @@ public sealed interface News {
   /** The answer to {@link Input.Ask}: a state, or why there is none. */
   record Answered(long ask, @Nullable EntityState state, @Nullable String problem)
       implements News {}
+
+  /** The other members of a room; none while there is no connection. */
+  record Peers(EntityName room, List<Frame.Peer> peers) implements News {}
 }

@@ -25,13 +25,13 @@ public final class PendingQueue {
 
   private final PersistentLongMap<Queued> done;
   private final PersistentMap<EntityName, PersistentLongMap<Queued>> byEntity;
-  private final PersistentMap<WriteName, Long> byName;
+  private final PersistentMap<WriteName, Queued> byName;
 
   private PendingQueue(
       PersistentLongMap<Queued> open,
       PersistentLongMap<Queued> done,
       PersistentMap<EntityName, PersistentLongMap<Queued>> byEntity,
-      PersistentMap<WriteName, Long> byName) {
+      PersistentMap<WriteName, Queued> byName) {
     this.open = open;
     this.done = done;
     this.byEntity = byEntity;
@@ -42,7 +42,7 @@ public final class PendingQueue {
   public PendingQueue put(Queued write) {
     Queued before = get(write.seq());
     PersistentLongMap<Queued> same = byEntity.get(write.entity());
-    PersistentMap<WriteName, Long> names = byName;
+    PersistentMap<WriteName, Queued> names = byName;
     if (before != null && !before.name().equals(write.name())) {
       names = names.remove(before.name());
     }
@@ -52,7 +52,7 @@ public final class PendingQueue {
         byEntity.put(
             write.entity(),
             (same == null ? PersistentLongMap.<Queued>empty() : same).put(write.seq(), write)),
-        names.put(write.name(), write.seq()));
+        names.put(write.name(), write));
   }
 
   /** Without a write. */
@@ -75,8 +75,7 @@ public final class PendingQueue {
 
   /** The write with that name, or null. */
   public @Nullable Queued find(WriteName name) {
-    Long seq = byName.get(name);
-    return seq == null ? null : get(seq);
+    return byName.get(name);
   }
 
   /** Writes for which something is to be done, in their order. */
@@ -98,6 +97,16 @@ public final class PendingQueue {
   public List<Queued> of(EntityName entity) {
     PersistentLongMap<Queued> same = byEntity.get(entity);
     return same == null ? List.of() : list(same);
+  }
+
+  /** Returns an object that stays the same one as long as no write to the entity changes. */
+  public @Nullable Object stamp(EntityName entity) {
+    return byEntity.get(entity);
+  }
+
+  @Nullable Queued last(EntityName entity) {
+    PersistentLongMap<Queued> same = byEntity.get(entity);
+    return same == null ? null : same.get(same.lastKey());
   }
 
   void forEachOpen(PersistentLongMap.EntryConsumer<Queued> action) {

@@ -1,57 +1,125 @@
 package dev.converge.edge.client.core;
 
 import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.WriteName;
+import dev.converge.edge.protocol.Limits;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds what the gateway lacks. Writes to one entity go in their order, and wait for each other;
- * those to others pass them.
+ * those to others pass them. A batch has the writes of one priority with what they depend on,
+ * entity by entity: so they share commits and need to name few others.
  */
 final class Planner {
-  private Planner() {}
+  private final Turn turn;
+  private final Session session;
+  private final Predicate<Queued> isToGo;
+  private final int most;
+  private final int room;
+  private final Map<Long, Queued> batch = new LinkedHashMap<>();
+
+  /** Up to which write each entity has been looked at. */
+  private final Map<EntityName, Long> reached = new HashMap<>();
+
+  private int size;
+  private boolean isFull;
+
+  private Planner(Turn turn, Session session, Predicate<Queued> which) {
+    this.turn = turn;
+    this.session = session;
+    this.isToGo =
+        write -> !write.isDone() && which.test(write) && !session.verified().contains(write.seq());
+    Limits limits = session.welcome().limits();
+    this.most = Math.min(Math.min(turn.settings.batch(), limits.items()), turn.pacing.mostItems());
+    this.room =
+        Math.min(
+            Math.min(turn.settings.batchSize(), limits.message() / 2), turn.pacing.up().size());
+  }
 
   /**
    * The next writes to send; none if the gateway has all that can be sent now. Those without a
    * verdict go first, and what is known to stand somewhere is not sent just because the gateway is
    * another one: so a queue gets through that is longer than any connection lasts. O(open writes).
    */
-  static List<Queued> next(Turn turn, Session session) {
+  static List<Queued> next(Turn turn, Session session, Priority lowest) {
+    if (turn.now.steady() < turn.pacing.notBefore() || turn.queue.isQuiet()) {
+      return List.of();
+    }
     List<Queued> first =
-        next(
-            turn,
-            session,
-            write -> write.place() == null || session.lacking().contains(write.seq()));
-    return first.isEmpty() ? next(turn, session, write -> write.status() != Status.SAFE) : first;
+        new Planner(
+                turn,
+                session,
+                write -> write.place() == null || session.lacking().contains(write.seq()))
+            .plan(lowest);
+    return first.isEmpty()
+        ? new Planner(turn, session, write -> write.status() != Status.SAFE).plan(lowest)
+        : first;
   }
 
-  private static List<Queued> next(Turn turn, Session session, Predicate<Queued> isToGo) {
-    List<Queued> batch = new ArrayList<>();
-    Set<EntityName> waiting = new HashSet<>();
-    int most = Math.min(turn.settings.batch(), session.welcome().limits().items());
-    int room = Math.min(turn.settings.batchSize(), session.welcome().limits().message() / 2);
-    int[] size = {0};
-    turn.queue.forEachOpen(
-        (seq, write) -> {
-          if (session.verified().contains(seq)
-              || waiting.contains(write.entity())
-              || !isToGo.test(write)) {
-            return;
-          }
-          boolean isFull =
-              batch.size() >= most || (!batch.isEmpty() && size[0] + write.size() > room);
-          if (isFull || write.notBefore() > turn.now.steady() || !isRead(write, session)) {
-            waiting.add(write.entity());
-            return;
-          }
-          size[0] += write.size();
-          batch.add(write);
-        });
-    return batch;
+  private List<Queued> plan(Priority lowest) {
+    for (Priority priority : EnumSet.range(Priority.CRITICAL, lowest)) {
+      turn.queue.forEachOpen(
+          (seq, write) -> {
+            if (!isFull
+                && write.handling().priority() == priority
+                && isNew(write)
+                && isToGo.test(write)) {
+              Queued next = lastLike(write);
+              while (next != null && isNew(next)) {
+                next = takeUpTo(next);
+              }
+            }
+          });
+      if (!batch.isEmpty()) {
+        break;
+      }
+    }
+    return new ArrayList<>(batch.values());
+  }
+
+  private boolean isNew(Queued write) {
+    return reached.getOrDefault(write.entity(), 0L) < write.seq();
+  }
+
+  private Queued lastLike(Queued write) {
+    Queued last = write;
+    for (Queued other : turn.queue.of(write.entity())) {
+      if (other.handling().priority() == write.handling().priority()) {
+        last = other;
+      }
+    }
+    return last;
+  }
+
+  /**
+   * Takes the writes to an entity up to {@code last}. Returns a write that they wait for, if any.
+   */
+  private @Nullable Queued takeUpTo(Queued last) {
+    reached.put(last.entity(), last.seq());
+    for (Queued write : turn.queue.of(last.entity())) {
+      if (write.seq() > last.seq() || !isToGo.test(write) || batch.containsKey(write.seq())) {
+        continue;
+      }
+      Queued needed = Dependencies.awaited(turn, write);
+      if (needed != null || write.notBefore() > turn.now.steady() || !isRead(write, session)) {
+        return needed;
+      }
+      boolean goesAlone = Uploads.isLarge(write, session);
+      isFull |= !batch.isEmpty() && (goesAlone || size + write.size() > room);
+      if (isFull) {
+        return null;
+      }
+      size += write.size();
+      batch.put(write.seq(), write);
+      isFull = goesAlone || batch.size() >= most;
+    }
+    return null;
   }
 
   /** Whether the gateway reads the version of the type that the write was made for. */
@@ -59,21 +127,5 @@ final class Planner {
     Frame.Versions versions = session.welcome().types().get(write.entity().type());
     return versions == null
         || (write.schema() >= versions.lowest() && write.schema() <= versions.present());
-  }
-
-  /** See {@link dev.converge.edge.protocol.WriteItem#own}. */
-  static List<WriteName> own(Turn turn, Queued write, Set<Long> batch) {
-    List<WriteName> own = new ArrayList<>();
-    List<Queued> same = turn.queue.of(write.entity());
-    for (int i = same.size() - 1; i >= 0; i--) {
-      Queued other = same.get(i);
-      if (other.seq() < write.seq() && other.isBeyond(write.seen())) {
-        own.add(0, other.name());
-        if (batch.contains(other.seq())) {
-          break; // which names those before it
-        }
-      }
-    }
-    return own;
   }
 }

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param rule by which rule it was refused, or overruled
  * @param why the reason, for people
  * @param conflict the conflict that waits for a person, or null
+ * @param handling its options
  */
 public record Queued(
     long seq,
@@ -45,7 +46,8 @@ public record Queued(
     long notBefore,
     @Nullable String rule,
     @Nullable String why,
-    @Nullable String conflict) {
+    @Nullable String conflict,
+    Handling handling) {
 
   /** A write that was just made. */
   static Queued made(
@@ -55,6 +57,7 @@ public record Queued(
       SessionToken seen,
       int schema,
       int size,
+      Handling handling,
       Moment now) {
     return new Queued(
         seq,
@@ -74,14 +77,15 @@ public record Queued(
         0,
         null,
         null,
-        null);
+        null,
+        handling);
   }
 
   /** As it is after a start, when nobody knows what was sent. */
   Queued old() {
     return status == Status.PENDING
         ? copy(name, Status.SENDING, isIn, place, tried, lastTry, tries, 0, rule, why)
-        : later(0, tries, why);
+        : notBefore == 0 ? this : later(0, tries, why);
   }
 
   /** With the time until which it may have been taken, as that is not known after a start. */
@@ -133,7 +137,7 @@ public record Queued(
   Queued withConflict(@Nullable String id) {
     return new Queued(
         seq, name, entity, seen, schema, size, at, steady, status, isIn, place, tried, lastTry,
-        tries, notBefore, rule, why, id);
+        tries, notBefore, rule, why, id, handling);
   }
 
   /** Nothing came of it, so there is nothing to be shown. */
@@ -207,6 +211,7 @@ public record Queued(
         newNotBefore,
         newRule,
         newWhy,
-        conflict);
+        conflict,
+        handling);
   }
 }

@@ -2,14 +2,17 @@ package dev.converge.edge.client.core;
 
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.WriteName;
+import java.util.Objects;
+import java.util.Set;
 
 /** What the application wants. */
 final class Requests {
   private Requests() {}
 
   static void write(Turn turn, Input.Command command) {
-    EntityName name = command.entity();
-    want(turn, name);
+    want(turn, command.entity());
+    // One instance for all writes to the entity.
+    EntityName name = Objects.requireNonNull(turn.entities.presentKey(command.entity()));
     Known known = turn.entities.get(name);
     turn.add(
         Queued.made(
@@ -19,11 +22,16 @@ final class Requests {
             known == null ? dev.converge.pekko.SessionToken.EMPTY : known.seen(),
             command.schema(),
             command.size(),
+            command.handling(),
             turn.now));
     if (turn.phase == Phase.OFFLINE) {
       turn.go(Phase.QUEUING);
     }
     soon(turn);
+    if (command.handling().priority() == Priority.CRITICAL) {
+      turn.due = turn.phase == Phase.IDLE ? turn.now.steady() : turn.due;
+      Rounds.go(turn);
+    }
   }
 
   static void take(Turn turn, Input input) {
@@ -39,6 +47,23 @@ final class Requests {
       }
     } else if (input instanceof Input.LeaveAll leave) {
       leaveAll(turn, leave.area());
+    } else if (input instanceof Input.Coalesced merged) {
+      Queued into = merged.into();
+      turn.add(
+          Queued.made(
+              into.seq(),
+              into.name(),
+              into.entity(),
+              into.seen(),
+              into.schema(),
+              merged.size(),
+              into.handling(),
+              turn.now));
+    } else if (input instanceof Input.Announce announce) {
+      Rooms.announce(turn, announce.presence());
+    } else if (input instanceof Input.Network network) {
+      turn.pacing =
+          Pacing.on(network.quality()).slowed(turn.pacing.notBefore(), turn.pacing.items());
     } else if (input instanceof Input.Ask ask) {
       ask(turn, ask);
     } else if (input instanceof Input.Resolved resolved) {
@@ -47,10 +72,14 @@ final class Requests {
       Queued write = turn.queue.get(drop.seq());
       if (write != null && write.status().isLeft()) {
         turn.forget(write);
+        if (write.status() == Status.ASKED) {
+          Dependencies.refuseWith(turn, Set.of(write.seq()));
+        }
       }
     } else if (input instanceof Input.Again again) {
       Queued write = turn.queue.get(again.seq());
       if (write != null && write.status().isLeft()) {
+        want(turn, write.entity());
         turn.put(
             write.status() == Status.REFUSED
                 ? write.renamed(new WriteName(turn.self.run(), turn.nextNumber++))
@@ -61,8 +90,11 @@ final class Requests {
   }
 
   private static void want(Turn turn, EntityName name) {
-    if (turn.entities.get(name) == null) {
-      turn.behind(name, Known.NOTHING);
+    Known known = turn.entities.get(name);
+    if (known == null && turn.isInArea(name)) {
+      turn.entities = turn.entities.put(name, Known.ABSENT); // it comes with its area
+    } else if (known == null || known.isMatch()) {
+      turn.behind(name, known == null ? Known.NOTHING : known.match(false));
       turn.isStale |= !turn.isInArea(name);
       soon(turn);
     }
@@ -70,9 +102,20 @@ final class Requests {
 
   private static void leave(Turn turn, EntityName name) {
     boolean isUsed = turn.queue.of(name).stream().anyMatch(write -> !write.isDone());
-    if (turn.entities.get(name) != null && !isUsed && !turn.isInArea(name)) {
+    Known known = turn.entities.get(name);
+    if (known == null || turn.isInArea(name)) {
+      return;
+    }
+    if (isUsed) {
+      turn.behind(name, known); // its area may not have come whole
+      return;
+    }
+    turn.isStale = true;
+    if (turn.mayMatch(name)) {
+      turn.behind(name, known.match(true)); // the gateway says whether it stays
+      soon(turn);
+    } else {
       turn.leave(name);
-      turn.isStale = true;
     }
   }
 

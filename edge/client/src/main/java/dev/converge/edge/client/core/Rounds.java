@@ -1,17 +1,11 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.crdt.persistent.PersistentSet;
-import dev.converge.edge.protocol.Filter;
-import dev.converge.edge.protocol.Frame;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** A sync from its first write to its last state. */
@@ -21,6 +15,15 @@ final class Rounds {
 
   /** How long an application may think about conflicts; then they are left to a person. */
   private static final long DECISION = 5_000;
+
+  /**
+   * After so many writes states are fetched, so that a long queue neither hides news nor piles up
+   * in memory.
+   */
+  private static final int STRETCH = 10_000;
+
+  /** The most writes that are remembered when they are done. */
+  private static final int KEPT = 5_000;
 
   private static final News.Synced NOTHING = new News.Synced(0, 0, 0, 0, null);
 
@@ -36,6 +39,7 @@ final class Rounds {
     }
     turn.session = next;
     turn.round = NOTHING;
+    turn.transfers = Transfers.NONE;
     turn.go(Phase.SYNCING);
     go(turn);
   }
@@ -54,18 +58,27 @@ final class Rounds {
   /** Does what comes next: writes, then states, then the end. */
   static void go(Turn turn) {
     Session session = turn.session;
-    if (turn.phase != Phase.SYNCING || session == null || !session.flying().isEmpty()) {
+    if (turn.phase != Phase.SYNCING
+        || session == null
+        || !session.flying().isEmpty()
+        || turn.transfers.awaitsPiece()) {
       return;
     }
     leaveOld(turn, session);
-    List<Queued> batch = Planner.next(turn, session);
+    if (session.isThrough() && turn.transfers.uploaded() >= STRETCH) {
+      turn.transfers = turn.transfers.uploaded(0);
+      turn.session = session.asking(0, false);
+      forgetOld(turn);
+      go(turn);
+      return;
+    }
+    List<Queued> batch =
+        Planner.next(
+            turn, session, turn.transfers.uploaded() < STRETCH ? Priority.LOW : Priority.CRITICAL);
     if (!batch.isEmpty()) {
-      send(turn, session, batch);
+      Uploads.send(turn, session, batch);
     } else if (session.asked() == 0 && !session.isThrough()) {
-      long ask = ++turn.counter;
-      turn.session = session.asking(ask, false);
-      expect(turn);
-      turn.send(new Effect.Send(turn.link, new Frame.Got(ask, turn.checkpoint, behind(turn), 0)));
+      Downloads.ask(turn, session);
     } else if (session.isThrough() && session.open().isEmpty()) {
       finish(turn);
     } else if (session.isThrough()) {
@@ -106,29 +119,6 @@ final class Rounds {
     go(turn);
   }
 
-  private static void expect(Turn turn) {
-    turn.due = turn.now.steady() + turn.settings.answer();
-  }
-
-  private static void send(Turn turn, Session session, List<Queued> batch) {
-    long until = DeviceSync.until(session, turn.now);
-    Set<Long> numbers = new HashSet<>();
-    List<Effect.Draft> drafts = new ArrayList<>();
-    PersistentMap<Long, Long> flying = PersistentMap.empty();
-    for (Queued write : batch) {
-      DeviceClock made = DeviceClock.of(write, turn.self.run(), session, turn.now);
-      drafts.add(new Effect.Draft(write, Planner.own(turn, write, numbers), made.at(), made.how()));
-      numbers.add(write.seq());
-      flying = flying.put(write.seq(), write.tried());
-    }
-    for (Queued write : batch) {
-      turn.put(write.sent(until, turn.now.wall()));
-    }
-    turn.session = session.sent(++turn.counter, flying);
-    expect(turn);
-    turn.send(new Effect.SendWrites(turn.link, turn.counter, until, drafts));
-  }
-
   /**
    * What was sent longer ago than the cluster remembers names is not sent again: it could count
    * twice.
@@ -145,47 +135,27 @@ final class Rounds {
     }
   }
 
-  /** What is lacking whatever the checkpoint says, as far as its state could be taken. */
-  private static List<Filter> behind(Turn turn) {
-    SortedSet<EntityName> names = new TreeSet<>();
-    turn.entities.forEach(
-        (name, known) -> {
-          if (known.isBehind() && turn.queue.of(name).stream().noneMatch(Queued::isUnsure)) {
-            names.add(name);
-          }
-        });
-    return filters(names, turn.areas, true);
-  }
-
-  static List<Filter> filters(
-      SortedSet<EntityName> names, PersistentMap<Area, Boolean> areas, boolean isLackingOnly) {
-    Map<String, SortedSet<String>> byType = new TreeMap<>();
-    names.forEach(
-        name -> byType.computeIfAbsent(name.type(), type -> new TreeSet<>()).add(name.id()));
-    List<Filter> filters = new ArrayList<>();
-    byType.forEach((type, ids) -> filters.add(new Filter(type, ids)));
-    SortedSet<Area> all = new TreeSet<>();
-    areas.forEach(
-        (area, isLacking) -> {
-          if (isLacking || !isLackingOnly) {
-            all.add(area);
-          }
-        });
-    all.forEach(area -> filters.add(area.filter()));
-    return filters;
-  }
-
   private static void finish(Turn turn) {
     turn.failures = 0;
     turn.lastSync = turn.now.wall();
-    for (Queued write : turn.queue.done()) {
+    forgetOld(turn);
+    turn.go(Phase.FINALIZING);
+  }
+
+  private static void forgetOld(Turn turn) {
+    List<Queued> done = turn.queue.done();
+    Map<EntityName, Boolean> isQuiet = new HashMap<>();
+    for (int i = 0; i < done.size(); i++) {
+      Queued write = done.get(i);
+      boolean isSurplus = i < done.size() - KEPT && write.conflict() == null;
       if (write.status() == Status.SAFE
-          && Math.abs(turn.now.wall() - write.lastTry()) > turn.settings.keepSynced()
-          && turn.queue.of(write.entity()).stream().allMatch(Queued::isDone)) {
+          && (isSurplus || Math.abs(turn.now.wall() - write.lastTry()) > turn.settings.keepSynced())
+          && !turn.hasChanged(write) // its news is not out yet
+          && isQuiet.computeIfAbsent(
+              write.entity(), name -> turn.queue.of(name).stream().allMatch(Queued::isDone))) {
         turn.forget(write);
       }
     }
-    turn.go(Phase.FINALIZING);
   }
 
   /** The sync is over and stored. */
@@ -195,11 +165,17 @@ final class Rounds {
     long now = turn.now.steady();
     turn.due = now + turn.settings.every();
     Session session = turn.session;
+    Set<EntityName> waiting = new HashSet<>();
     turn.queue.forEachOpen(
         (seq, write) -> {
-          if (write.notBefore() > now) {
-            turn.due = Math.min(turn.due, write.notBefore());
-          } else if (write.status() == Status.PENDING
+          long notBefore = Math.max(write.notBefore(), turn.pacing.notBefore());
+          if (notBefore > now) {
+            turn.due = Math.min(turn.due, notBefore);
+            waiting.add(write.entity());
+          } else if (Dependencies.awaited(turn, write) != null) {
+            waiting.add(write.entity());
+          } else if (write.place() == null
+              && !waiting.contains(write.entity())
               && (session == null || Planner.isRead(write, session))) {
             turn.due = Math.min(turn.due, now + turn.settings.debounce());
           }
@@ -207,20 +183,7 @@ final class Rounds {
     if (turn.isStale) {
       turn.due = now;
     } else if (session != null) {
-      poll(turn, session);
-    }
-  }
-
-  /** Lets the gateway tell what is new as soon as it is. */
-  static void poll(Turn turn, Session session) {
-    long now = turn.now.steady();
-    long most = turn.settings.poll();
-    boolean isWaiting =
-        session.poll() != 0 && now < session.pollAt() + most + turn.settings.answer();
-    if (most > 0 && !isWaiting) {
-      long ask = ++turn.counter;
-      turn.session = session.polling(ask, now);
-      turn.send(new Effect.Send(turn.link, new Frame.Got(ask, turn.checkpoint, List.of(), most)));
+      Downloads.poll(turn, session);
     }
   }
 

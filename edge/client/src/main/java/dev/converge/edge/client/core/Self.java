@@ -2,6 +2,7 @@ package dev.converge.edge.client.core;
 
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -14,12 +15,29 @@ import java.util.TreeSet;
  * @param client name and version of its program
  * @param types the versions of the types that it knows
  * @param code the types whose code it has
+ * @param can the {@link dev.converge.edge.protocol.Capabilities} of its shell
  */
 public record Self(
-    String device, String run, String client, Map<String, Integer> types, SortedSet<String> code) {
+    String device,
+    String run,
+    String client,
+    Map<String, Integer> types,
+    SortedSet<String> code,
+    Set<String> can) {
   /** Copies the collections. */
   public Self {
     types = Map.copyOf(types);
+    can = Set.copyOf(can);
     code = Collections.unmodifiableSortedSet(new TreeSet<>(code));
+  }
+
+  /** Creates a device without capabilities. */
+  public Self(
+      String device,
+      String run,
+      String client,
+      Map<String, Integer> types,
+      SortedSet<String> code) {
+    this(device, run, client, types, code, Set.of());
   }
 }

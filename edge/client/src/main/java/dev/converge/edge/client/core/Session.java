@@ -48,6 +48,10 @@ record Session(
         false);
   }
 
+  boolean can(String capability) {
+    return welcome.can().contains(capability);
+  }
+
   /** The cluster's time. */
   long time(Moment now) {
     return now.steady() + lead;

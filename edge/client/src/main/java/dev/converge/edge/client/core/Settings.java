@@ -11,8 +11,8 @@ package dev.converge.edge.client.core;
  * @param poll how long the gateway may wait for something new while the device is idle; 0: nothing
  *     comes between two syncs
  * @param answer how long to wait for an answer, or a connection
- * @param batch writes in a message
- * @param batchSize characters of all commands in a message
+ * @param batch the most writes in a message
+ * @param batchSize the most characters of all commands in a message
  * @param maxTries how often a write may fail by itself
  * @param keepSynced how long writes are remembered that are done
  */
@@ -30,7 +30,7 @@ public record Settings(
     long keepSynced) {
   /** What suits most. */
   public static final Settings DEFAULT =
-      new Settings(1_000, 30_000, 0.25, 30_000, 1_000, 25_000, 10_000, 100, 1 << 18, 5, 86_400_000);
+      new Settings(1_000, 30_000, 0.25, 30_000, 1_000, 25_000, 10_000, 500, 1 << 18, 5, 86_400_000);
 
   /**
    * Checks the numbers.

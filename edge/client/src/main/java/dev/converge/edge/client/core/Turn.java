@@ -2,6 +2,7 @@ package dev.converge.edge.client.core;
 
 import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Frame;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,9 +37,12 @@ final class Turn {
   long counter;
   @Nullable Session session;
   boolean isStale;
-  boolean isNew;
+  long startUntil;
   News.@Nullable Synced round;
   PersistentMap<Long, Input.Ask> asks;
+  Pacing pacing;
+  Transfers transfers;
+  PersistentMap<EntityName, Frame.Presence> rooms;
 
   private final DeviceState before;
   private final Map<Long, Queued> changed = new LinkedHashMap<>();
@@ -46,6 +50,7 @@ final class Turn {
   private final List<EntityState> states = new ArrayList<>();
   private final SortedSet<EntityName> behind = new TreeSet<>();
   private final SortedSet<EntityName> left = new TreeSet<>();
+  private final Map<EntityName, Boolean> matches = new TreeMap<>();
   private final List<Effect> sends = new ArrayList<>();
   private final List<Effect> news = new ArrayList<>();
   private @Nullable Queued made;
@@ -71,7 +76,10 @@ final class Turn {
     counter = before.counter();
     session = before.session();
     isStale = before.isStale();
-    isNew = before.isNew();
+    startUntil = before.startUntil();
+    pacing = before.pacing();
+    transfers = before.transfers();
+    rooms = before.rooms();
     round = before.round();
     asks = before.asks();
   }
@@ -112,17 +120,25 @@ final class Turn {
     queue = queue.remove(write);
     changed.remove(write.seq());
     forgotten.add(write);
+    session = session == null ? null : session.unverified(write.seq());
   }
 
   void take(EntityName name, EntityState state, Known known) {
     entities = entities.put(name, known);
     behind.remove(name);
     states.add(state);
+    if (known.isMatch()) {
+      matches.put(name, true);
+    }
     tell(new News.Changed(name));
   }
 
   /** The newest state of an entity is not here, or it is wanted anew. */
   void behind(EntityName name, Known known) {
+    Known old = entities.get(name);
+    if (known.isMatch() || (old != null && old.isMatch())) {
+      matches.put(name, known.isMatch());
+    }
     entities = entities.put(name, known.behind());
     behind.add(name);
   }
@@ -132,9 +148,24 @@ final class Turn {
     return DeviceState.isIn(areas, name);
   }
 
+  /** Tells whether an entity is wanted if its state meets some conditions. */
+  boolean mayMatch(EntityName name) {
+    return areas.findKey((area, isLacking) -> !area.where().isEmpty() && area.has(name)) != null;
+  }
+
+  boolean hasChanged(Queued write) {
+    return changed.containsKey(write.seq());
+  }
+
+  /** Waits anew for an answer. */
+  void expect() {
+    due = now.steady() + settings.answer();
+  }
+
   void leave(EntityName name) {
     entities = entities.remove(name);
     left.add(name);
+    tell(new News.Changed(name));
   }
 
   void send(Effect effect) {
@@ -169,7 +200,8 @@ final class Turn {
               areas == before.areas() ? null : map(areas),
               isPlaceNew ? checkpoint : null,
               finalTo,
-              lastSync));
+              lastSync,
+              matches));
     }
     effects.addAll(sends);
     effects.addAll(news);
@@ -193,9 +225,12 @@ final class Turn {
             counter,
             session,
             isStale,
-            isNew,
+            startUntil,
             round,
-            asks),
+            asks,
+            pacing,
+            transfers,
+            rooms),
         effects);
   }
 

@@ -1,9 +1,9 @@
 package dev.converge.edge.client.shell;
 
+import dev.converge.edge.protocol.Compression;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.FrameProblem;
-import dev.converge.edge.protocol.Limits;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -28,15 +28,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpTransport implements Transport {
   private static final String SESSION = "X-Session-Id";
-  private static final int CONNECT_MILLIS = 5_000;
+  static final int CONNECT_MILLIS = 5_000;
   private static final int OK = 200;
 
-  /** Answers are as long as the states that a device wants. */
-  private static final Limits ANSWERS = new Limits(10_000, 1 << 26, 1 << 26);
-
   private final List<String> gateways;
-  private final @Nullable String credential;
-  private final @Nullable SSLSocketFactory tls;
+  final @Nullable String credential;
+  final @Nullable SSLSocketFactory tls;
   private final int answerMillis;
   private final Map<Long, Link> links = new ConcurrentHashMap<>();
   private final ExecutorService threads;
@@ -44,7 +41,7 @@ public final class HttpTransport implements Transport {
   private static final class Link {
     final String address;
     final Listener listener;
-    volatile @Nullable String session;
+    final Wire wire = new Wire(false);
 
     Link(String address, Listener listener) {
       this.address = address;
@@ -97,9 +94,12 @@ public final class HttpTransport implements Transport {
 
   @Override
   public void open(long link, long gateway, Listener listener) {
-    String address = gateways.get((int) Math.floorMod(gateway, (long) gateways.size()));
-    links.put(link, new Link(address, listener));
+    links.put(link, new Link(address(gateway), listener));
     run(() -> listener.opened(link));
+  }
+
+  String address(long gateway) {
+    return gateways.get((int) Math.floorMod(gateway, (long) gateways.size()));
   }
 
   @Override
@@ -110,7 +110,7 @@ public final class HttpTransport implements Transport {
     }
   }
 
-  private void run(Runnable task) {
+  void run(Runnable task) {
     try {
       threads.execute(task);
     } catch (RejectedExecutionException e) {
@@ -121,7 +121,7 @@ public final class HttpTransport implements Transport {
   private void exchange(long link, Link to, List<Frame> message) {
     List<Frame> answer;
     try {
-      answer = post(to, message);
+      answer = post(link, to, message);
     } catch (IOException | FrameProblem e) {
       tellLost(link, to, to.address + ": " + e.getMessage(), 0);
       return;
@@ -129,23 +129,19 @@ public final class HttpTransport implements Transport {
       tellLost(link, to, String.valueOf(e.getMessage()), e.after);
       return;
     }
-    for (Frame frame : answer) {
-      if (frame instanceof Frame.Welcome welcome) {
-        to.session = welcome.sync();
-      }
-    }
-    if (links.containsKey(link)) {
+    if (links.get(link) == to) {
       to.listener.received(link, answer);
     }
   }
 
   private void tellLost(long link, Link to, String why, long after) {
-    if (links.remove(link) != null) {
+    if (links.remove(link, to)) {
       to.listener.lost(link, why, after);
     }
   }
 
-  private List<Frame> post(Link to, List<Frame> message) throws IOException, StatusException {
+  private List<Frame> post(long link, Link to, List<Frame> message)
+      throws IOException, StatusException {
     long delay = 0;
     for (Frame frame : message) {
       delay = frame instanceof Frame.Got got ? Math.max(delay, got.delay()) : delay;
@@ -163,11 +159,16 @@ public final class HttpTransport implements Transport {
     if (credential != null) {
       request.setRequestProperty("Authorization", "Bearer " + credential);
     }
-    String session = to.session;
+    String session = to.wire.session();
     if (session != null) {
       request.setRequestProperty(SESSION, session);
     }
-    byte[] body = FrameCodec.write(message);
+    byte[] body = to.wire.encode(message);
+    request.setRequestProperty("Accept", "*/*"); // shorter than the default
+    request.setRequestProperty("Accept-Encoding", "gzip");
+    if (Compression.isPacked(body)) {
+      request.setRequestProperty("Content-Encoding", "gzip");
+    }
     request.setFixedLengthStreamingMode(body.length);
     try (OutputStream out = request.getOutputStream()) {
       out.write(body);
@@ -177,14 +178,17 @@ public final class HttpTransport implements Transport {
       throw new StatusException(to.address, status, request);
     }
     try (InputStream in = request.getInputStream()) {
-      return FrameCodec.read(all(in), ANSWERS);
+      return to.wire.decode(all(in, () -> to.listener.progress(link)));
     }
   }
 
-  private static byte[] all(InputStream in) throws IOException {
+  private static byte[] all(InputStream in, Runnable progress) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     byte[] some = new byte[8_192];
     for (int n = in.read(some); n >= 0; n = in.read(some)) {
+      if (bytes.size() > 0) {
+        progress.run();
+      }
       bytes.write(some, 0, n);
     }
     return bytes.toByteArray();
@@ -214,7 +218,7 @@ public final class HttpTransport implements Transport {
 
     private static String detail(HttpURLConnection answer) throws IOException {
       try (InputStream in = answer.getErrorStream()) {
-        byte[] body = in == null ? new byte[0] : all(in);
+        byte[] body = in == null ? new byte[0] : all(in, () -> {});
         String detail = FrameCodec.json(body).path("detail").asText("");
         return detail.isEmpty() ? "" : " (" + detail + ")";
       } catch (FrameProblem e) {

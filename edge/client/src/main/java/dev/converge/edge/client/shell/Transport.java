@@ -16,6 +16,9 @@ public interface Transport extends AutoCloseable {
     /** A message has come. */
     void received(long link, List<Frame> message);
 
+    /** A long message is still arriving, so the gateway is not to be given up. */
+    default void progress(long link) {}
+
     /** The connection is of no use any more. */
     void lost(long link, String why, long after);
   }

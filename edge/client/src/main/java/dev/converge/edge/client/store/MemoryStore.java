@@ -76,8 +76,10 @@ public final class MemoryStore implements DeviceStore {
     }
     for (EntityName name : what.behind()) {
       Known known = entities.getOrDefault(name, new Known(SessionToken.EMPTY, 0, true));
-      entities.put(name, new Known(known.seen(), known.time(), true));
+      entities.put(name, known.behind());
     }
+    what.matches()
+        .forEach((name, is) -> entities.computeIfPresent(name, (same, known) -> known.match(is)));
     for (EntityName name : what.left()) {
       entities.remove(name);
       states.remove(name);

@@ -10,7 +10,9 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
@@ -114,8 +116,9 @@ final class Rescue {
       ResultSet rows = read.executeQuery();
       while (rows.next()) {
         row.clear();
-        for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
-          row.add(rows.getObject(i));
+        Map<String, @Nullable Object> columns = columns(rows);
+        for (String column : Tables.PENDING.split(", ", -1)) {
+          row.add(columns.get(column));
         }
         FrameCodec.json(rows.getString("command").getBytes(StandardCharsets.UTF_8));
         last = rows.getLong("seq");
@@ -129,6 +132,15 @@ final class Rescue {
     return last;
   }
 
+  /** Reads a row by the names of its columns: the database may be of an earlier format. */
+  private static Map<String, @Nullable Object> columns(ResultSet row) throws SQLException {
+    Map<String, @Nullable Object> columns = new HashMap<>();
+    for (int i = 1; i <= row.getMetaData().getColumnCount(); i++) {
+      columns.put(row.getMetaData().getColumnName(i), row.getObject(i));
+    }
+    return columns;
+  }
+
   private void take(List<@Nullable Object> row) {
     try {
       writes += store.run(Tables.INSERT_PENDING, row.toArray());
@@ -138,10 +150,12 @@ final class Rescue {
   }
 
   private void wants() {
-    try (PreparedStatement read = old.prepareStatement(Tables.READ_ENTITIES)) {
+    try (PreparedStatement read = old.prepareStatement(Tables.RESCUE_ENTITIES)) {
       ResultSet row = read.executeQuery();
       while (row.next()) {
         store.run(Tables.WRITE_BEHIND, row.getString(1), row.getString(2));
+        store.run(
+            Tables.WRITE_MATCH, columns(row).get("matched"), row.getString(1), row.getString(2));
       }
     } catch (SQLException e) {
       // Whoever opens an entity wants it again.
@@ -150,7 +164,12 @@ final class Rescue {
     try (PreparedStatement read = old.prepareStatement(Tables.READ_AREAS)) {
       ResultSet row = read.executeQuery();
       while (row.next()) {
-        store.run(Tables.WRITE_AREA, row.getString(1), row.getString(2), 1);
+        store.run(
+            Tables.WRITE_AREA,
+            row.getString(1),
+            row.getString(2),
+            1,
+            columns(row).getOrDefault("conditions", ""));
       }
     } catch (SQLException e) {
       return; // as above

@@ -107,10 +107,11 @@ public final class SqliteStore implements DeviceStore {
         }
         run(Tables.WRITE_META, DEVICE, device);
       }
-      if (format < Tables.FORMAT) {
-        for (String sql : Tables.UPGRADE) {
+      for (int from = Math.max(1, format); from < Tables.FORMAT; from++) {
+        for (String sql : Tables.UPGRADES.get(from - 1)) {
           statement.execute(sql);
         }
+        statement.execute("PRAGMA user_version = " + (from + 1));
       }
       connection.commit();
     }
@@ -130,21 +131,22 @@ public final class SqliteStore implements DeviceStore {
   @Override
   public Contents load() {
     try {
+      Tables.Interner shared = new Tables.Interner();
       List<Queued> writes = new ArrayList<>();
-      read(Tables.READ_PENDING, row -> writes.add(Tables.write(row)));
+      read(Tables.READ_PENDING, row -> writes.add(Tables.write(row, shared)));
       Map<EntityName, Known> entities = new HashMap<>();
       read(
           Tables.READ_ENTITIES,
-          row ->
-              entities.put(
-                  new EntityName(String.valueOf(row.text(1)), String.valueOf(row.text(2))),
-                  Tables.known(row)));
+          row -> entities.put(shared.name(row.text(1), row.text(2)), shared.of(Tables.known(row))));
       Map<Area, Boolean> areas = new HashMap<>();
       read(
           Tables.READ_AREAS,
           row ->
               areas.put(
-                  new Area(String.valueOf(row.text(1)), String.valueOf(row.text(2))),
+                  new Area(
+                      String.valueOf(row.text(1)),
+                      String.valueOf(row.text(2)),
+                      String.valueOf(row.text(4))),
                   row.number(3) != 0));
       return new Contents(
           String.valueOf(meta(DEVICE)),
@@ -204,6 +206,9 @@ public final class SqliteStore implements DeviceStore {
     for (EntityName name : what.behind()) {
       run(Tables.WRITE_BEHIND, name.type(), name.id());
     }
+    for (Map.Entry<EntityName, Boolean> match : what.matches().entrySet()) {
+      run(Tables.WRITE_MATCH, match.getValue() ? 1 : 0, match.getKey().type(), match.getKey().id());
+    }
     for (EntityName name : what.left()) {
       run(Tables.DELETE_ENTITY, name.type(), name.id());
     }
@@ -214,7 +219,7 @@ public final class SqliteStore implements DeviceStore {
       run(Tables.DELETE_AREAS);
       for (Map.Entry<Area, Boolean> area : what.areas().entrySet()) {
         Area is = area.getKey();
-        run(Tables.WRITE_AREA, is.type(), is.prefix(), area.getValue() ? 1 : 0);
+        run(Tables.WRITE_AREA, is.type(), is.prefix(), area.getValue() ? 1 : 0, is.where());
       }
     }
     if (what.finalTo() != 0) {

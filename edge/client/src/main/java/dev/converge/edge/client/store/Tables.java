@@ -1,12 +1,16 @@
 package dev.converge.edge.client.store;
 
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.Known;
+import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.pekko.SessionToken;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,14 +19,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class Tables {
   /** What this code writes; kept in {@code PRAGMA user_version}. */
-  static final int FORMAT = 2;
+  static final int FORMAT = 3;
 
-  /** What format 2 has and format 1 has not. */
-  static final List<String> UPGRADE =
+  /** The statements that lead from format 1 to 2, from 2 to 3, and so on. */
+  static final List<List<String>> UPGRADES =
       List.of(
-          "CREATE TABLE area (type TEXT, prefix TEXT, lacking INT, PRIMARY KEY (type, prefix))"
-              + " WITHOUT ROWID",
-          "PRAGMA user_version = " + FORMAT);
+          List.of(
+              "CREATE TABLE area (type TEXT, prefix TEXT, lacking INT, PRIMARY KEY (type, prefix))"
+                  + " WITHOUT ROWID"),
+          List.of(
+              "ALTER TABLE pending ADD priority TEXT",
+              "ALTER TABLE pending ADD coalesces INT",
+              "ALTER TABLE pending ADD needs INT",
+              "ALTER TABLE entity ADD matched INT",
+              "CREATE TABLE area3 AS SELECT type, prefix, lacking, '' AS conditions FROM area",
+              "DROP TABLE area",
+              "ALTER TABLE area3 RENAME TO area"));
 
   /** Format 1. */
   static final List<String> CREATE =
@@ -40,11 +52,13 @@ final class Tables {
   static final String READ_META = "SELECT value FROM meta WHERE name = ?";
   static final String WRITE_META = "INSERT OR REPLACE INTO meta (name, value) VALUES (?, ?)";
 
-  static final String READ_AREAS = "SELECT type, prefix, lacking FROM area";
-  static final String WRITE_AREA = "INSERT INTO area (type, prefix, lacking) VALUES (?, ?, ?)";
+  static final String READ_AREAS = "SELECT * FROM area";
+  static final String WRITE_AREA = "INSERT INTO area VALUES (?, ?, ?, ?)";
   static final String DELETE_AREAS = "DELETE FROM area";
 
-  static final String READ_ENTITIES = "SELECT type, id, behind, seen, time FROM entity";
+  static final String READ_ENTITIES = "SELECT type, id, behind, seen, time, matched FROM entity";
+  static final String RESCUE_ENTITIES = "SELECT * FROM entity";
+  static final String WRITE_MATCH = "UPDATE entity SET matched = ? WHERE type = ? AND id = ?";
   static final String READ_STATE =
       "SELECT seen, time, state, form, version, erased FROM entity WHERE type = ? AND id = ?";
   static final String WRITE_STATE =
@@ -57,16 +71,17 @@ final class Tables {
 
   static final String READ_PENDING =
       "SELECT seq, run, n, type, id, length(command), seen, version, at, steady, status, inside,"
-          + " place, tried, last, tries, rule, why, conflict FROM pending ORDER BY seq";
+          + " place, tried, last, tries, rule, why, conflict, priority, coalesces, needs"
+          + " FROM pending ORDER BY seq";
   static final String READ_COMMAND = "SELECT command FROM pending WHERE seq = ?";
-  private static final String PENDING =
+  static final String PENDING =
       "run, n, status, inside, place, tried, last, tries, rule, why, conflict,"
-          + " seq, type, id, seen, version, at, steady, command";
+          + " seq, type, id, seen, version, at, steady, priority, coalesces, needs, command";
   static final String INSERT_PENDING =
-      "INSERT INTO pending ("
+      "INSERT OR REPLACE INTO pending ("
           + PENDING
-          + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)";
-  static final String RESCUE_PENDING = "SELECT " + PENDING + " FROM pending WHERE ";
+          + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)";
+  static final String RESCUE_PENDING = "SELECT * FROM pending WHERE ";
   static final String UPDATE_PENDING =
       "UPDATE pending SET run = ?, n = ?, status = ?, inside = ?, place = ?, tried = ?, last = ?,"
           + " tries = ?, rule = ?, why = ?, conflict = ? WHERE seq = ?";
@@ -81,13 +96,28 @@ final class Tables {
     long number(int column);
   }
 
+  /** One instance for equal values: a long queue has few runs, tokens and options. */
+  static final class Interner {
+    private final Map<Object, Object> values = new HashMap<>();
+
+    @SuppressWarnings("unchecked") // equal values are of one class
+    <T> T of(T value) {
+      return (T) values.computeIfAbsent(value, same -> same);
+    }
+
+    EntityName name(@Nullable String type, @Nullable String id) {
+      return of(new EntityName(of(String.valueOf(type)), String.valueOf(id)));
+    }
+  }
+
   /** Of {@link #READ_PENDING}. */
-  static Queued write(Row row) {
+  static Queued write(Row row, Interner shared) {
+    String priority = row.text(20);
     return new Queued(
         row.number(1),
-        new WriteName(String.valueOf(row.text(2)), row.number(3)),
-        new EntityName(String.valueOf(row.text(4)), String.valueOf(row.text(5))),
-        token(row.text(7)),
+        new WriteName(shared.of(String.valueOf(row.text(2))), row.number(3)),
+        shared.name(row.text(4), row.text(5)),
+        shared.of(token(row.text(7))),
         (int) row.number(8),
         (int) row.number(6),
         row.number(9),
@@ -101,7 +131,12 @@ final class Tables {
         0,
         row.text(17),
         row.text(18),
-        row.text(19));
+        row.text(19),
+        shared.of(
+            new Handling(
+                priority == null ? Priority.NORMAL : Priority.valueOf(priority),
+                row.number(21) != 0,
+                row.number(22))));
   }
 
   /** Of {@link #UPDATE_PENDING}, and the first of {@link #INSERT_PENDING}. */
@@ -130,13 +165,16 @@ final class Tables {
       write.seen().text(),
       write.schema(),
       write.at(),
-      write.steady()
+      write.steady(),
+      write.handling().priority().name(),
+      write.handling().coalesces() ? 1 : 0,
+      write.handling().needs()
     };
   }
 
   /** Of {@link #READ_ENTITIES}. */
   static Known known(Row row) {
-    return new Known(token(row.text(4)), row.number(5), row.number(3) != 0);
+    return new Known(token(row.text(4)), row.number(5), row.number(3) != 0, row.number(6) != 0);
   }
 
   private static SessionToken token(@Nullable String text) {

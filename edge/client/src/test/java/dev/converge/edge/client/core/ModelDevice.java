@@ -90,28 +90,9 @@ final class ModelDevice {
     for (Queued write : writes) {
       queue = queue.put(write);
     }
-    return new DeviceState(
-        state.settings(),
-        state.self(),
-        queue,
-        state.nextSeq(),
-        state.nextNumber(),
-        state.entities(),
-        state.areas(),
-        state.checkpoint(),
-        state.finalTo(),
-        state.lastSync(),
-        state.phase(),
-        state.due(),
-        state.failures(),
-        state.gateway(),
-        state.link(),
-        state.counter(),
-        state.session(),
-        state.isStale(),
-        state.isNew(),
-        state.round(),
-        state.asks());
+    Turn turn = new Turn(state, new Moment(0, 0, 0));
+    turn.queue = queue;
+    return turn.end().state();
   }
 
   void restart() {
@@ -146,7 +127,13 @@ final class ModelDevice {
     JsonNode json = JsonNodeFactory.instance.objectNode().put("command", command).put("tag", tag);
     pending = json;
     pendingTag = new Made(tag, entity, seen, command.equals("nothing"));
-    take(new Input.Command(entity, 1, json.toString().length()));
+    take(
+        new Input.Command(
+            entity,
+            1,
+            json.toString().length(),
+            new Handling(
+                List.of(Priority.values()).get(Math.floorMod(tag.hashCode(), 4)), false, 0)));
     pending = null;
   }
 
@@ -193,28 +180,11 @@ final class ModelDevice {
     if (faults.contains(Fault.DEVICE_SLEEPS) && right.phase() == Phase.OFFLINE) {
       due = DeviceState.NEVER;
     }
-    return new DeviceState(
-        right.settings(),
-        right.self(),
-        right.queue(),
-        right.nextSeq(),
-        right.nextNumber(),
-        entities,
-        right.areas(),
-        right.checkpoint(),
-        right.finalTo(),
-        right.lastSync(),
-        right.phase(),
-        due,
-        right.failures(),
-        right.gateway(),
-        right.link(),
-        right.counter(),
-        session,
-        right.isStale(),
-        right.isNew(),
-        right.round(),
-        right.asks());
+    Turn turn = new Turn(right, new Moment(0, 0, 0));
+    turn.entities = entities;
+    turn.session = session;
+    turn.due = due;
+    return turn.end().state();
   }
 
   private void carryOut(Effect effect, Deque<Input> inputs) {
@@ -242,7 +212,7 @@ final class ModelDevice {
     if (faults.contains(Fault.DEVICE_FORGETS_ITS_OWN)) {
       List<Effect.Draft> drafts = new ArrayList<>();
       for (Effect.Draft draft : writes.writes()) {
-        drafts.add(new Effect.Draft(draft.write(), List.of(), draft.at(), draft.how()));
+        drafts.add(new Effect.Draft(draft.write(), List.of(), draft.at(), draft.how(), false));
       }
       return new Effect.SendWrites(writes.link(), writes.batch(), writes.until(), drafts)
           .frame(store::command);

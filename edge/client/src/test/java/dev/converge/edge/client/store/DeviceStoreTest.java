@@ -11,8 +11,11 @@ import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.DeviceSync;
 import dev.converge.edge.client.core.Effect;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.Moment;
+import dev.converge.edge.client.core.Priority;
+import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Self;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.protocol.EntityState;
@@ -21,6 +24,7 @@ import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Limits;
 import dev.converge.edge.protocol.Verdict;
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.util.List;
@@ -123,5 +127,30 @@ class DeviceStoreTest {
     }
     assertThatThrownBy(() -> SqliteStore.open(file(), "phone", false))
         .hasMessageContaining("newer version");
+  }
+
+  @Test
+  void a_database_of_format_2_opens_whole_and_takes_what_is_new() throws Exception {
+    try (var connection = DriverManager.getConnection("jdbc:sqlite:" + file());
+        var statement = connection.createStatement()) {
+      statement.executeUpdate(Files.readString(Path.of("src/test/resources/format-2.sql")));
+    }
+    Handling handling = new Handling(Priority.HIGH, true, 2);
+    Area open = new Area("note", "north/", "{\"fields.open\":true}");
+    try (SqliteStore store = SqliteStore.open(file(), "other", false)) {
+      Self self = new Self("phone", "r1", "test", Map.of(), new TreeSet<>());
+      DeviceState state =
+          DeviceState.of(Settings.DEFAULT, self, store.load(), 0, new Moment(5, 0, 0));
+      state = step(state, new Input.WantAll(open), store.command(1), store);
+      step(state, new Input.Command(NOTE, 1, 1, handling), store.command(1), store);
+    }
+    try (SqliteStore store = SqliteStore.open(file(), "other", false)) {
+      assertThat(store.load().device()).isEqualTo("phone");
+      assertThat(store.load().areas()).containsOnlyKeys(new Area("note", "north/"), open);
+      assertThat(store.load().writes())
+          .extracting(Queued::handling)
+          .containsExactly(Handling.DEFAULT, Handling.DEFAULT, handling);
+      assertThat(store.command(2).at("/fields/title").asText()).isEqualTo("milk");
+    }
   }
 }

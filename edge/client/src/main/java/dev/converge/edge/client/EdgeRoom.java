@@ -1,0 +1,51 @@
+package dev.converge.edge.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.Input;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.node.json.Json;
+import org.jspecify.annotations.Nullable;
+
+/** The device's membership in the room of an entity. Outlasts connections, not the process. */
+public final class EdgeRoom implements AutoCloseable {
+  private final Loop loop;
+  private final EntityName name;
+  private final Runnable stopWatching;
+
+  EdgeRoom(Loop loop, EntityName name, Runnable stopWatching) {
+    this.loop = loop;
+    this.name = name;
+    this.stopWatching = stopWatching;
+  }
+
+  /**
+   * Shows the others a new state, such as a cursor. Throws {@link IllegalArgumentException} beyond
+   * 1,024 bytes of JSON.
+   */
+  public void update(Object state) {
+    announce(checked(state));
+  }
+
+  static JsonNode checked(Object state) {
+    JsonNode json = Json.tree(state);
+    int size = FrameCodec.bytes(json).length;
+    if (size > Frame.Presence.MAX_STATE) {
+      throw new IllegalArgumentException(
+          "a state in a room has at most " + Frame.Presence.MAX_STATE + " bytes, not " + size);
+    }
+    return json;
+  }
+
+  void announce(@Nullable JsonNode state) {
+    loop.take(new Input.Announce(new Frame.Presence(name.type(), name.id(), state)));
+  }
+
+  /** Leaves the room. */
+  @Override
+  public void close() {
+    stopWatching.run();
+    announce(null);
+  }
+}

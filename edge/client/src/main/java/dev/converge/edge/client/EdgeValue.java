@@ -1,0 +1,32 @@
+package dev.converge.edge.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.Handling;
+import dev.converge.node.json.Json;
+import java.util.Map;
+
+/** A counter, set, register, flag or map that several devices change, also offline. */
+public final class EdgeValue extends EdgeEntity {
+  private final String kind;
+
+  EdgeValue(EdgeClient client, EntityName name, Handling handling, String kind) {
+    super(client, name, handling);
+    this.kind = kind;
+  }
+
+  /** Returns the value with the device's own changes. */
+  public JsonNode value() {
+    return view().value().path("value");
+  }
+
+  /**
+   * Applies an operation of {@code /v1/data}, such as {@code apply("add", Map.of("element",
+   * "ada"))}.
+   */
+  public Written apply(String operation, Map<String, ?> arguments) {
+    ObjectNode command = (ObjectNode) Json.tree(arguments);
+    return write(command.put("command", "do").put("type", kind).put("op", operation));
+  }
+}

@@ -1,0 +1,60 @@
+package dev.converge.edge.client;
+
+import dev.converge.edge.client.core.News;
+import dev.converge.edge.client.core.Queued;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.node.json.Json;
+import java.time.Instant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The log of a device's syncs. Each line has the id of the session, as those of the gateway do. */
+final class SyncLog {
+  private static final Logger LOG = LoggerFactory.getLogger(EdgeClient.class);
+  private final String device;
+  private String session = "-";
+  private String node = "-";
+
+  SyncLog(String device) {
+    this.device = device;
+  }
+
+  void welcomed(Frame.Welcome welcome) {
+    session = welcome.sync();
+    node = welcome.node();
+    LOG.info("{} connected", this);
+  }
+
+  void told(News news) {
+    if (news instanceof News.Synced synced && synced.error() != null) {
+      LOG.info("{} interrupted: {}", this, Json.text(synced.error()));
+    } else if (news instanceof News.Synced synced) {
+      LOG.debug(
+          "{} up={} down={} conflicts={} refused={} convergence_timestamp={}",
+          this,
+          synced.uploaded(),
+          synced.downloaded(),
+          synced.conflicts(),
+          synced.refused(),
+          Instant.now());
+    } else if (news instanceof News.Stopped stopped) {
+      LOG.warn("{} stopped: {}", this, stopped.problem().code());
+    } else if (news instanceof News.Moved moved
+        && (moved.write().rule() != null || moved.write().conflict() != null)) {
+      Queued write = moved.write();
+      // As JSON: a reason may quote what users wrote.
+      LOG.debug(
+          "{} write={} status={} seen={} why={}",
+          this,
+          write.name(),
+          write.status().word(),
+          write.seen().positions(),
+          Json.text(String.valueOf(write.why())));
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "sync=" + session + " device=" + device + " node=" + node;
+  }
+}

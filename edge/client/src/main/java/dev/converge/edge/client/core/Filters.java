@@ -1,0 +1,52 @@
+package dev.converge.edge.client.core;
+
+import dev.converge.crdt.persistent.PersistentMap;
+import dev.converge.edge.protocol.Filter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** The entities and areas of a device as filters of the protocol. */
+final class Filters {
+  private Filters() {}
+
+  /**
+   * Makes filters. Beyond the most ids that a gateway takes, each type is named by the beginning
+   * that its ids have in common; the device passes over what it gets too much.
+   */
+  static List<Filter> of(
+      SortedSet<EntityName> names, PersistentMap<Area, Boolean> areas, boolean isLackingOnly) {
+    Map<String, List<String>> byType = new TreeMap<>();
+    names.forEach(
+        name -> byType.computeIfAbsent(name.type(), type -> new ArrayList<>()).add(name.id()));
+    List<Filter> filters = new ArrayList<>();
+    byType.forEach(
+        (type, ids) ->
+            filters.add(
+                names.size() > Filter.MAX_IDS && ids.size() > Filter.MAX_IDS / byType.size()
+                    ? Filter.all(type, common(ids.get(0), ids.get(ids.size() - 1)))
+                    : new Filter(type, new TreeSet<>(ids))));
+    SortedSet<Area> all = new TreeSet<>();
+    areas.forEach(
+        (area, isLacking) -> {
+          if (isLacking || !isLackingOnly) {
+            all.add(area);
+          }
+        });
+    all.forEach(area -> filters.add(area.filter()));
+    return filters;
+  }
+
+  private static String common(String first, String last) {
+    int end = 0;
+    while (end < first.length()
+        && end < last.length()
+        && first.codePointAt(end) == last.codePointAt(end)) {
+      end = first.offsetByCodePoints(end, 1);
+    }
+    return first.substring(0, end);
+  }
+}

@@ -1,0 +1,53 @@
+package dev.converge.edge.client.core;
+
+import dev.converge.crdt.persistent.PersistentSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The progress of long transfers within one sync.
+ *
+ * @param large the large command that is going up in pieces, or null
+ * @param uploaded the writes sent since states were last fetched
+ * @param requested the entities asked for by name if there were more to ask for, else none
+ * @param skipped entities that stay behind and are not asked for again in this sync
+ */
+record Transfers(
+    @Nullable Large large,
+    int uploaded,
+    List<EntityName> requested,
+    PersistentSet<EntityName> skipped) {
+  static final Transfers NONE = new Transfers(null, 0, List.of(), PersistentSet.empty());
+
+  /**
+   * A command in pieces.
+   *
+   * @param ask the number of the piece without an answer; 0 for none
+   * @param upTo the bytes that the gateway has
+   */
+  record Large(long seq, long ask, int upTo, boolean isWhole) {}
+
+  boolean awaitsPiece() {
+    return large != null && large.ask() != 0;
+  }
+
+  Transfers large(@Nullable Large next) {
+    return new Transfers(next, uploaded, requested, skipped);
+  }
+
+  Transfers uploaded(int writes) {
+    return new Transfers(large, writes, requested, skipped);
+  }
+
+  Transfers requested(List<EntityName> names) {
+    return new Transfers(large, uploaded, names, skipped);
+  }
+
+  Transfers skip(EntityName name) {
+    return new Transfers(large, uploaded, requested, skipped.add(name));
+  }
+
+  Transfers unskip(EntityName name) {
+    return new Transfers(large, uploaded, requested, skipped.remove(name));
+  }
+}

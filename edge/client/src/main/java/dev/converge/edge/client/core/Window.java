@@ -1,0 +1,33 @@
+package dev.converge.edge.client.core;
+
+/**
+ * The size of messages in one direction, adapted so that an exchange takes about two seconds: long
+ * enough to fill a thin link, short enough that a cut loses little and an urgent write need not
+ * wait.
+ *
+ * @param size characters of commands or states in a message
+ * @param sentAt when the last exchange began, by the steady clock
+ */
+record Window(int size, long sentAt) {
+  private static final int SMALLEST = 2 << 10;
+  private static final int LARGEST = 256 << 10;
+  private static final long QUICK = 1_500;
+  private static final long SLOW = 3_000;
+
+  Window sent(Moment now) {
+    return new Window(size, now.steady());
+  }
+
+  /** Adapts to an answer. A message that was mostly empty says nothing about larger ones. */
+  Window answered(Moment now, int used) {
+    long took = now.steady() - sentAt;
+    if (took > SLOW) {
+      return halved();
+    }
+    return took < QUICK && used > size / 2 ? new Window(Math.min(LARGEST, size * 2), sentAt) : this;
+  }
+
+  Window halved() {
+    return new Window(Math.max(SMALLEST, size / 2), sentAt);
+  }
+}

@@ -1,0 +1,202 @@
+package dev.converge.edge.client.shell;
+
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.Compression;
+import dev.converge.edge.protocol.Frame;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.java_websocket.client.WebSocketClient;
+import org.java_websocket.drafts.Draft;
+import org.java_websocket.drafts.Draft_6455;
+import org.java_websocket.exceptions.InvalidDataException;
+import org.java_websocket.exceptions.WebsocketNotConnectedException;
+import org.java_websocket.framing.CloseFrame;
+import org.java_websocket.framing.Framedata;
+import org.java_websocket.handshake.ServerHandshake;
+import org.java_websocket.protocols.Protocol;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One WebSocket for all messages, which spares each the headers of HTTP. Where none comes about, as
+ * at an older gateway or behind some proxies, the connection goes over HTTP. That also tells best
+ * why a device is not let in.
+ */
+public final class WebSocketTransport implements Transport {
+  private final HttpTransport http;
+  private final Map<Long, Link> links = new ConcurrentHashMap<>();
+
+  /** Gateways whose last handshake got no answer: the next connection goes over HTTP at once. */
+  private final Set<String> silent = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Connects to the gateways of {@code http}, with its credential and authorities, and closes it in
+   * the end.
+   */
+  public WebSocketTransport(HttpTransport http) {
+    this.http = http;
+  }
+
+  @Override
+  public void open(long link, long gateway, Listener listener) {
+    if (silent.remove(http.address(gateway))) {
+      http.open(link, gateway, listener);
+      return;
+    }
+    Link socket = new Link(link, gateway, listener);
+    links.put(link, socket);
+    socket.connect();
+  }
+
+  @Override
+  public void send(long link, List<Frame> message) {
+    Link socket = links.get(link);
+    if (socket == null) {
+      http.send(link, message);
+      return;
+    }
+    byte[] bytes = socket.wire.encode(message);
+    try {
+      if (Compression.isPacked(bytes)) {
+        socket.send(bytes);
+      } else {
+        socket.send(new String(bytes, StandardCharsets.UTF_8));
+      }
+    } catch (WebsocketNotConnectedException e) {
+      http.run(() -> socket.lost("the connection has ended"));
+    }
+  }
+
+  @Override
+  public synchronized void close(long link) {
+    Link socket = links.remove(link);
+    if (socket != null) {
+      if (!socket.wasOpen) {
+        silent.add(http.address(socket.gateway));
+      }
+      // Not on this thread: the library holds a lock while it calls the listener, who may wait for
+      // the caller.
+      http.run(socket::abort);
+    }
+    http.close(link);
+  }
+
+  @Override
+  public void close() {
+    List<Link> open = List.copyOf(links.values());
+    links.clear();
+    open.forEach(Link::abort);
+    http.close();
+  }
+
+  private synchronized void fallBack(Link socket) {
+    if (links.remove(socket.link, socket)) {
+      http.open(socket.link, socket.gateway, socket.listener);
+    }
+  }
+
+  private final class Link extends WebSocketClient {
+    final long link;
+    final long gateway;
+    final Listener listener;
+    final Wire wire = new Wire(true);
+    volatile boolean wasOpen;
+
+    Link(long link, long gateway, Listener listener) {
+      super(
+          URI.create(http.address(gateway).replaceFirst("^http", "ws") + "/v1/sync"),
+          new Framing(() -> listener.progress(link)),
+          http.credential == null ? Map.of() : Map.of("Authorization", "Bearer " + http.credential),
+          HttpTransport.CONNECT_MILLIS);
+      this.link = link;
+      this.gateway = gateway;
+      this.listener = listener;
+      setDaemon(true);
+      setTcpNoDelay(true);
+      setConnectionLostTimeout(0); // the device's own syncs find a dead connection
+      if (http.tls != null && uri.getScheme().equals("wss")) {
+        setSocketFactory(http.tls);
+      }
+    }
+
+    @Override
+    public void onOpen(ServerHandshake handshake) {
+      wasOpen = true;
+      if (links.get(link) == this) {
+        listener.opened(link);
+      } else {
+        abort();
+      }
+    }
+
+    @Override
+    public void onMessage(String text) {
+      received(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public void onMessage(ByteBuffer buffer) {
+      byte[] bytes = new byte[buffer.remaining()];
+      buffer.get(bytes);
+      received(bytes);
+    }
+
+    private void received(byte[] bytes) {
+      if (links.get(link) == this) {
+        listener.received(link, wire.decode(bytes));
+      }
+    }
+
+    @Override
+    public void onClose(int code, @Nullable String reason, boolean byGateway) {
+      lost(reason == null || reason.isEmpty() ? "the connection has ended" : reason);
+    }
+
+    @Override
+    public void onError(Exception e) {
+      lost(String.valueOf(e.getMessage()));
+      http.run(this::abort);
+    }
+
+    void lost(String why) {
+      if (!wasOpen) {
+        fallBack(this);
+      } else if (links.remove(link, this)) {
+        listener.lost(link, http.address(gateway) + ": " + why, 0);
+      }
+    }
+
+    /** Closes without the closing handshake, which a dead link would never answer. */
+    void abort() {
+      closeConnection(CloseFrame.GOING_AWAY, "");
+    }
+  }
+
+  /** The framing of RFC 6455, which reports bytes that complete no message. */
+  private static final class Framing extends Draft_6455 {
+    private final Runnable progress;
+
+    Framing(Runnable progress) {
+      super(List.of(), List.of(new Protocol(Capabilities.SUBPROTOCOL)), Wire.ANSWERS.message());
+      this.progress = progress;
+    }
+
+    @Override
+    public Draft copyInstance() {
+      return new Framing(progress);
+    }
+
+    @Override
+    public List<Framedata> translateFrame(ByteBuffer buffer) throws InvalidDataException {
+      List<Framedata> frames = super.translateFrame(buffer);
+      if (frames.stream().noneMatch(Framedata::isFin)) {
+        progress.run();
+      }
+      return frames;
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package dev.converge.edge.client.shell;
+
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.Compression;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.Limits;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The bytes of messages on one connection, compressed where that pays. Thread-safe. */
+final class Wire {
+  /** Answers are as long as the states that a device wants. */
+  static final Limits ANSWERS = new Limits(10_000, 1 << 26, 1 << 26);
+
+  private static final Logger LOG = LoggerFactory.getLogger(Wire.class);
+
+  private volatile @Nullable String session;
+  private volatile boolean compresses;
+
+  /** Begins to compress at once, or when the gateway has said that it reads gzip. */
+  Wire(boolean compresses) {
+    this.compresses = compresses;
+  }
+
+  @Nullable String session() {
+    return session;
+  }
+
+  byte[] encode(List<Frame> message) {
+    byte[] plain = FrameCodec.write(message);
+    byte[] sent = compresses ? Compression.pack(plain) : plain;
+    LOG.trace("sync={} sent {} bytes as {}", session, plain.length, sent.length);
+    return sent;
+  }
+
+  List<Frame> decode(byte[] received) {
+    byte[] plain = Compression.unpack(received, ANSWERS.message());
+    List<Frame> message = FrameCodec.read(plain, ANSWERS);
+    for (Frame frame : message) {
+      if (frame instanceof Frame.Welcome welcome) {
+        session = welcome.sync();
+        compresses = welcome.can().contains(Capabilities.GZIP);
+      }
+    }
+    LOG.trace("sync={} received {} bytes as {}", session, plain.length, received.length);
+    return message;
+  }
+}

@@ -1,0 +1,263 @@
+package dev.converge.edge.client.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.store.MemoryStore;
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.Limits;
+import dev.converge.edge.protocol.StatePatch;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.WriteName;
+import dev.converge.node.json.Json;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** The machine's choices of what to send, how much and when. */
+class ThinLinkRulesTest {
+  private static final String PLACE = "AQEGbm9kZS0xAAE";
+  private static final JsonNode COMMAND = Json.object().put("command", "delete");
+  private final MemoryStore store = new MemoryStore("phone");
+  private final List<Frame> sent = new ArrayList<>();
+  private long time = 1_000;
+  private DeviceState state = start("r1");
+
+  private DeviceState start(String run) {
+    return DeviceState.of(
+        Settings.DEFAULT,
+        new Self("phone", run, "test", Map.of(), new TreeSet<>()),
+        store.load(),
+        0,
+        new Moment(time, time, 0.5));
+  }
+
+  private void take(Input input) {
+    DeviceSync.Next next = DeviceSync.step(state, new Moment(time, time, 0.5), input);
+    state = next.state();
+    for (Effect effect : next.effects()) {
+      if (effect instanceof Effect.Save save) {
+        store.save(save, COMMAND);
+        take(new Input.Stored());
+      } else if (effect instanceof Effect.Send send) {
+        sent.add(send.frame());
+      } else if (effect instanceof Effect.SendWrites writes) {
+        sent.add(writes.frame(store::command));
+      }
+    }
+  }
+
+  private static EntityName note(String id) {
+    return new EntityName("note", id);
+  }
+
+  private void write(String id, Priority priority, long needs) {
+    take(new Input.Command(note(id), 1, 128, new Handling(priority, false, needs)));
+  }
+
+  private void writeMany(int count) {
+    for (int i = 0; i < count; i++) {
+      write("n" + i, Priority.NORMAL, 0);
+    }
+  }
+
+  private void hear(Frame... frames) {
+    take(new Input.Received(state.link(), List.of(frames)));
+  }
+
+  private void hello() {
+    take(new Input.Wake(true));
+    take(new Input.Opened(state.link()));
+  }
+
+  private void welcome() {
+    hear(
+        new Frame.Welcome(
+            1,
+            "node-1",
+            "s",
+            time,
+            Map.of(),
+            List.of(),
+            Limits.DEFAULT,
+            1L << 40,
+            Set.of(Capabilities.PATCH)));
+  }
+
+  private void connect() {
+    hello();
+    welcome();
+  }
+
+  private <F> F last(Class<F> kind) {
+    return kind.cast(sent.get(sent.size() - 1));
+  }
+
+  private List<Long> batch() {
+    return last(Frame.Write.class).items().stream().map(item -> item.name().number()).toList();
+  }
+
+  private void answer(Function<WriteName, Verdict> verdict) {
+    Frame.Write write = last(Frame.Write.class);
+    hear(
+        new Frame.Verdicts(
+            write.batch(),
+            write.items().stream().map(WriteItem::name).map(verdict).toList(),
+            List.of()));
+  }
+
+  private void applyAfter(long millis) {
+    time += millis;
+    answer(name -> Verdict.applied(name, PLACE));
+  }
+
+  private void states(EntityState... items) {
+    hear(new Frame.Changes(last(Frame.Got.class).ask(), List.of(items), PLACE, 0, false));
+  }
+
+  @Test
+  void an_urgent_write_goes_first_and_takes_along_what_it_depends_on() {
+    write("log", Priority.LOW, 0);
+    write("other", Priority.NORMAL, 0);
+    write("customer", Priority.LOW, 0);
+    write("order", Priority.LOW, 0);
+    write("order", Priority.CRITICAL, 3);
+    write("order", Priority.LOW, 0);
+    connect();
+    for (List<Long> expected :
+        List.of(List.of(4L, 3L), List.of(5L), List.of(2L), List.of(1L, 6L))) {
+      assertThat(batch()).isEqualTo(expected);
+      applyAfter(10);
+    }
+  }
+
+  @Test
+  void writes_are_refused_with_the_one_that_they_need() {
+    write("customer", Priority.NORMAL, 0);
+    write("order", Priority.NORMAL, 1);
+    write("bill", Priority.NORMAL, 2);
+    connect();
+    assertThat(batch()).containsExactly(1L);
+    answer(name -> Verdict.refused(name, "command", "no"));
+    assertThat(state.queue().done())
+        .extracting(Queued::rule)
+        .containsExactly("command", "needs", "needs");
+  }
+
+  @Test
+  void batches_grow_on_a_quick_link_and_shrink_on_a_slow_or_broken_one() {
+    writeMany(1_000);
+    connect();
+    assertThat(batch()).hasSize(64);
+    applyAfter(500);
+    assertThat(batch()).hasSize(128);
+    applyAfter(2_000);
+    assertThat(batch()).hasSize(128);
+    applyAfter(4_000);
+    assertThat(batch()).hasSize(64);
+    take(new Input.Lost(state.link(), "cut", 0));
+    connect();
+    assertThat(batch()).hasSize(32);
+    take(new Input.Network(NetworkQuality.POOR));
+    applyAfter(10);
+    assertThat(batch()).hasSize(10);
+  }
+
+  @Test
+  void a_busy_gateway_gets_its_pause_and_states_come_meanwhile() {
+    writeMany(100);
+    connect();
+    hear(new Frame.Slow(7_000, 3));
+    applyAfter(0);
+    assertThat(last(Frame.Got.class).room()).isPositive();
+    states();
+    assertThat(state.wakeAt()).isEqualTo(time + 7_000);
+    time += 7_000;
+    take(new Input.Wake(false));
+    assertThat(batch()).hasSize(3);
+  }
+
+  @Test
+  void an_answer_that_is_still_arriving_is_not_given_up() {
+    connect();
+    time += 9_000;
+    take(new Input.Progress(state.link()));
+    time += 9_000;
+    take(new Input.Wake(false));
+    assertThat(state.phase()).isEqualTo(Phase.SYNCING);
+  }
+
+  @Test
+  void a_patch_without_its_base_is_replaced_by_the_whole_state_at_once() {
+    take(new Input.WantAll(new Area("note", "")));
+    connect();
+    states(
+        new EntityState(
+            "note",
+            "n",
+            PLACE,
+            1,
+            null,
+            0,
+            null,
+            null,
+            new StatePatch("AQA", Json.array()),
+            false));
+    assertThat(store.state(note("n"))).isNull();
+    assertThat(last(Frame.Got.class).behind()).containsExactly(Filter.of("note", "n"));
+  }
+
+  @Test
+  void an_entity_that_the_session_did_not_know_of_is_fetched_again_in_the_next() {
+    hello();
+    take(new Input.Want(Set.of(note("n"))));
+    welcome();
+    states(EntityState.shown("note", "n", PLACE, 1, COMMAND));
+    connect();
+    assertThat(last(Frame.Got.class).behind()).containsExactly(Filter.of("note", "n"));
+  }
+
+  @Test
+  void more_entities_than_a_message_can_name_are_all_asked_for() {
+    Set<EntityName> names = new HashSet<>();
+    for (int i = 0; i <= Filter.MAX_IDS; i++) {
+      names.add(note("north/" + i));
+    }
+    take(new Input.Want(names));
+    hello();
+    assertThat(last(Frame.Hello.class).want()).containsExactly(Filter.all("note", "north/"));
+    welcome();
+    for (int i = 0; i < 100 && state.phase() == Phase.SYNCING; i++) {
+      last(Frame.Got.class)
+          .behind()
+          .forEach(filter -> filter.ids().forEach(id -> names.remove(note(id))));
+      states();
+    }
+    assertThat(names).isEmpty();
+    assertThat(state.phase()).isEqualTo(Phase.IDLE);
+    assertThat(FrameCodec.read(FrameCodec.write(sent), Limits.DEFAULT)).hasSameSizeAs(sent);
+  }
+
+  @Test
+  void a_write_that_may_have_been_sent_neither_grows_nor_counts_beside_its_grown_form() {
+    Handling merging = new Handling(Priority.NORMAL, true, 0);
+    take(new Input.Command(note("n"), 1, 10, merging));
+    assertThat(state.coalescible(note("n"), merging)).isNotNull();
+    connect();
+    assertThat(state.coalescible(note("n"), merging)).isNull();
+    state = start("r2");
+    connect();
+    answer(Verdict::renamed);
+    assertThat(state.queue().open()).isEmpty();
+  }
+}

@@ -1,0 +1,16 @@
+BEGIN TRANSACTION;
+CREATE TABLE area (type TEXT, prefix TEXT, lacking INT, PRIMARY KEY (type, prefix)) WITHOUT ROWID;
+INSERT INTO "area" VALUES('note','north/',1);
+CREATE TABLE entity (type TEXT, id TEXT, behind INT, seen TEXT, time INT, state TEXT, form INT, version TEXT, erased TEXT, PRIMARY KEY (type, id)) WITHOUT ROWID;
+INSERT INTO "entity" VALUES('note','n2',1,'',0,NULL,0,NULL,NULL);
+INSERT INTO "entity" VALUES('note','north/n1',1,'',0,NULL,0,NULL,NULL);
+CREATE TABLE meta (name TEXT PRIMARY KEY, value TEXT) WITHOUT ROWID;
+INSERT INTO "meta" VALUES('device','phone');
+CREATE TABLE pending (seq INTEGER PRIMARY KEY, run TEXT, n INT, type TEXT, id TEXT, command TEXT, seen TEXT, version INT, at INT, steady INT, status TEXT, inside INT, place TEXT, tried INT, last INT, tries INT, rule TEXT, why TEXT, conflict TEXT);
+INSERT INTO "pending" VALUES(1,'lg9c20bd0',1,'note','north/n1','{"command":"patch","fields":{"title":"tea"}}','AQA',1,1798161401170,316,'pending',0,NULL,0,0,0,NULL,NULL,NULL);
+INSERT INTO "pending" VALUES(2,'lg9c20bd0',2,'note','n2','{"command":"patch","fields":{"title":"milk"}}','AQA',1,1798161401185,331,'pending',0,NULL,0,0,0,NULL,NULL,NULL);
+CREATE INDEX entity_time ON entity (type, time);
+CREATE INDEX pending_status ON pending (status, at);
+CREATE INDEX pending_entity ON pending (type, id, seq);
+COMMIT;
+PRAGMA user_version = 2;
