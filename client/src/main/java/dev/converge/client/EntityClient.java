@@ -150,7 +150,7 @@ public final class EntityClient {
   }
 
   /**
-   * Ids that a node knows, sorted.
+   * Returns the ids that a node knows, sorted.
    *
    * @param after the last of the page before; empty for the first page
    */

@@ -160,7 +160,7 @@ public final class StoreClient {
   }
 
   /**
-   * Operations in order, each on a key of its own: {@code keys.get(i)} for {@code
+   * Runs operations in order, each on a key of its own: {@code keys.get(i)} for {@code
    * operations.get(i)}.
    *
    * @return a value, or a problem document, for each

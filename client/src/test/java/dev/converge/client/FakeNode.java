@@ -86,7 +86,7 @@ final class FakeNode implements AutoCloseable {
     };
   }
 
-  /** A value of the store, or a state of a counter. */
+  /** Returns a script that answers with a store value or a counter state. */
   static Script shows(int value) {
     return says(
         200,
