@@ -29,7 +29,7 @@ final class ActorSettings {
         .withFallback(ConfigFactory.load());
   }
 
-  /** Loggers and hooks are the node's business, in both systems. */
+  /** Returns the cluster system's settings; the node manages loggers and hooks in both systems. */
   static Config ofCluster(NodeConfig config, Config raw) {
     return remotingTls(config)
         .withFallback(raw.hasPath("pekko") ? raw.withOnlyPath("pekko") : ConfigFactory.empty());

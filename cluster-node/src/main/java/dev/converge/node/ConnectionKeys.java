@@ -6,13 +6,16 @@ import dev.converge.node.security.NodeTls;
 import dev.converge.pekko.connection.ConnectionSettings;
 import dev.converge.pekko.connection.Secret;
 
-/** What the configuration says of connections between nodes; defaults where a program made it. */
+/** The configuration keys for peer connections, with defaults for a configuration built in code. */
 final class ConnectionKeys {
   private static final String ARTERY = "pekko.remote.artery.";
 
   private ConnectionKeys() {}
 
-  /** Behind an address translation they listen, and connect from, where remoting does. */
+  /**
+   * Reads the settings. Behind NAT, connections bind to and originate from the same hosts as
+   * remoting.
+   */
   static ConnectionSettings settings(Config raw, NodeConfig config) {
     String secret = text(raw, "converge.link.secret");
     String bindHost = text(raw, ARTERY + "bind.hostname");

@@ -50,7 +50,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
 
   private volatile boolean ready;
 
-  /** What comes before the end, if the node is not in trouble; null until it has started. */
+  /** The steps of a graceful shutdown; null until the node has started. */
   private volatile @Nullable Departure departure;
 
   private volatile boolean isLeaving;
@@ -139,36 +139,39 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
     }
   }
 
-  /** The node's configured name. */
+  /** Returns the node's configured name. */
   public String name() {
     return config.name();
   }
 
-  /** The replicated entities. */
+  /** Returns the replicated entities. */
   public Entities entities() {
     return wiring.entities;
   }
 
   /**
-   * The node's actor system, for the program's own actors; start them by {@code systemActorOf}.
-   * Persistent ones write to the node's journal without settings of their own. What they write is
-   * not replicated. The system has no remoting, and ends with the node.
+   * Returns the node's actor system, for the program's own actors; start them by {@code
+   * systemActorOf}. Persistent ones write to the node's journal without settings of their own. What
+   * they write is not replicated. The system has no remoting, and ends with the node.
    */
   public ActorSystem<Void> system() {
     return wiring.system;
   }
 
-  /** The entity types that are served over HTTP; each can be asked through {@link #entities}. */
+  /**
+   * Returns the entity types that are served over HTTP; each can be asked through {@link
+   * #entities}.
+   */
   public List<HostedType<?, ?, ?>> types() {
     return List.copyOf(wiring.hosted);
   }
 
-  /** The store of CRDTs. */
+  /** Returns the store of CRDTs. */
   public DistributedData store() {
     return wiring.store;
   }
 
-  /** The cluster as this node sees it. */
+  /** Returns the cluster as this node sees it. */
   public ClusterView cluster() {
     return wiring.cluster.view();
   }
@@ -228,7 +231,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
     }
   }
 
-  /** Whether it stops, or has, as somebody wants it to. */
+  /** Returns whether the node is stopping, or has stopped, on request. */
   boolean isLeaving() {
     return isLeaving;
   }

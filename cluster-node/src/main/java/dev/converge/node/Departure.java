@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * What a node does before it stops, while it serves all as ever: clients go elsewhere, and others
- * get what it wrote.
+ * The steps before a node stops, during which it serves normally: clients move elsewhere and peers
+ * receive its writes.
  *
  * @param time for balancers to notice; in the second half of it streams are ended, one by one
  * @param http has said already that it is not ready

@@ -24,11 +24,11 @@ final class LastRows {
   private final Supplier<Set<String>> members;
   private final Supplier<Map<String, PeerStatus>> peers;
 
-  /** When it has been waited for long enough; 0 before that begins. */
+  /** The deadline of the wait; 0 before the wait begins. */
   private long limit;
 
   /**
-   * Rows of one node.
+   * Tracks the rows of one node.
    *
    * @param written the end of its own log
    * @param members the names of the present set of replicas, {@code self} among them

@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What the configuration says of a node's database and replication, in the words of those. */
+/** A translation of the node's configuration into database and replication settings. */
 final class NodeStorage {
   private static final long CHECKPOINT_EVENTS = 1_000;
   private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(10);
@@ -49,7 +49,7 @@ final class NodeStorage {
     }
   }
 
-  /** The same, also with a part of a backup. */
+  /** Opens the node's databases even if they hold a partly restored backup. */
   static ReplicaHome openUnfinished(NodeConfig config, LongSupplier incarnations) {
     return isAtServer(config)
         ? ReplicaHome.at(server(config), config.name(), incarnations)
@@ -67,13 +67,14 @@ final class NodeStorage {
         .flushing(isFlushed(config));
   }
 
-  /** Where the data is, for people. */
+  /** Returns the data's location, for display. */
   static String shown(NodeConfig config) {
     return isAtServer(config) ? server(config).toString() : config.dataDir().toString();
   }
 
   /**
-   * Whether a backup can go there. Changes nothing.
+   * Returns whether the storage is empty, so that a backup can be restored into it. Changes
+   * nothing.
    *
    * @throws JournalException if the database cannot be read
    */
@@ -94,7 +95,7 @@ final class NodeStorage {
     return true;
   }
 
-  /** Where the store is kept; null if it is not. */
+  /** Opens the store's database; returns null if the store is not durable. */
   static @Nullable StoreDatabase openStore(NodeConfig config) {
     if (!config.isStoreDurable()) {
       return null;
@@ -104,7 +105,7 @@ final class NodeStorage {
         : StoreDatabase.open(config.dataDir(), dialect(config), isFlushed(config));
   }
 
-  /** A node that may have to go back to the version before leaves H2's files as they are. */
+  /** Returns the database dialect. A node that may have to be downgraded keeps its H2 files. */
   private static Dialect dialect(NodeConfig config) {
     boolean isHeld =
         config.holdsUpgrade() && new DatabaseFile(Dialect.H2, config.dataDir(), "journal").exists();

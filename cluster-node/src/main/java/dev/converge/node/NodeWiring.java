@@ -290,8 +290,9 @@ final class NodeWiring {
   }
 
   /**
-   * A new database asks the peers first whether they expect it, for some seconds. Whoever starts a
-   * node should find it ready for commands; one that has to join takes longer, and says so.
+   * Waits a few seconds until writes are accepted, since a new database first asks the peers
+   * whether they expect it. A started node should be ready for commands; one that has to join takes
+   * longer, and reports that.
    */
   private static void awaitWrites(Replicas replicas) {
     long end = System.nanoTime() + WRITE_GRACE.toNanos();
@@ -334,7 +335,7 @@ final class NodeWiring {
     return addresses;
   }
 
-  /** The names of the present set of replicas; none while this node belongs to no set. */
+  /** Returns the names of the present set of replicas; none while this node belongs to no set. */
   private static Set<String> members(Replicas replicas) {
     ReplicaSet set = replicas.set();
     return set == null
@@ -342,7 +343,10 @@ final class NodeWiring {
         : set.members().stream().map(ReplicaId::name).collect(Collectors.toSet());
   }
 
-  /** Where no connection stands, peer messages travel over whatever cluster system there is. */
+  /**
+   * A listener that routes peer messages over the current cluster system where there is no direct
+   * connection.
+   */
   private record PeerLinkListener(ArteryPeerTransport transport) implements ClusterListener {
     @Override
     public void systemStarted(org.apache.pekko.actor.ActorSystem system) {

@@ -4,15 +4,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Whether a balancer had better send requests to a node that has started. They are served at once;
- * but a store without a database of its own is empty until it has met another. That is not waited
- * for long. What was reached stays so. Thread-safe.
+ * The readiness that a started node reports to load balancers. Requests are served at once, but a
+ * store without a database is empty until it has synced with a peer, which is awaited briefly. Once
+ * reached, readiness stays. Thread-safe.
  */
 final class Readiness {
-  /** So long is waited for a first peer, in milliseconds. */
+  /** The longest wait for a first peer, in milliseconds. */
   static final long ALONE = 3_000;
 
-  /** So long for all that it has. */
+  /** The longest wait for that peer's data. */
   static final long AT_MOST = 8_000;
 
   private final BooleanSupplier isAlone;

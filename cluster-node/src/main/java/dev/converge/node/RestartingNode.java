@@ -59,7 +59,7 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
     return node;
   }
 
-  /** The node as it runs now. */
+  /** Returns the node as it runs now. */
   public synchronized ConvergeNode node() {
     return node;
   }

@@ -36,7 +36,7 @@ public final class ActorCluster implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
 
-  /** Whoever leaves in good order takes about 2 s. */
+  /** The time limit for shutdown; a graceful leave takes about 2 s. */
   private static final Duration END_LIMIT = Duration.ofSeconds(15);
 
   private final String node;
@@ -102,7 +102,7 @@ public final class ActorCluster implements AutoCloseable {
     return next;
   }
 
-  /** The present system. Do not keep it: another one may take its place. */
+  /** Returns the present system. Do not keep it: another one may take its place. */
   public ActorSystem<Void> system() {
     return system;
   }

@@ -9,7 +9,7 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
 
 /**
- * What a node says of its actor system to those that look for a cluster to join.
+ * A node's description of its actor system, for nodes that look for a cluster to join.
  *
  * @param node its name
  * @param address of the system
@@ -37,9 +37,9 @@ record Seat(String node, Address address, boolean isMember, String founder) {
   }
 
   /**
-   * Whom this node, which is in no cluster, is to join: members if there are any. Else one node
-   * joins itself: the one that a majority of all nodes takes for the founder. So no two parts of a
-   * split cluster found one each.
+   * Returns the addresses that this unjoined node should join: existing members, if any. Otherwise
+   * only the node that a majority of all nodes regards as founder joins itself, so two sides of a
+   * partition never both found a cluster.
    *
    * @param others those that answer
    * @param nodes how many there are in all

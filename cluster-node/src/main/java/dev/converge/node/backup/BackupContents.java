@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a backup has, after everything in it was read.
+ * A summary of a backup that was read in full.
  *
  * @param events how many events of entities it has; those that compaction has taken out are in the
  *     states of their entities alone
@@ -66,7 +66,7 @@ public record BackupContents(
     return check(Files.newInputStream(file));
   }
 
-  /** The same while it comes; closes the stream. */
+  /** Checks a backup while reading it from a stream, which it closes. */
   public static BackupContents check(InputStream in) throws IOException {
     Counts counts = new Counts();
     BackupReader read = visit(in, counts);
@@ -78,7 +78,7 @@ public record BackupContents(
         counts.keys + counts.bucketKeys.size());
   }
 
-  /** What it has, for people. */
+  /** Describes the contents for display. */
   public String shown() {
     return events
         + " events of "
@@ -91,7 +91,7 @@ public record BackupContents(
         + at();
   }
 
-  /** The moment that it was made at. */
+  /** Returns the moment that it was made at. */
   public Instant at() {
     return end.at();
   }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a backup ends with.
+ * The trailer of a backup.
  *
  * @param at the moment whose journal it has
  * @param held {origin → LSN}: the logs that are in it

@@ -5,7 +5,7 @@ import dev.converge.node.json.Json;
 import java.time.Instant;
 
 /**
- * What a backup begins with.
+ * The header of a backup.
  *
  * @param node the configured name of the node that wrote it
  * @param begun when that was

@@ -44,12 +44,12 @@ public final class BackupReader implements AutoCloseable {
       return kind == BackupWriter.JOURNAL;
     }
 
-    /** A page of the journal. */
+    /** Returns a page of the journal. */
     ExportedPage page() throws IOException {
       return ExportedPage.read(inflated());
     }
 
-    /** Rows of the store. */
+    /** Decodes the rows of the store. */
     List<StoreRow> rows() throws IOException {
       List<StoreRow> rows = new ArrayList<>();
       BinaryReader data = new BinaryReader(inflated(), DecodingLimits.INPUT_SIZE);
@@ -101,7 +101,7 @@ public final class BackupReader implements AutoCloseable {
     return header;
   }
 
-  /** The end, once {@link #next} has found it. */
+  /** Returns the end, once {@link #next} has found it. */
   public BackupEnd end() {
     if (end == null) {
       throw new IllegalStateException("the backup has not been read to its end");
@@ -159,7 +159,7 @@ public final class BackupReader implements AutoCloseable {
   }
 
   /**
-   * The next block; null after the last one.
+   * Returns the next block; null after the last one.
    *
    * @throws BackupException if it is not as it was written, or the node could not go on
    */

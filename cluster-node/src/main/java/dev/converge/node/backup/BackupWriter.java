@@ -27,7 +27,7 @@ final class BackupWriter {
   static final char JOURNAL = 'J';
   static final char END = 'E';
 
-  /** Why there is no more. */
+  /** The block that says why the backup ended early. */
   static final char FAILED = 'F';
 
   static final int HEAD_BYTES = 1 + 2 * Integer.BYTES;
@@ -58,7 +58,10 @@ final class BackupWriter {
     write(body);
   }
 
-  /** Also of the letter and the length: else a bit there would lead astray. */
+  /**
+   * Computes a block's checksum, including kind and length so that a flipped bit there is detected
+   * too.
+   */
   static int check(char kind, byte[] body) {
     CRC32C crc = new CRC32C();
     crc.update(new BinaryWriter().writeByte(kind).writeFixed32(body.length).toByteArray());
@@ -90,7 +93,7 @@ final class BackupWriter {
     }
   }
 
-  /** All of the store is there. */
+  /** Flushes the store's remaining rows. */
   void endStore() throws IOException {
     if (rows.size() > 0) {
       block(STORE, deflated(rows.toByteArray()));
@@ -105,7 +108,7 @@ final class BackupWriter {
     out.flush();
   }
 
-  /** There will be no more; {@code why} is for whoever wanted the backup. */
+  /** Ends the backup with a failure; {@code why} is shown to the requester. */
   void failed(String why) throws IOException {
     block(FAILED, why.getBytes(StandardCharsets.UTF_8));
     out.flush();

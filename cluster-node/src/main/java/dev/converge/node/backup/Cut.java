@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Which rows of a backup are kept to go back to a moment: of each log those up to the first event
+ * The rows of a backup to keep for a point-in-time restore: of each log those up to the first event
  * that is later, and none that comes after a row that is left out. So it is a state that could have
  * been, and lacks at most what was being committed at that moment.
  *
@@ -24,7 +24,7 @@ import java.util.Map;
  */
 record Cut(HybridTimestamp last, VersionVector held) {
 
-  /** All that a backup has. */
+  /** Returns a cut that keeps the whole backup. */
   static Cut none(BackupEnd end) {
     return new Cut(
         new HybridTimestamp(HybridTimestamp.MAX_MILLIS, HybridTimestamp.MAX_COUNTER), end.held());
@@ -107,7 +107,7 @@ record Cut(HybridTimestamp last, VersionVector held) {
     return covers[0];
   }
 
-  /** The part of a page that is kept. */
+  /** Returns the part of a page that is kept. */
   ExportedPage of(ExportedPage page) {
     List<ExportedPage.Row> rows = new ArrayList<>(page.rows());
     rows.removeIf(row -> row.lsn() > held.get(row.origin()));
@@ -122,14 +122,14 @@ record Cut(HybridTimestamp last, VersionVector held) {
   }
 
   /**
-   * Whether each entity can be folded: from a checkpoint that is kept, or else from its first event
-   * on.
+   * A check that each entity can be folded: from a checkpoint that is kept, or else from its first
+   * event on.
    */
   private static final class Histories {
     private final HybridTimestamp last;
     private final Map<ReplicaId, Long> kept;
 
-    /** Those whose rows may go on: an entity's come together. */
+    /** The entities whose rows may continue on the next page; an entity's rows are contiguous. */
     private final Map<String, History> open = new HashMap<>();
 
     private long missing;
@@ -137,7 +137,7 @@ record Cut(HybridTimestamp last, VersionVector held) {
     private HybridTimestamp possible = HybridTimestamp.ZERO;
 
     private static final class History {
-      /** Of the oldest checkpoint. */
+      /** The header of the oldest checkpoint. */
       CheckpointHeader start;
 
       HybridTimestamp time;
@@ -155,7 +155,7 @@ record Cut(HybridTimestamp last, VersionVector held) {
       this.kept = kept;
     }
 
-    /** Those of which the page has nothing are over. */
+    /** Finishes the entities that do not appear in this page. */
     void begin(ExportedPage page) {
       open.values().forEach(history -> history.isOfThisPage = false);
       page.rows()

@@ -32,7 +32,7 @@ public final class NodeBackup {
   private final AtomicBoolean isUnderWay = new AtomicBoolean();
 
   /**
-   * Of a node.
+   * Creates the instance for a node.
    *
    * @param level see {@code ReplicaState.level}
    * @param wallMillis milliseconds since 1970
@@ -50,7 +50,7 @@ public final class NodeBackup {
     this.wallMillis = wallMillis;
   }
 
-  /** Whether somebody is getting one. */
+  /** Returns whether a backup is in progress. */
   public boolean isUnderWay() {
     return isUnderWay.get();
   }

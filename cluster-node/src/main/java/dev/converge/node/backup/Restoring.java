@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Puts a backup, or what it had at a moment, into empty databases. Not thread-safe. */
 public final class Restoring {
-  /** So many pages wait for their commits. */
+  /** The most pages awaiting their commit. */
   private static final int UNDER_WAY = 8;
 
   private final Path file;
@@ -45,7 +45,7 @@ public final class Restoring {
   private long next = 1;
 
   /**
-   * What came back.
+   * A summary of the restored data.
    *
    * @param self the node's new incarnation
    * @param held {origin → LSN}: the rows that were kept
@@ -135,9 +135,9 @@ public final class Restoring {
   }
 
   /**
-   * With places in the order of coming: entity by entity. Rows in their old places would be written
-   * all over the file, which takes many times as long. Of an entity the newest checkpoint is
-   * enough, as all that is written from now on comes after it.
+   * Renumbers positions in arrival order, entity by entity. Rows in their old places would be
+   * written all over the file, which takes many times as long. Of an entity the newest checkpoint
+   * is enough, as all that is written from now on comes after it.
    */
   private ExportedPage moved(ExportedPage page) {
     Map<String, ExportedPage.Checkpoint> checkpoints = new LinkedHashMap<>();

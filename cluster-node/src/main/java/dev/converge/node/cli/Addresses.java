@@ -73,7 +73,7 @@ final class Addresses {
   }
 
   /**
-   * The nodes that were named, or those of the local cluster.
+   * Returns the nodes that were named, or those of the local cluster.
    *
    * @throws ParameterException if an option makes no sense
    */
@@ -122,7 +122,7 @@ final class Addresses {
     }
   }
 
-  /** The one node that was named, for what is done to a node and not to the cluster. */
+  /** Returns the one node that was named, for what is done to a node and not to the cluster. */
   URI one() {
     List<URI> named = named();
     if (named.size() != 1) {
@@ -133,7 +133,10 @@ final class Addresses {
     return all().get(0);
   }
 
-  /** The PEM file with the authorities of the nodes' certificates; empty for those of the JVM. */
+  /**
+   * Returns the PEM file with the authorities of the nodes' certificates; empty for those of the
+   * JVM.
+   */
   Optional<Path> authorities() {
     return authorities != null
         ? Optional.of(authorities)
@@ -143,7 +146,7 @@ final class Addresses {
   }
 
   /**
-   * Who asks; empty for nobody.
+   * Returns the caller's token; empty if none is given.
    *
    * @throws CommandFailedException if the file cannot be read
    */
@@ -165,7 +168,7 @@ final class Addresses {
   }
 
   /**
-   * A client that shows the token and believes the authorities.
+   * Returns a client that presents the token and trusts the authorities.
    *
    * @param limit how long an answer may take
    * @throws CommandFailedException if a file of them cannot be read

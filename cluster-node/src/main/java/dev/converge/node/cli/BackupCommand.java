@@ -74,7 +74,7 @@ final class BackupCommand implements Callable<Integer> {
     writer.flush();
   }
 
-  /** What a file has, after all of it was read. */
+  /** Reads a whole backup file and returns its summary. */
   static BackupContents contents(Path file) throws CommandFailedException {
     try {
       return BackupContents.check(file);
@@ -146,7 +146,7 @@ final class BackupCommand implements Callable<Integer> {
     }
   }
 
-  /** What is read is written too. If that fails, it is no fault of the node's. */
+  /** A stream that also writes what it reads. A write failure is not the node's fault. */
   private static final class Copied extends FilterInputStream {
     private final OutputStream copy;
 

@@ -6,7 +6,7 @@ import java.util.List;
 final class Columns {
   private Columns() {}
 
-  /** A row's last cell is as long as it is: what stands there alone widens no column. */
+  /** Aligns rows in columns; a row's last cell does not widen its column. */
   static List<String> lines(List<List<String>> rows) {
     int[] widths = new int[rows.stream().mapToInt(List::size).max().orElse(0)];
     for (List<String> row : rows) {

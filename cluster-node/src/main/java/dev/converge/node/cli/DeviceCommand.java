@@ -122,7 +122,7 @@ final class DeviceCommand implements Callable<Integer> {
     out.flush();
   }
 
-  /** What nobody asked for and everybody wants to know. */
+  /** Prints unsolicited notifications, such as refused writes. */
   private static void tell(PrintWriter out, News news) {
     if (news instanceof News.Moved moved && moved.write().status() == Status.REFUSED) {
       Queued write = moved.write();

@@ -22,7 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** What people type at a device, and what it says. */
+/** The interactive command shell of a device. */
 final class DeviceShell {
   private static final long SYNC_SECONDS = 60;
 
@@ -55,7 +55,7 @@ final class DeviceShell {
     return isPlugged;
   }
 
-  /** The answer to a line, in lines. */
+  /** Returns the answer to a line, in lines. */
   List<String> answer(String line) throws InterruptedException {
     List<String> words = Arrays.asList(line.trim().split("\\s+", 4));
     try {
@@ -116,7 +116,10 @@ final class DeviceShell {
     return write(words, 4, Json.object().put("command", "patch").set("fields", fields));
   }
 
-  /** A value may have spaces: a field begins where a word has an equals sign. */
+  /**
+   * Splits text into fields, each starting at a word with an equals sign, so values may contain
+   * spaces.
+   */
   private static List<String> fields(String text) {
     List<String> fields = new ArrayList<>();
     for (String word : text.split("\\s+")) {
@@ -130,7 +133,7 @@ final class DeviceShell {
     return fields;
   }
 
-  /** JSON where it is some, else text. */
+  /** Parses a value as JSON, falling back to plain text. */
   private static JsonNode value(String text) {
     if (text.isEmpty()) {
       return NullNode.instance;

@@ -49,7 +49,9 @@ final class DrainCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** One that is ready has been started again. */
+  /**
+   * Returns whether the draining node is still running; one that reports ready has been restarted.
+   */
   private static boolean isThere(NodeClient client, URI node) {
     try {
       return !client.get(node, "/health/ready").isSuccess();

@@ -4,7 +4,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Parameters;
 
-/** Which entity a command is about: its type and its id. */
+/** The type and id of the entity that a command addresses. */
 final class EntityArgument {
   @Parameters(index = "0", paramLabel = "TYPE", description = "The entity's type, such as cart.")
   private String type = "";
@@ -12,7 +12,7 @@ final class EntityArgument {
   @Parameters(index = "1", paramLabel = "ID", description = "The entity's id, as it is.")
   private String id = "";
 
-  /** The path of {@code action} on that entity. */
+  /** Returns the path of {@code action} on that entity. */
   String path(String action) {
     return "/v1/entities/" + encoded(type) + "/" + encoded(id) + "/" + action;
   }

@@ -26,7 +26,7 @@ final class ExampleCommand implements Callable<Integer> {
   @Parameters(index = "0", arity = "0..1", hidden = true, paramLabel = "NAME")
   private @Nullable String unknown;
 
-  /** With the examples on the class path. */
+  /** Builds the command with a subcommand for each example on the class path. */
   static CommandLine withExamples() {
     CommandLine line = new CommandLine(new ExampleCommand());
     StreamSupport.stream(ServiceLoader.load(ExampleMain.class).spliterator(), false)

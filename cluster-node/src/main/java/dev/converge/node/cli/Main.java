@@ -11,7 +11,7 @@ import picocli.CommandLine.ParameterException;
 
 /** The entry point of {@code ./converge}. */
 public final class Main {
-  /** What starts the node of {@code converge node}. */
+  /** The runner that starts the node of {@code converge node}. */
   private static final NodeRunner NODE = RestartingNode::start;
 
   private Main() {}
@@ -78,7 +78,8 @@ public final class Main {
   }
 
   /**
-   * A reason known to be the user's to act on is one line; anything else is a bug, with its trace.
+   * Prints one line for an error that the user can act on, and a stack trace for anything else,
+   * which is a bug.
    */
   private static int explain(
       Exception e, CommandLine line, CommandLine.@org.jspecify.annotations.Nullable ParseResult r)
@@ -93,7 +94,7 @@ public final class Main {
     throw e;
   }
 
-  /** One line for the wrong option and one for where to look, not the whole usage. */
+  /** Prints one line for the wrong option and one for where to look, not the whole usage. */
   private static int refuse(ParameterException e, String[] args) {
     CommandLine line = e.getCommandLine();
     line.getErr().println(e.getMessage());

@@ -143,7 +143,7 @@ final class MigrateCommand implements Callable<Integer> {
     }
   }
 
-  /** What is found on the class path for the type; else its own JSON. */
+  /** Returns the type's adapter from the class path, or else one that reads the type's own JSON. */
   @SuppressWarnings("unchecked") // the adapter says that it makes this type's events
   private <E> MigrationAdapter<E> adapter(HostedType<?, E, ?> hosted) {
     for (MigrationAdapter<?> adapter : ServiceLoader.load(MigrationAdapter.class)) {

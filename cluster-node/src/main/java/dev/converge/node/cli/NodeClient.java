@@ -41,7 +41,7 @@ final class NodeClient {
       return status >= 200 && status < 300;
     }
 
-    /** What the problem document says. */
+    /** Returns the detail of the problem document. */
     String detail() {
       String detail = body.path("detail").asText("it answers with status " + status);
       return status == 401 ? detail + " (--token-file, or CONVERGE_TOKEN)" : detail;
@@ -49,7 +49,7 @@ final class NodeClient {
   }
 
   /**
-   * A client.
+   * Creates a client.
    *
    * @param limit how long it waits for an answer
    * @param token who asks; empty for nobody
@@ -80,7 +80,7 @@ final class NodeClient {
     return send(HttpRequest.newBuilder(node.resolve(path)));
   }
 
-  /** As {@link #getAsync}, at once. */
+  /** Calls {@link #getAsync} and waits for the answer. */
   Answer get(URI node, String path) throws IOException {
     return await(getAsync(node, path));
   }
@@ -95,7 +95,7 @@ final class NodeClient {
   }
 
   /**
-   * The body of an answer, as it comes.
+   * Streams the body of a response.
    *
    * @throws IOException if the node does not answer, or something else than 200; the message says
    *     why

@@ -5,17 +5,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What is known of one node from outside. */
+/** The status of one node, as seen from outside. */
 sealed interface NodeView {
-  /** Where it was asked. */
+  /** Returns the URL that was queried. */
   URI url();
 
-  /** Whether it answers and is ready. */
+  /** Returns whether it answers and is ready. */
   default boolean isWell() {
     return this instanceof Answering a && a.ready();
   }
 
-  /** It answers. */
+  /** A node that answers. */
   record Answering(
       URI url,
       String self,
@@ -25,14 +25,14 @@ sealed interface NodeView {
       Optional<Replicas> replicas)
       implements NodeView {}
 
-  /** It does not, and why. */
+  /** A node that does not answer, with the reason. */
   record Silent(URI url, String reason) implements NodeView {}
 
-  /** What a node says about a member of its cluster. */
+  /** A node's report on a member of its cluster. */
   record Member(String replica, String status, boolean reachable) {}
 
   /**
-   * What a node says about the set of replicas.
+   * A node's report on the set of replicas.
    *
    * @param refusesWrites why it takes no commands, if it takes none
    * @param heldBackBy whom finality waits for
@@ -52,7 +52,7 @@ sealed interface NodeView {
       Forms forms) {}
 
   /**
-   * In which forms nodes write what others read.
+   * The format versions that nodes write and read.
    *
    * @param written the highest that is written
    * @param isHeld whether this node holds back a higher one
@@ -61,7 +61,7 @@ sealed interface NodeView {
   record Forms(int written, boolean isHeld, Map<String, Integer> read) {}
 
   /**
-   * What a node says about a replica.
+   * A node's report on a replica.
    *
    * @param lag how many rows of all logs it has not confirmed
    */

@@ -26,7 +26,7 @@ final class NodeViews {
     this.client = client;
   }
 
-  /** One view for each address, in order. */
+  /** Returns one view for each address, in order. */
   List<NodeView> ask(List<URI> urls) {
     List<CompletableFuture<NodeView>> asked = urls.stream().map(this::ask).toList();
     return asked.stream().map(CompletableFuture::join).toList();

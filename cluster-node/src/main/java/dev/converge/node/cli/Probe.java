@@ -33,7 +33,7 @@ final class Probe implements AutoCloseable {
   private final Map<URI, Duration> coldStarts = new ConcurrentHashMap<>();
 
   /**
-   * What is written.
+   * The target of a probe's write.
    *
    * @param write the body of a write
    * @param shows from an answer to whether a document of a stream has it
@@ -42,7 +42,7 @@ final class Probe implements AutoCloseable {
       String what, String path, ObjectNode write, Function<JsonNode, Predicate<JsonNode>> shows) {}
 
   /**
-   * What has come of one write.
+   * The result of one write.
    *
    * @param answer until the answer; null if there was none
    * @param seen by node; null where it was not seen in time

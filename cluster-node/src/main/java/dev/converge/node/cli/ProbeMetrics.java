@@ -13,7 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 
-/** What a probe has measured, for Prometheus. Thread-safe. */
+/** A probe's measurements, for Prometheus. Thread-safe. */
 final class ProbeMetrics {
   private static final double[] BOUNDS = {
     0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30

@@ -16,10 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What one node tells of one thing that a probe writes: a stream of events, opened anew whenever it
- * ends. Thread-safe.
- */
+/** One node's event stream for one probed subject, reopened whenever it ends. Thread-safe. */
 final class ProbedStream implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration PAUSE = Duration.ofMillis(200);

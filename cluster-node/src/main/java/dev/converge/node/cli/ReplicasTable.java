@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 final class ReplicasTable {
   private ReplicasTable() {}
 
-  /** Nothing if no node says anything. */
+  /** Renders the table; empty if no node reports on replicas. */
   static List<String> lines(List<NodeView> views) {
     List<List<String>> rows = new ArrayList<>();
     List<String> remarks = new ArrayList<>();
@@ -64,7 +64,7 @@ final class ReplicasTable {
     return millis == 0 ? "-" : String.format(Locale.ROOT, "%.1f s", millis / 1_000.0);
   }
 
-  /** How far an upgrade is, by what all nodes say. */
+  /** Describes the progress of an upgrade, from all nodes' reports. */
   private static String forms(List<NodeView> views) {
     int written = 1;
     Map<String, Integer> read = new TreeMap<>();

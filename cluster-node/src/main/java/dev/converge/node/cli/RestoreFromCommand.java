@@ -123,7 +123,9 @@ final class RestoreFromCommand implements Callable<Integer> {
         + (others.isEmpty() ? "" : " Then start " + others + " with empty data: they join.");
   }
 
-  /** A cluster that lives does not get the backup: it would stand beside it. */
+  /**
+   * Checks that no peer is running, since the restored node would form a second cluster beside it.
+   */
   private void checkPeers(NodeConfig node) throws CommandFailedException {
     List<String> answering = new ArrayList<>();
     for (NodeConfig.Peer peer : yes ? List.<NodeConfig.Peer>of() : node.peers()) {

@@ -39,7 +39,7 @@ final class TokenCommand implements Runnable {
     throw new ParameterException(spec.commandLine(), "A command is missing, such as create.");
   }
 
-  /** Where the tokens are. */
+  /** The option that locates the tokens. */
   private static final class TokensOption {
     @Option(
         names = "--file",

@@ -44,7 +44,7 @@ public final class ClusterRuntime implements AutoCloseable {
   /** The name of every cluster system, which is part of its address. */
   public static final String SYSTEM = ClusterSystem.NAME;
 
-  /** How long listeners may take to hand over, in {@link ClusterListener#systemStopping}. */
+  /** The time limit for listeners to hand over in {@link ClusterListener#systemStopping}. */
   public static final Duration HAND_OVER_LIMIT = Duration.ofSeconds(10);
 
   private static final Logger LOG = LoggerFactory.getLogger("dev.converge.cluster");
@@ -64,7 +64,7 @@ public final class ClusterRuntime implements AutoCloseable {
   private volatile ClusterSystem system;
   private volatile Topology topology;
 
-  /** As Pekko has it, on the loop. */
+  /** Pekko's view of the members; confined to the loop. */
   private ClusterView members;
 
   private volatile ClusterView view;
@@ -117,7 +117,7 @@ public final class ClusterRuntime implements AutoCloseable {
   }
 
   /**
-   * The cluster as this node sees it; at most a quarter of a second old.
+   * Returns the cluster as this node sees it; at most a quarter of a second old.
    *
    * @return the view
    */
@@ -150,7 +150,7 @@ public final class ClusterRuntime implements AutoCloseable {
   }
 
   /**
-   * What the HTTP server is to answer the peers.
+   * Returns the endpoint that answers peers over HTTP.
    *
    * @return the endpoint
    */
@@ -168,7 +168,8 @@ public final class ClusterRuntime implements AutoCloseable {
   }
 
   /**
-   * The present cluster system. Do not keep it: use a {@link ClusterListener} for what lives in it.
+   * Returns the present cluster system. Do not keep it: use a {@link ClusterListener} for what
+   * lives in it.
    *
    * @return the system
    */
@@ -336,7 +337,7 @@ public final class ClusterRuntime implements AutoCloseable {
     return new ClusterView(config.name(), id, members, absent);
   }
 
-  /** With those whom Pekko does not have: the node talks to them all the same. */
+  /** Adds the peers that the node talks to although they are not Pekko members. */
   private ClusterView withPeers(ClusterView seen) {
     List<MemberView> all = new ArrayList<>(seen.members());
     List<String> absent = new ArrayList<>();
@@ -352,7 +353,7 @@ public final class ClusterRuntime implements AutoCloseable {
     return new ClusterView(seen.self(), seen.clusterId(), all, absent);
   }
 
-  /** Over remoting, and over HTTP where a configuration names it here. */
+  /** Returns whether a peer is reachable over remoting and, if configured here, over HTTP. */
   private boolean answers(String name) {
     return !system.unreachable().contains(name)
         && (!addresses.containsKey(name)
@@ -399,7 +400,9 @@ public final class ClusterRuntime implements AutoCloseable {
     }
   }
 
-  /** A node without a cluster system would be cut off for ever, so this does not give up. */
+  /**
+   * Starts a cluster system, retrying without limit, since a node without one would stay cut off.
+   */
   private ClusterSystem startForSure() {
     for (int attempt = 1; ; attempt++) {
       try {

@@ -132,7 +132,9 @@ final class ClusterSystem {
     return cluster.state().getMembers();
   }
 
-  /** Names of members that remoting does not reach; each is a data center of its own. */
+  /**
+   * Returns the names of members that remoting does not reach; each is a data center of its own.
+   */
   Set<String> unreachable() {
     return cluster.state().getUnreachableDataCenters();
   }

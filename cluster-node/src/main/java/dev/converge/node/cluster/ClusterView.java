@@ -36,15 +36,14 @@ public record ClusterView(
   public record MemberView(
       String name, String address, String status, boolean reachable, long uid) {}
 
-  /** Copies the lists. */
   public ClusterView {
     members = List.copyOf(members);
     absent = List.copyOf(absent);
   }
 
   /**
-   * The first reachable member by name. It has no power here: each node is the leader of a Pekko
-   * data center of its own, and what needs one node to act finds it by other means.
+   * Returns the first reachable member by name. It has no power here: each node is the leader of a
+   * Pekko data center of its own, and what needs one node to act finds it by other means.
    *
    * @return its name; none while the node is in no cluster
    */
@@ -55,7 +54,7 @@ public record ClusterView(
   }
 
   /**
-   * A member by name.
+   * Returns a member by name.
    *
    * @param name a node's configured name
    * @return the member, if it is one

@@ -83,7 +83,7 @@ public final class Faults {
   }
 
   /**
-   * Whether this node has cut a peer off.
+   * Returns whether this node has cut a peer off.
    *
    * @param name the peer's name
    * @return whether it is cut off
@@ -93,7 +93,7 @@ public final class Faults {
   }
 
   /**
-   * The peers that this node has cut off.
+   * Returns the peers that this node has cut off.
    *
    * @return their names
    */

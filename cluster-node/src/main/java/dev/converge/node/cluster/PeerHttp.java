@@ -8,14 +8,14 @@ import java.net.http.HttpClient;
 import java.time.Duration;
 
 /**
- * How a node asks its peers over HTTP: with its certificate, if it has one.
+ * The HTTP client for requests to peers, with the node's certificate if it has one.
  *
  * @param client thread-safe
  * @param scheme of their addresses
  */
 public record PeerHttp(HttpClient client, String scheme) {
   /**
-   * A client for the peers of that node.
+   * Returns a client for the peers of that node.
    *
    * @param connectLimit how long connecting may take
    */
@@ -29,7 +29,7 @@ public record PeerHttp(HttpClient client, String scheme) {
         .orElseGet(() -> new PeerHttp(PlainHttp.client(connectLimit), "http"));
   }
 
-  /** Where a peer answers that path. */
+  /** Returns the URI of a path at a peer. */
   public URI uri(Endpoint peer, String path) {
     return URI.create(scheme + "://" + peer + path);
   }

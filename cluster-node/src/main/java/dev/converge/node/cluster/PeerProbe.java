@@ -56,7 +56,7 @@ final class PeerProbe {
             .build();
   }
 
-  /** One client for all probes of a node. */
+  /** Creates one client for all probes of a node. */
   static PeerHttp http(NodeConfig config) {
     return PeerHttp.of(config, CONNECT_LIMIT);
   }

@@ -11,8 +11,9 @@ public final class PlainHttp {
   private PlainHttp() {}
 
   /**
-   * A client that takes no {@code https} address. One as the JDK makes it reads all certificate
-   * authorities at once, some 0.2 s of CPU time of each start of a node, though nobody needs them.
+   * Returns a client that takes no {@code https} address. One as the JDK makes it reads all
+   * certificate authorities at once, some 0.2 s of CPU time of each start of a node, though nobody
+   * needs them.
    *
    * @param connectLimit how long connecting may take
    * @throws IllegalStateException if the JDK has no TLS at all
@@ -27,7 +28,7 @@ public final class PlainHttp {
     }
   }
 
-  /** A client that trusts whom {@code tls} does. */
+  /** Returns a client that trusts whom {@code tls} does. */
   public static HttpClient client(Duration connectLimit, SSLContext tls) {
     return HttpClient.newBuilder()
         .version(HttpClient.Version.HTTP_1_1)

@@ -4,10 +4,7 @@ import dev.converge.node.cluster.topology.PeerReport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What the node's HTTP server answers its peers at {@link #PATH}. Thread-safe; an answer costs no
- * waiting.
- */
+/** The responses to peers at {@link #PATH}. Thread-safe and non-blocking. */
 public final class TopologyEndpoint {
   /** The path, for GET. */
   public static final String PATH = "/v1/internal/topology";

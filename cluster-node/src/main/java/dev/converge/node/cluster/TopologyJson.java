@@ -23,7 +23,7 @@ final class TopologyJson {
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   /**
-   * What a peer answers.
+   * A peer's response.
    *
    * @param connections where it takes connections: {@code host:port}; null if it does not say
    */

@@ -22,7 +22,6 @@ public final class JsonMigration<E> implements MigrationAdapter<E> {
 
   private final HostedType<?, E, ?> hosted;
 
-  /** For that type. */
   public JsonMigration(HostedType<?, E, ?> hosted) {
     this.hosted = hosted;
   }

@@ -26,9 +26,9 @@ public final class Plugins {
   private Plugins() {}
 
   /**
-   * A loader of the jars in {@code folder}, in the order of their names; the node's own if there is
-   * no such folder, or nothing in it. A file that is no jar is left out and told of. Open as long
-   * as the process.
+   * Returns a loader of the jars in {@code folder}, in the order of their names; the node's own if
+   * there is no such folder, or nothing in it. A file that is no jar is skipped and reported. Open
+   * as long as the process.
    *
    * @throws UncheckedIOException if the folder cannot be read
    */
@@ -50,7 +50,7 @@ public final class Plugins {
     return jars.isEmpty() ? own : new URLClassLoader(jars.toArray(new URL[0]), own);
   }
 
-  /** A class loader passes over a jar that it cannot read, without a word. */
+  /** Returns whether a jar can be read; a class loader would skip an unreadable one silently. */
   private static boolean isReadable(Path file) {
     try (JarFile jar = new JarFile(file.toFile())) {
       if (jar.getEntry(SERVICES) == null) {

@@ -22,17 +22,17 @@ public final class ReadyMadeTypes {
   private ReadyMadeTypes() {}
 
   /**
-   * Counter, cart, document types by name, and the user's own on the class path; of these, one that
-   * cannot be loaded is left out and told of.
+   * Returns counter, cart, the named document types, and user types from the class path. A user
+   * type that fails to load is skipped and reported.
    */
   public static List<HostedType<?, ?, ?>> with(Map<String, DocumentTypeConfig> documents) {
     return with(documents, ReadyMadeTypes.class.getClassLoader());
   }
 
   /**
-   * As above, the user's own from {@code plugins}; see {@link Plugins}. One that cannot be loaded,
-   * or has the name of another, is left out and told of: a broken jar does not keep a node from
-   * serving everything else.
+   * Returns the ready-made types and the user types from {@code plugins}; see {@link Plugins}. One
+   * that fails to load or has a duplicate name is skipped and reported, so that a broken jar does
+   * not stop the node from serving the rest.
    */
   public static List<HostedType<?, ?, ?>> with(
       Map<String, DocumentTypeConfig> documents, ClassLoader plugins) {
@@ -81,7 +81,7 @@ public final class ReadyMadeTypes {
     }
   }
 
-  /** The message with the causes behind it: what is missing stands in the last of them. */
+  /** Returns the message with the causes behind it: what is missing stands in the last of them. */
   private static String described(Throwable error) {
     StringBuilder text = new StringBuilder(error.toString());
     for (Throwable cause = error.getCause(); cause != null; cause = cause.getCause()) {

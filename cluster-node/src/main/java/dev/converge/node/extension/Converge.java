@@ -65,7 +65,7 @@ public final class Converge implements Extension {
   }
 
   /**
-   * The node of a system. The first call starts it.
+   * Returns the node of a system. The first call starts it.
    *
    * @throws IllegalArgumentException if the settings are wrong; the message names all that is
    */
@@ -74,7 +74,7 @@ public final class Converge implements Extension {
   }
 
   /**
-   * The node, once the system is in a cluster and the node has met enough others to begin.
+   * Returns the node, once the system is in a cluster and the node has met enough others to begin.
    *
    * @return fails with a {@link StartupException} if it cannot start
    */

@@ -20,7 +20,7 @@ record Member(String name, Endpoint http, Endpoint remote) {
     return new Member(node.name(), node.http(), node.remote());
   }
 
-  /** As a text, which Pekko sends without a serializer of ours. */
+  /** Encodes the member as text, which Pekko sends without a custom serializer. */
   String text() {
     return String.join(" ", name, http.toString(), remote.toString());
   }
@@ -47,7 +47,7 @@ record Member(String name, Endpoint http, Endpoint remote) {
         address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
   }
 
-  /** What a node's configuration says of these. */
+  /** Returns the node settings that list these peers. */
   static Config settings(Collection<Member> peers) {
     List<Map<String, Object>> all =
         peers.stream()

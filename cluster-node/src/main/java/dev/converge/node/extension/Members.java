@@ -50,7 +50,7 @@ final class Members extends AbstractActorWithTimers {
   }
 
   /**
-   * The actor.
+   * Returns the actor's props.
    *
    * @param firstNodes how many have to know of each other before a node without data begins
    * @param start is told the others then, once
@@ -113,7 +113,10 @@ final class Members extends AbstractActorWithTimers {
     }
   }
 
-  /** Whoever was heard of while the node started is not in its settings. */
+  /**
+   * Introduces the known members to the started node, whose settings lack those discovered during
+   * start-up.
+   */
   private void runs(ConvergeNode running) {
     node = running;
     known.values().forEach(member -> running.introduce(member.name(), member.remote()));

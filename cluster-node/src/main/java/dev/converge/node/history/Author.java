@@ -7,13 +7,13 @@ import dev.converge.engine.event.EventFields;
 import dev.converge.node.security.access.Principal;
 import org.jspecify.annotations.Nullable;
 
-/** Who asked for an event, for people. */
+/** The display name of an event's requester. */
 public final class Author {
   private Author() {}
 
   /**
-   * The name that the events of a request bear: that of who makes it, cut where it is longer than
-   * an event's may be. Null for nobody's.
+   * Returns the author name for a request's events: the caller's name, truncated to fit an event.
+   * Null for anonymous callers.
    */
   public static @Nullable String of(Principal who) {
     // A device's name stands in the names of its requests already.
@@ -30,8 +30,8 @@ public final class Author {
   }
 
   /**
-   * The name that an event bears; or that of the device whose write it is, which stands in the name
-   * of the request already. Null if there is neither.
+   * Returns the name that an event bears; or that of the device whose write it is, which stands in
+   * the name of the request already. Null if there is neither.
    *
    * @param request the name of the request behind the event, if it has one
    */

@@ -28,12 +28,11 @@ public record HistoryFile(String type, String id, List<EventRecord> events) {
   private static final String FORMAT = "converge-history";
   private static final int VERSION = 1;
 
-  /** Copies the list. */
   public HistoryFile {
     events = List.copyOf(events);
   }
 
-  /** The first line, with its end. */
+  /** Returns the first line, with its line terminator. */
   public static byte[] firstLine(String type, String id) {
     return line(
         Json.object()
@@ -44,7 +43,7 @@ public record HistoryFile(String type, String id, List<EventRecord> events) {
   }
 
   /**
-   * The line of an event, with its end.
+   * Returns the line of an event, with its line terminator.
    *
    * @param encoded as {@link EventRecordCodec} wrote it
    * @throws WireException if it did not
@@ -60,7 +59,7 @@ public record HistoryFile(String type, String id, List<EventRecord> events) {
     return line(line.put("event", Base64.getEncoder().encodeToString(encoded)));
   }
 
-  /** The last line, with its end. */
+  /** Returns the last line, with its line terminator. */
   public static byte[] lastLine(long events) {
     return line(Json.object().put("events", events));
   }

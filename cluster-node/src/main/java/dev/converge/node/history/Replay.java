@@ -23,7 +23,7 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * What an exported history comes to, folded from its beginning. Every call of the entity's code is
+ * The result of folding an exported history from its beginning. Every call of the entity's code is
  * made twice, to find code that does not answer the same for the same. Pure.
  *
  * @param events how many

@@ -1,6 +1,6 @@
 /**
- * How a node is started and stopped, whoever does it: the command line, a test or a program that
- * embeds a node. {@link dev.converge.node.lifecycle.NodeRunner} starts one, {@link
+ * Node start-up and shutdown, shared by the command line, tests and embedding programs. {@link
+ * dev.converge.node.lifecycle.NodeRunner} starts one, {@link
  * dev.converge.node.lifecycle.StartupException} says in one line why it did not start, and {@link
  * dev.converge.node.lifecycle.DataFolderLock} keeps two processes out of one data folder.
  */

@@ -5,7 +5,7 @@ import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Unit;
 
-/** How many requests were answered, with what, and how fast. Thread-safe; O(1) a request. */
+/** Counts, statuses and latencies of HTTP requests. Thread-safe; O(1) a request. */
 public final class HttpMetrics {
   /** The route of what fits none, and the method of that: a client may send any. */
   private static final String NONE = "none";
@@ -44,23 +44,23 @@ public final class HttpMetrics {
             .register(registry);
   }
 
-  /** So many connections more are open, or fewer. */
+  /** Adjusts the number of open connections. */
   public void connections(int more) {
     connections.inc(more);
   }
 
-  /** So many streams more are open, or fewer. */
+  /** Adjusts the number of open streams. */
   public void streams(int more) {
     streams.inc(more);
   }
 
-  /** A request has come. */
+  /** Records the start of a request. */
   public void began() {
     underWay.inc();
   }
 
   /**
-   * It is answered.
+   * Records a completed request.
    *
    * @param route the pattern of the route, such as {@code /v1/data/{key}}
    * @param nanos since it came
@@ -72,7 +72,7 @@ public final class HttpMetrics {
         .observe(Unit.nanosToSeconds(nanos));
   }
 
-  /** It is answered, and there is no route that fits it. */
+  /** Records a completed request that matched no route. */
   public void refused(int status, long nanos) {
     answered(NONE, NONE, status, nanos);
   }

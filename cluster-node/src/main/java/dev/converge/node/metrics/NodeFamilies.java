@@ -237,7 +237,7 @@ final class NodeFamilies {
     all.metricSnapshot(family.build());
   }
 
-  /** {@code name} without {@code _total}. */
+  /** Adds a counter; {@code name} omits {@code _total}. */
   private void counter(String name, String help, Number value) {
     all.metricSnapshot(
         CounterSnapshot.builder()

@@ -15,7 +15,7 @@ import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** What devices write over this node, and what becomes of it. Thread-safe; O(1). */
+/** Metrics of device writes through this node and their outcomes. Thread-safe; O(1). */
 public final class SyncMetrics {
   /** Tenants beyond so many share the label {@code other}. */
   private static final int TENANTS = 100;
@@ -195,22 +195,22 @@ public final class SyncMetrics {
     behind.observe((double) rows);
   }
 
-  /** So many sessions are known. */
+  /** Sets the number of known sessions. */
   public void sessions(int count) {
     sessions.set(count);
   }
 
-  /** A write has got a verdict. */
+  /** Counts a verdict on a write. */
   public void verdict(String is) {
     verdicts.labelValues(is).inc();
   }
 
-  /** A write stands, so long after it was made. */
+  /** Records the time from a write's creation to its acceptance. */
   public void stands(long millis) {
     latency.observe(Math.max(0, millis) / 1_000.0);
   }
 
-  /** A message has got a problem for an answer. */
+  /** Counts a message that was answered with a problem. */
   public void problem(String code) {
     problems.labelValues(code).inc();
   }

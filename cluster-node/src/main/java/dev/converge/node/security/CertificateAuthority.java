@@ -47,7 +47,7 @@ public final class CertificateAuthority {
   private static final int DAYS = 365;
   private static final int SERIAL_BITS = 127;
 
-  /** What a name may be made of, as it becomes that of a file. */
+  /** The pattern of valid names, which become file names. */
   private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,63}";
 
   private final Path folder;
@@ -72,7 +72,7 @@ public final class CertificateAuthority {
   }
 
   /**
-   * The authority in that folder; a new one if there is none.
+   * Returns the authority in that folder; a new one if there is none.
    *
    * @throws IOException if it cannot be read or written
    */

@@ -91,7 +91,7 @@ record KeyFiles(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
     return new IOException(file + " has a part that cannot be read: " + e.getMessage(), e);
   }
 
-  /** All certificates of a PEM file; at least one. */
+  /** Returns all certificates of a PEM file; at least one. */
   static List<X509Certificate> certificates(Path file) throws IOException {
     JcaX509CertificateConverter converter = new JcaX509CertificateConverter();
     List<X509Certificate> found = new ArrayList<>();
@@ -108,7 +108,7 @@ record KeyFiles(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
     return List.copyOf(found);
   }
 
-  /** The first private key of a PEM file. */
+  /** Returns the first private key of a PEM file. */
   static PrivateKey key(Path file) throws IOException {
     JcaPEMKeyConverter converter = new JcaPEMKeyConverter();
     List<PrivateKey> found = new ArrayList<>();

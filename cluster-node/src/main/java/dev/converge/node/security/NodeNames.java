@@ -14,10 +14,10 @@ import java.util.Set;
  * @param hosts in lower case, {@code *.} for any one label in front
  */
 record NodeNames(Set<String> hosts) {
-  /** What stands before a node's name, as a URI among a certificate's alternative names. */
+  /** The prefix of a node's name in a URI among a certificate's alternative names. */
   static final String PREFIX = "converge:node:";
 
-  /** The same of a program that asks nodes. */
+  /** The corresponding prefix for a client program's name. */
   static final String PROGRAM = "converge:client:";
 
   private static final int DNS = 2;
@@ -34,7 +34,7 @@ record NodeNames(Set<String> hosts) {
     return names != null && names.stream().anyMatch(this::isNode);
   }
 
-  /** The name of the program whose certificate that is; empty if it is no program's. */
+  /** Returns the name of the program whose certificate that is; empty if it is no program's. */
   static String program(X509Certificate certificate) {
     Collection<List<?>> names;
     try {

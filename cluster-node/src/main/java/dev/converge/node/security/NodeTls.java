@@ -57,7 +57,7 @@ public final class NodeTls implements ConnectionTls {
   private int warnings = WARNINGS.size();
 
   /**
-   * What is used at present. The alias is new with each set, so that a handshake that has begun
+   * The key material in use. The alias is new with each set, so that a handshake that has begun
    * with one ends with it.
    */
   private record Keys(String alias, KeyFiles files, X509TrustManager trust) {}
@@ -75,7 +75,7 @@ public final class NodeTls implements ConnectionTls {
   }
 
   /**
-   * TLS with these files.
+   * Returns the TLS setup for these files.
    *
    * @throws IllegalStateException if they are not whole; says which file, and what to do
    */
@@ -171,7 +171,7 @@ public final class NodeTls implements ConnectionTls {
   }
 
   /**
-   * How the files are.
+   * The status of the certificate files.
    *
    * @param certificate the file of the node's certificate
    * @param expires when the one in use ends
@@ -179,20 +179,20 @@ public final class NodeTls implements ConnectionTls {
    */
   public record State(Path certificate, Instant expires, long reloadFailures) {}
 
-  /** The state now; looks at the files if it is time to. */
+  /** Returns the state now; looks at the files if it is time to. */
   public State state() {
     keys();
     return new State(files.certificate(), expires(), failures.get());
   }
 
-  /** When the certificate in use ends. */
+  /** Returns the expiry time of the certificate in use. */
   public Instant expires() {
     return keys.files().chain().get(0).getNotAfter().toInstant();
   }
 
   // Connections
 
-  /** For a connection of this node to another one. */
+  /** Creates an engine for a connection of this node to another one. */
   @Override
   public SSLEngine client(String host, int port) {
     SSLEngine engine = forNodes.createSSLEngine(host, port);
@@ -200,7 +200,7 @@ public final class NodeTls implements ConnectionTls {
     return engine;
   }
 
-  /** For a connection that only another node may make. */
+  /** Creates an engine for a connection that only another node may make. */
   @Override
   public SSLEngine server() {
     SSLEngine engine = forNodes.createSSLEngine();
@@ -209,7 +209,7 @@ public final class NodeTls implements ConnectionTls {
     return engine;
   }
 
-  /** For a connection that anybody may make; whoever has a certificate shows it. */
+  /** Creates an engine that accepts any client, and requests an optional certificate. */
   public SSLEngine serverForAll() {
     SSLEngine engine = forAll.createSSLEngine();
     engine.setUseClientMode(false);
@@ -217,12 +217,12 @@ public final class NodeTls implements ConnectionTls {
     return engine;
   }
 
-  /** For programs of the JDK that speak to nodes. */
+  /** Returns a context for JDK clients that connect to nodes. */
   public SSLContext clientContext() {
     return forNodes;
   }
 
-  /** Whether a node is at the other end. */
+  /** Returns whether a node is at the other end. */
   public boolean isNode(SSLSession session) {
     try {
       return session.getPeerCertificates()[0] instanceof X509Certificate certificate
@@ -232,7 +232,7 @@ public final class NodeTls implements ConnectionTls {
     }
   }
 
-  /** The program at the other end, as its certificate names it; empty if there is none. */
+  /** Returns the program at the other end, as its certificate names it; empty if there is none. */
   public Optional<String> program(SSLSession session) {
     Object known = session.getValue(NodeNames.PROGRAM);
     if (known == null) {
@@ -392,7 +392,7 @@ public final class NodeTls implements ConnectionTls {
       checkServerTrusted(chain, type);
     }
 
-    /** Told to clients, who choose a certificate by it; all of theirs are welcome to be tried. */
+    /** Returns the issuers by which clients choose a certificate; they may try any of theirs. */
     @Override
     public X509Certificate[] getAcceptedIssuers() {
       return keys().files().authorities().toArray(X509Certificate[]::new);

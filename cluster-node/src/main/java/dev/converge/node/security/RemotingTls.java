@@ -21,7 +21,7 @@ public final class RemotingTls implements SSLEngineProvider {
     this.tls = NodeTls.of(TlsConfig.fromSettings(system.settings().config().getConfig(PATH)));
   }
 
-  /** Settings of an actor system whose remoting has TLS with these files. */
+  /** Returns the settings of an actor system whose remoting has TLS with these files. */
   public static Config settings(TlsConfig files) {
     return ConfigFactory.parseMap(
             Map.of(

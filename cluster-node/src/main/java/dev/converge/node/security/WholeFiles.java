@@ -32,7 +32,10 @@ public final class WholeFiles {
     Files.move(part, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** A node often runs as another user than who writes its files. */
+  /**
+   * Preserves who may read the file, since a node often runs as another user than the file's
+   * writer.
+   */
   private static void keepReaders(Path from, Path to) throws IOException {
     PosixFileAttributes before = Files.readAttributes(from, PosixFileAttributes.class);
     PosixFileAttributeView view = Files.getFileAttributeView(to, PosixFileAttributeView.class);

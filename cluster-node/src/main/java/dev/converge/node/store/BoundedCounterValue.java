@@ -44,7 +44,7 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
 
   private final Causal<DotFun<RightsRow>> causal;
 
-  /** What a giver's row has given to a receiver, by what either of them says. */
+  /** A transfer from a giver's row to a receiver, as recorded by either. */
   private record Edge(ReplicaId giver, long birth, ReplicaId receiver) {}
 
   private BoundedCounterValue(Causal<DotFun<RightsRow>> causal) {
@@ -96,7 +96,9 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
     return edges;
   }
 
-  /** What each has; below 0 for one of which something has not come yet. */
+  /**
+   * Returns each replica's balance, which may be negative while some of its updates are missing.
+   */
   public Map<ReplicaId, BigInteger> balances() {
     Map<ReplicaId, BigInteger> balances = new TreeMap<>();
     Map<Edge, BigInteger> edges = edges();
@@ -118,14 +120,14 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
     return edge.giver().equals(writer) && row.births().contains(edge.birth());
   }
 
-  /** The quantity, as far as it is seen here; never below 0. */
+  /** Returns the quantity, as far as it is seen here; never below 0. */
   public BigInteger value() {
     return balances().values().stream()
         .map(BigInteger.ZERO::max)
         .reduce(BigInteger.ZERO, BigInteger::add);
   }
 
-  /** How much {@code replica} may take or hand on, if it is asked there; never below 0. */
+  /** Returns the amount that {@code replica} itself may decrement or transfer; never negative. */
   public BigInteger rights(ReplicaId replica) {
     BigInteger rights;
     if (knowsItself(replica)) {
@@ -146,13 +148,13 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
     return rights.max(BigInteger.ZERO);
   }
 
-  /** Whether {@code replica} can have done nothing here that has not been seen. */
+  /** Returns whether {@code replica} can have done nothing here that has not been seen. */
   private boolean knowsItself(ReplicaId replica) {
     long next = causal.next(replica).sequence();
     return causal.context().containsRange(replica, 1, next - 1);
   }
 
-  /** The rows of {@code replica} after which it can have done nothing unseen. */
+  /** Returns the rows of {@code replica} after which it can have done nothing unseen. */
   private List<Map.Entry<Dot, RightsRow>> own(ReplicaId replica) {
     long next = causal.next(replica).sequence();
     List<Map.Entry<Dot, RightsRow>> own = new ArrayList<>(1);
@@ -212,7 +214,7 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
   }
 
   /**
-   * The delta that adds {@code by}, and gives {@code replica} the rights to it.
+   * Returns the delta that adds {@code by}, and gives {@code replica} the rights to it.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
@@ -222,7 +224,7 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
   }
 
   /**
-   * The delta that takes {@code by}, in the name of {@code replica}.
+   * Returns the delta that takes {@code by}, on behalf of {@code replica}.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    * @throws NoRightsException if {@code replica} has fewer rights
@@ -233,7 +235,8 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
   }
 
   /**
-   * The delta that hands rights from one replica to another. The caller writes as {@code from}.
+   * Returns the delta that hands rights from one replica to another. The caller writes as {@code
+   * from}.
    *
    * @throws IllegalArgumentException if {@code by} is not positive, or both are one replica
    * @throws NoRightsException if {@code from} has fewer rights
@@ -256,7 +259,7 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
     return causal.hashCode();
   }
 
-  /** The value and what each has, {@code 7 {node-1=6, node-2=1}}. */
+  /** Returns the value and what each has, {@code 7 {node-1=6, node-2=1}}. */
   @Override
   public String toString() {
     return value() + " " + balances();

@@ -3,7 +3,8 @@ package dev.converge.node.store;
 import java.time.Duration;
 
 /**
- * How many nodes take part in an operation, this one included, and how long to wait for them.
+ * The number of nodes that take part in an operation, including this one, and the time to wait for
+ * them.
  *
  * <p>Levels count against the present set of replicas, as those of entities do, or the configured
  * nodes while there is none: a node that is dead or cut off counts as one that did not answer.
@@ -17,7 +18,7 @@ import java.time.Duration;
  * @param timeout how long to wait for them; has no meaning for {@link Level#LOCAL}
  */
 public record Consistency(Level level, Duration timeout) {
-  /** How many nodes take part. */
+  /** The number of nodes that take part. */
   public enum Level {
     /** This node alone. */
     LOCAL,
@@ -31,7 +32,7 @@ public record Consistency(Level level, Duration timeout) {
   public static final Consistency LOCAL = new Consistency(Level.LOCAL, Duration.ZERO);
 
   /**
-   * Checks the parts.
+   * Checks that a level that waits has a positive timeout.
    *
    * @throws IllegalArgumentException if a level that waits has no time to
    */
@@ -41,17 +42,17 @@ public record Consistency(Level level, Duration timeout) {
     }
   }
 
-  /** More than half of the nodes, within {@code timeout}. */
+  /** Requires more than half of the nodes, within {@code timeout}. */
   public static Consistency majority(Duration timeout) {
     return new Consistency(Level.MAJORITY, timeout);
   }
 
-  /** Every node, within {@code timeout}. */
+  /** Requires every node, within {@code timeout}. */
   public static Consistency all(Duration timeout) {
     return new Consistency(Level.ALL, timeout);
   }
 
-  /** How many of {@code nodes} nodes must take part. */
+  /** Returns how many of {@code nodes} nodes must take part. */
   int required(int nodes) {
     if (level == Level.LOCAL) {
       return 1;

@@ -42,7 +42,7 @@ public interface DistributedData {
       Key<V> key, Mutation<V> mutation, Consistency consistency);
 
   /**
-   * The value of a key; empty if the key is not there.
+   * Returns the value of a key; empty if the key is not there.
    *
    * @return fails with {@link KeyTypeMismatchException} if the key shows a value of another type,
    *     and with {@link QuorumNotReachedException} if too few nodes have answered
@@ -50,14 +50,14 @@ public interface DistributedData {
   <V extends CausalCrdt<V>> CompletionStage<Optional<V>> get(Key<V> key, Consistency consistency);
 
   /**
-   * What stands under {@code key}, of whatever type; empty if the key is not there. Fails as {@link
-   * #get} does.
+   * Returns the entry under {@code key}, of whatever type; empty if the key is not there. Fails as
+   * {@link #get} does.
    */
   CompletionStage<Optional<Entry>> find(String key, Consistency consistency);
 
   /**
-   * What stands under {@code key} once this node has all of it that a session has seen elsewhere:
-   * the nodes where that was are asked, if there are any.
+   * Returns the entry under {@code key} once this node has all of it that a session has seen
+   * elsewhere: the nodes where that was are asked, if there are any.
    *
    * @param timeout how long to wait for them
    * @return fails with {@link QuorumNotReachedException} if one of them has not answered in time
@@ -65,7 +65,7 @@ public interface DistributedData {
   CompletionStage<Optional<Entry>> find(String key, StoreSession session, Duration timeout);
 
   /**
-   * What somebody has seen who has read or written {@code key} here: to be {@linkplain
+   * Returns the session of a client that has read or written {@code key} here: to be {@linkplain
    * StoreSession#merge merged} with what was seen before, and given to {@link #find(String,
    * StoreSession, Duration)} at whichever node. A {@code find} with a session has all of that:
    * {@link StoreSession#replacedBy}.
@@ -81,7 +81,7 @@ public interface DistributedData {
   CompletionStage<Boolean> delete(String key, Consistency consistency);
 
   /**
-   * Keys that this node sees, sorted by code point. O(log keys + limit).
+   * Returns the keys that this node sees, sorted by code point. O(log keys + limit).
    *
    * @param prefix what they start with; {@code ""} for all
    * @param after the last key of the page before; {@code ""} for the first page
@@ -97,12 +97,12 @@ public interface DistributedData {
    */
   Subscription subscribe(String key, Consumer<Change> listener);
 
-  /** As {@link #subscribe}, for all keys that start with {@code prefix}. */
+  /** Works like {@link #subscribe}, for all keys that start with {@code prefix}. */
   Subscription subscribePrefix(String prefix, Consumer<Change> listener);
 
   /**
-   * The same for whoever mirrors the keys, and had some from a subscription before: says when all
-   * that was there at the beginning has been told. A key that has not been told by then is gone.
+   * Subscribes to a prefix and signals when all initially present keys have been reported. For
+   * callers that mirror the keys across subscriptions: a key not reported by then is gone.
    *
    * @param present called once, as {@code listener} is, with how many keys there were
    */
@@ -112,7 +112,7 @@ public interface DistributedData {
   }
 
   /**
-   * What a key holds after a change.
+   * A key's content after a change.
    *
    * @param key the key
    * @param entry what is there; empty if the key is not there (any more)

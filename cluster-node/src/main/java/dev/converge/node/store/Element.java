@@ -20,7 +20,7 @@ public sealed interface Element extends Comparable<Element> {
    */
   record Text(String value) implements Element {
     /**
-     * Checks the text.
+     * Rejects unpaired surrogates.
      *
      * @throws IllegalArgumentException if it has half a surrogate pair
      */
@@ -66,22 +66,22 @@ public sealed interface Element extends Comparable<Element> {
     }
   }
 
-  /** A text. */
+  /** Returns a text element. */
   static Element of(String text) {
     return new Text(text);
   }
 
-  /** A number. */
+  /** Returns a number element. */
   static Element of(long number) {
     return new Numeric(BigDecimal.valueOf(number));
   }
 
-  /** A number. */
+  /** Returns a number element. */
   static Element of(BigInteger number) {
     return new Numeric(new BigDecimal(number));
   }
 
-  /** A number. */
+  /** Returns a number element. */
   static Element of(BigDecimal number) {
     return new Numeric(number);
   }

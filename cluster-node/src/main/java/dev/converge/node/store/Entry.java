@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What stands under a key: the value that is shown, and shadowed ones if the key was created with
+ * The content of a key: the value that is shown, and shadowed ones if the key was created with
  * several types at once. Immutable.
  *
  * @param key the key
@@ -14,7 +14,6 @@ import java.util.Optional;
  * @param value all values under the key
  */
 public record Entry(String key, List<String> types, Variant value) {
-  /** Copies the list. */
   public Entry {
     types = List.copyOf(types);
   }
@@ -25,19 +24,19 @@ public record Entry(String key, List<String> types, Variant value) {
   }
 
   /**
-   * The name of the type that all nodes show: of the types in use, that with the smallest creation
-   * dot.
+   * Returns the name of the type that all nodes show: of the types in use, that with the smallest
+   * creation dot.
    */
   public String type() {
     return types.get(0);
   }
 
-  /** The names of the types that are there and not shown. */
+  /** Returns the names of the types that are there and not shown. */
   public List<String> shadowed() {
     return types.subList(1, types.size());
   }
 
-  /** The value of one type, shown or shadowed; empty if there is none. */
+  /** Returns the value of one type, shown or shadowed; empty if there is none. */
   public <V extends CausalCrdt<V>> Optional<V> get(StoreType<V> type) {
     return value.get(type.causal());
   }

@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
  */
 public record JsonValue(String text) {
   /**
-   * A value from its tree. O(size).
+   * Returns a value from its tree. O(size).
    *
    * @throws BadInputException if a text in it is no valid Unicode, or a number is too long to be
    *     written out
@@ -28,7 +28,7 @@ public record JsonValue(String text) {
   }
 
   /**
-   * A value from a text that came from outside. O(size).
+   * Returns a value from a text that came from outside. O(size).
    *
    * @throws IllegalArgumentException if it is no JSON
    */
@@ -42,7 +42,7 @@ public record JsonValue(String text) {
     }
   }
 
-  /** The tree, made anew at each call. O(size). */
+  /** Returns the tree, rebuilt on each call. O(size). */
   public JsonNode tree() {
     return Json.read(text.getBytes(StandardCharsets.UTF_8));
   }

@@ -17,7 +17,7 @@ public record Key<V extends CausalCrdt<V>>(String name, StoreType<V> type) {
   public static final int MAX_BYTES = 512;
 
   /**
-   * Checks the parts.
+   * Validates the name and requires a type.
    *
    * @throws StoreLimitException if the name is too short, too long or no valid Unicode
    */
@@ -26,7 +26,7 @@ public record Key<V extends CausalCrdt<V>>(String name, StoreType<V> type) {
     check(name);
   }
 
-  /** The key {@code name} of this type. */
+  /** Returns the key {@code name} of this type. */
   public static <V extends CausalCrdt<V>> Key<V> of(String name, StoreType<V> type) {
     return new Key<>(name, type);
   }

@@ -22,12 +22,12 @@ public final class KeyTypeMismatchException extends StoreException {
     this.asked = asked;
   }
 
-  /** The name of the type that is there. */
+  /** Returns the name of the type that is there. */
   public String present() {
     return present;
   }
 
-  /** The name of the type that was asked for. */
+  /** Returns the name of the type that was asked for. */
   public String asked() {
     return asked;
   }

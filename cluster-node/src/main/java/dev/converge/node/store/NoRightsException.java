@@ -33,12 +33,12 @@ public final class NoRightsException extends StoreException {
     this.rights = rights;
   }
 
-  /** How much it wanted. */
+  /** Returns the amount requested. */
   public BigInteger wanted() {
     return wanted;
   }
 
-  /** How much it has rights to. */
+  /** Returns the amount that the replica has rights to. */
   public BigInteger rights() {
     return rights;
   }

@@ -64,24 +64,24 @@ public final class QuorumNotReachedException extends StoreException {
         + " ms";
   }
 
-  /** Whether it was a write, which is done on this node and will spread. */
+  /** Returns whether it was a write, which is done on this node and will spread. */
   public boolean stands() {
     return write != null;
   }
 
-  /** How many nodes took part, this one included. */
+  /** Returns how many nodes took part, this one included. */
   public int reached() {
     return reached;
   }
 
-  /** How many had to. */
+  /** Returns the number of nodes required. */
   public int required() {
     return required;
   }
 
   /**
-   * What the write came to at this node: what {@link DistributedData#update} or {@link
-   * DistributedData#delete} would have answered. Empty for a read, of which nothing stands.
+   * Returns the write's local result, which {@link DistributedData#update} or {@link
+   * DistributedData#delete} would have returned. Empty for a read.
    */
   public Optional<Object> result() {
     return Optional.ofNullable(write).map(Standing::result);

@@ -72,7 +72,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   private @Nullable ActorRef actor;
 
   /**
-   * A store in memory.
+   * Creates a store in memory.
    *
    * @param name the node's configured name
    * @param incarnations gives a number that no earlier process of this name has used, larger than
@@ -94,7 +94,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   }
 
   /**
-   * A store with what {@code database} has of it. Reads all of it: O(bytes).
+   * Creates a store with what {@code database} has of it. Reads all of it: O(bytes).
    *
    * @param database where it is kept, which is closed with the store; null for memory alone
    * @throws StoreDatabaseException if it cannot be read
@@ -111,7 +111,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   }
 
   /**
-   * The same, of which keys expire that nobody writes.
+   * Creates a store in which idle keys expire.
    *
    * @param expiry which
    * @throws StoreDatabaseException as above
@@ -163,12 +163,12 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     return ended;
   }
 
-  /** All that is here now, for a backup. */
+  /** Returns a snapshot of the store, for a backup. */
   public StoreExport export() {
     return new StoreExport(local);
   }
 
-  /** In whose name this process writes. */
+  /** Returns the replica id under which this process writes. */
   public ReplicaId replica() {
     return writer.replica();
   }
@@ -280,13 +280,15 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     return consistency.level() == Consistency.Level.LOCAL ? 1 : consistency.required(nodes());
   }
 
-  /** The size of the present set of replicas; while there is none, of the configured one. */
+  /**
+   * Returns the size of the present set of replicas; while there is none, of the configured one.
+   */
   public int nodes() {
     int size = replicas.get().size();
     return size == 0 ? nodes : size;
   }
 
-  /** The others of the set of replicas; none if there is no set. */
+  /** Returns the other members of the replica set; none if there is no set. */
   private Set<String> others() {
     Set<String> others = new TreeSet<>(replicas.get());
     others.remove(writer.replica().name());
@@ -429,7 +431,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
             });
   }
 
-  /** Failures come by the stage, never by a throw. */
+  /** Runs an operation, turning a thrown exception into a failed stage. */
   private static <T> CompletionStage<T> attempt(Supplier<CompletionStage<T>> operation) {
     try {
       return operation.get();
@@ -447,14 +449,14 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   }
 
   /**
-   * Whether the store has got, since its start, what the others had that it could reach. Before, it
-   * may lack keys that they show.
+   * Returns whether the store has got, since its start, what the others had that it could reach.
+   * Before, it may lack keys that they show.
    */
   public boolean hasMetPeers() {
     return loop.hasMetPeers();
   }
 
-  /** How many keys this node sees. O(1). */
+  /** Returns the number of keys that this node sees. O(1). */
   public int size() {
     return local.size();
   }

@@ -54,7 +54,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   private final SequenceKind<S, C> kind;
   private final Causal<DotFun<SequencePart<S>>> causal;
 
-  /** Of a delta. */
+  /** True for a delta that only deletes. */
   private final boolean isDeletion;
 
   private record Generation<S>(Dot root, S value) {}
@@ -96,8 +96,8 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   }
 
   /**
-   * Whether this is a delta that only deletes. It takes some bytes, and what was deleted keeps its
-   * own, until the key is removed.
+   * Returns whether this is a delta that only deletes. It takes some bytes, and what was deleted
+   * keeps its own, until the key is removed.
    */
   public boolean isDeletion() {
     return isDeletion;
@@ -105,7 +105,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
 
   // Reading
 
-  /** Whether the root was removed. One that has not come yet was not. */
+  /** Returns whether the root was removed. One that has not come yet was not. */
   private boolean isRemoved(Dot root) {
     return isRemoved(root, causal.store(), causal.context());
   }
@@ -114,7 +114,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
     return !store.contains(root) && context.contains(root);
   }
 
-  /** Of the generations that are there: what their parts come to, in the order of the roots. */
+  /** Returns the live generations with their parts joined, in the order of their roots. */
   private List<Generation<S>> generations() {
     DotFun<SequencePart<S>> store = causal.store();
     TreeMap<Dot, List<Map.Entry<Dot, SequencePart<S>>>> parts = new TreeMap<>();
@@ -132,8 +132,8 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   }
 
   /**
-   * The join of the parts. SUBTLE: while its root is there a generation only grows, as parts go
-   * only where others have what they had; so whatever was once joined stays right.
+   * Returns the join of the parts. SUBTLE: while its root is there a generation only grows, as
+   * parts go only where others have what they had; so whatever was once joined stays right.
    */
   private S joined(@Nullable SequencePart<S> root, List<Map.Entry<Dot, SequencePart<S>>> parts) {
     SequencePart.Memory<S> known = root == null ? null : root.memory();
@@ -158,7 +158,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
     return value;
   }
 
-  /** The whole text or list. O(n). */
+  /** Returns the whole text or list. O(n). */
   public C content() {
     List<S> values = new ArrayList<>(1);
     generations().forEach(generation -> values.add(generation.value()));
@@ -166,8 +166,8 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   }
 
   /**
-   * The content as it is now, in parts of at most {@link #PART} code points or elements, each made
-   * when it is asked for.
+   * Returns the content as it is now, in parts of at most {@link #PART} code points or elements,
+   * each made when it is asked for.
    */
   List<Supplier<C>> parts() {
     List<Supplier<C>> parts = new ArrayList<>();
@@ -182,7 +182,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
     return parts;
   }
 
-  /** How many code points, or elements. */
+  /** Returns the number of code points or elements. */
   public int size() {
     int size = 0;
     for (Generation<S> generation : generations()) {
@@ -194,7 +194,8 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   // Editing
 
   /**
-   * The delta that inserts {@code content} before the element, or code point, at {@code index}.
+   * Returns the delta that inserts {@code content} before the element, or code point, at {@code
+   * index}.
    *
    * @throws IndexOutOfBoundsException if {@code index} is not within 0 and {@link #size}
    * @throws IllegalArgumentException if a text has half a surrogate pair
@@ -220,8 +221,8 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   }
 
   /**
-   * The delta that deletes {@code count} elements, or code points, from {@code index} on: those
-   * that stand there now, and no others that come between.
+   * Returns the delta that deletes {@code count} elements, or code points, from {@code index} on:
+   * those that stand there now, and no others that come between.
    *
    * @throws IndexOutOfBoundsException if there are not so many
    */
@@ -276,8 +277,9 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   }
 
   /**
-   * The part, with the last ones of its writer in it as far as they are no heavier than what it is
-   * by then. Joins count nothing twice, so it matters not whether a gap of lives lies between.
+   * Returns the part, with the last ones of its writer in it as far as they are no heavier than
+   * what it is by then. Joins count nothing twice, so it matters not whether a gap of lives lies
+   * between.
    */
   private SequencePart<S> withEarlier(
       ReplicaId replica, Generation<S> change, SequencePart<S> part, List<Dot> replaced) {
@@ -310,7 +312,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
 
   // What removals leave
 
-  /** The parts of generations that were removed. */
+  /** Returns the parts of generations that were removed. */
   public static List<Dot> garbage(DotFun<?> store, CausalContext context) {
     List<Dot> garbage = new ArrayList<>(0);
     for (Map.Entry<Dot, ?> e : store) {
@@ -322,7 +324,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
     return garbage;
   }
 
-  /** The roots that have not come, of parts that have. */
+  /** Returns the roots that have not come, of parts that have. */
   public static List<Dot> missingRoots(DotFun<?> store, CausalContext context) {
     List<Dot> missing = new ArrayList<>(0);
     for (Map.Entry<Dot, ?> e : store) {
@@ -346,7 +348,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
     return causal.hashCode();
   }
 
-  /** The content. */
+  /** Returns the content. */
   @Override
   public String toString() {
     return String.valueOf(content());

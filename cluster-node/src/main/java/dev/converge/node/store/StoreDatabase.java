@@ -35,10 +35,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Where a store is kept. Small changes of all buckets stand in one log, in the order of their
- * coming, so that a transaction writes little more than they have; large ones stand with their
- * bucket. A bucket is written whole when its changes have grown well beyond what it holds, when it
- * holds much less than it did, or when the log has become long and its oldest rows are the
+ * The persistent storage of a store. Small changes of all buckets stand in one log, in the order of
+ * their coming, so that a transaction writes little more than they have; large ones stand with
+ * their bucket. A bucket is written whole when its changes have grown well beyond what it holds,
+ * when it holds much less than it did, or when the log has become long and its oldest rows are the
  * bucket's. So what is written is a small multiple of what has changed, however large a value is,
  * and what was removed does not stay.
  *
@@ -51,11 +51,11 @@ public final class StoreDatabase implements AutoCloseable {
   private static final int PIECE_BYTES = 1 << 20;
   private static final long SMALL_BYTES = 16 << 10;
 
-  /** So many rows are read again at a start as quickly as a small state. */
+  /** The number of rows that load as quickly as a small state. */
   private static final int FEW_ROWS = 32;
 
   /**
-   * For each of these that a state has it may have one more, or each 32nd write would be of all.
+   * The state size that allows one more row; otherwise every 32nd write would rewrite everything.
    */
   private static final int BYTES_A_ROW = 2 << 10;
 
@@ -67,7 +67,10 @@ public final class StoreDatabase implements AutoCloseable {
 
   private static final long MAX_LOG_BYTES = 128 << 20;
 
-  /** As many as a transaction has changes, or these, are written whole so that the log ends. */
+  /**
+   * The least number of buckets rewritten whole to bound the log; more if a transaction has more
+   * changes.
+   */
   private static final int LEAST_OLDEST = 8;
 
   /** The beginning of the log is deleted in pieces of this. */
@@ -80,14 +83,14 @@ public final class StoreDatabase implements AutoCloseable {
   private final boolean isLogging;
   private final LogWindow log = new LogWindow();
 
-  /** Of each bucket, the bytes of its state and of the large changes since, by its own rows. */
+  /** The bytes in each bucket's own rows: its state and the large changes since. */
   private final long[] baseBytes = new long[Buckets.COUNT];
 
   private final long[] addedBytes = new long[Buckets.COUNT];
   private final int[] addedRows = new int[Buckets.COUNT];
   private long partBytes;
 
-  /** What the rows of each bucket say, its estimated size (-1: unknown), and the largest since. */
+  /** Each bucket's stored state, its estimated size (-1 if unknown), and its largest size since. */
   private final List<ORMap<String, Variant>> written =
       new ArrayList<>(Collections.nCopies(Buckets.COUNT, Buckets.EMPTY));
 
@@ -102,23 +105,23 @@ public final class StoreDatabase implements AutoCloseable {
     this.idle = new IdleTable(tables);
   }
 
-  /** The number of the next row: those below are written, or about to be. */
+  /** Returns the number of the next row: those below are written, or about to be. */
   public long nextNumber() {
     return nextNumber.get();
   }
 
-  /** When keys were last written. For one thread. */
+  /** Returns the table of keys' last write times. For one thread. */
   public IdleTable idle() {
     return idle;
   }
 
-  /** The database in the SQLite file {@code store} of {@code folder}; as below. */
+  /** Opens the database in the SQLite file {@code store} of {@code folder}; as below. */
   public static StoreDatabase open(Path folder, boolean isFlushed) {
     return open(folder, Dialect.SQLITE, isFlushed);
   }
 
   /**
-   * The database in the file {@code store} of {@code folder}, or a new one.
+   * Opens the database in the file {@code store} of {@code folder}, or a new one.
    *
    * @param dialect SQLite or H2
    * @param isFlushed whether commits are forced to the disk, against loss of power
@@ -129,7 +132,7 @@ public final class StoreDatabase implements AutoCloseable {
   }
 
   /**
-   * The tables in the database at {@code address}; if that is a file, in one of their own.
+   * Opens the tables in the database at {@code address}; if that is a file, in one of their own.
    *
    * @throws StoreDatabaseException if it cannot be opened
    */
@@ -241,8 +244,8 @@ public final class StoreDatabase implements AutoCloseable {
   // Writing
 
   /**
-   * Whether the database has lost what it had confirmed, so that all buckets are to be written;
-   * each is then written whole.
+   * Returns whether the database has lost what it had confirmed, so that all buckets are to be
+   * written; each is then written whole.
    *
    * @param isAsked whether to ask the server now, if it is at one
    */
@@ -255,7 +258,7 @@ public final class StoreDatabase implements AutoCloseable {
   }
 
   /**
-   * What is to be written of one bucket.
+   * The pending writes of one bucket.
    *
    * @param taken what is new
    * @param deltas its deltas, encoded
@@ -264,7 +267,7 @@ public final class StoreDatabase implements AutoCloseable {
   public record Change(
       LocalStore.Taken taken, List<byte[]> deltas, List<ORMap<String, Variant>> large) {}
 
-  /** Whether a delta is too large to be one row. */
+  /** Returns whether a delta is too large to be one row. */
   public static boolean isLarge(ORMap<String, Variant> delta) {
     return SizeGuard.estimate(Buckets.store(delta)) > PIECE_BYTES;
   }
@@ -310,7 +313,7 @@ public final class StoreDatabase implements AutoCloseable {
     accounts.forEach(Runnable::run);
   }
 
-  /** The buckets to be written whole so that the log becomes no longer. */
+  /** Returns the buckets to be written whole so that the log becomes no longer. */
   private List<Integer> oldest(int changes) {
     long limit = Math.max(MIN_LOG_BYTES, Math.min(partBytes, MAX_LOG_BYTES));
     return log.bytes() > limit ? log.oldest(Math.max(LEAST_OLDEST, changes)) : List.of();
@@ -354,7 +357,7 @@ public final class StoreDatabase implements AutoCloseable {
         && baseBytes[bucket] + addedBytes[bucket] > PAGE_BYTES;
   }
 
-  /** All of a bucket, in place of all its rows so far. */
+  /** Writes a bucket's whole state, replacing its previous rows. */
   private Runnable writeState(
       int bucket, ORMap<String, Variant> state, long first, StoreRows.Batch batch)
       throws SQLException {
@@ -409,7 +412,7 @@ public final class StoreDatabase implements AutoCloseable {
     return isLogging && bytes <= PAGE_BYTES;
   }
 
-  /** A row each, of which only one is in memory; how many bytes they have. */
+  /** Writes one row per piece, with only one in memory at a time, and returns their total size. */
   private long writePieces(
       int bucket, ORMap<String, Variant> state, DotRuns wanted, StoreRows.Batch batch)
       throws SQLException {

@@ -1,8 +1,6 @@
 package dev.converge.node.store;
 
-/**
- * Why the store did not do, or did not wholly do, what was asked; the message is for whoever asked.
- */
+/** A complete or partial failure of a store operation; the message is meant for the caller. */
 public abstract class StoreException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

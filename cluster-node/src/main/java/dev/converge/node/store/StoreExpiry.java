@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Which keys of a store are removed when nobody writes them. Immutable.
+ * The rules for removing keys that are no longer written. Immutable.
  *
  * <p>A key is removed when no node has changed it for as long as its rule says. That time is
  * counted by each node on its own steady clock, from when it last saw the key change, by whomever;
@@ -37,7 +37,7 @@ public record StoreExpiry(List<Rule> rules, Set<String> peers) {
     public static final Duration LEAST = Duration.ofMillis(100);
 
     /**
-     * Checks the time.
+     * Checks that the time is at least 100 ms.
      *
      * @throws IllegalArgumentException if it is too short
      */

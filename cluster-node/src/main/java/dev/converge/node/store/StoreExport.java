@@ -27,7 +27,7 @@ public final class StoreExport {
 
   private final Deque<ORMap<String, Variant>> buckets = new ArrayDeque<>(Buckets.COUNT);
 
-  /** Of what others may be shown: what is saved, if it is saved at all. */
+  /** Captures the state that peers may see, which in a durable store is the saved state. */
   StoreExport(LocalStore store) {
     for (int bucket = 0; bucket < Buckets.COUNT; bucket++) {
       buckets.add(store.bucket(bucket).shared().state());

@@ -1,10 +1,12 @@
 package dev.converge.node.store;
 
-/** Something is larger than the store can carry to the other nodes, or no key. Nothing was done. */
+/**
+ * A rejection of data that is too large to replicate, or of an invalid key. Nothing was changed.
+ */
 public final class StoreLimitException extends StoreException {
   private static final long serialVersionUID = 1L;
 
-  /** What is too large. */
+  /** The kind of limit. */
   public enum Limit {
     /** The key has a wrong length or is no valid Unicode. */
     KEY,
@@ -67,7 +69,7 @@ public final class StoreLimitException extends StoreException {
             + "': delete what is not needed, or start the node with a larger heap (-Xmx)");
   }
 
-  /** What is too large. */
+  /** Returns the limit that was exceeded. */
   public Limit limit() {
     return limit;
   }

@@ -1,7 +1,7 @@
 package dev.converge.node.store;
 
 /**
- * How large writes and values may grow, in bytes of their encoded form, which is estimated.
+ * The size limits of writes and values, in estimated encoded bytes.
  *
  * <p>A value of many parts (a set, a map, a text) travels in pieces, so only what one write brings
  * has to fit into a message.
@@ -20,7 +20,7 @@ public record StoreLimits(int valueBytes, int writeBytes, int keys) {
   public static final StoreLimits DEFAULT = new StoreLimits(32 << 20, 512 << 10, 10_000_000);
 
   /**
-   * Checks the parts.
+   * Checks that the limits are positive and that a value holds at least one write.
    *
    * @throws IllegalArgumentException if a limit is below 1 or a write may be larger than a value
    */
@@ -37,7 +37,7 @@ public record StoreLimits(int valueBytes, int writeBytes, int keys) {
     }
   }
 
-  /** The same with values of up to {@code bytes}. */
+  /** Returns a copy with values of up to {@code bytes}. */
   public StoreLimits withValues(int bytes) {
     return new StoreLimits(bytes, writeBytes, keys);
   }

@@ -12,7 +12,7 @@ import dev.converge.node.store.bucket.BucketCodec;
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record StoreRow(int bucket, int kind, byte[] body) {
   /**
-   * The keys in it; a value may be in several parts.
+   * Returns the keys in it; a value may be in several parts.
    *
    * @throws IllegalArgumentException if the bytes are no part of a bucket
    */

@@ -18,9 +18,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * At which nodes a client has read or written which keys: so a node knows from whom it has to get
- * what it may lack, before it answers the same client (the session guarantees of Terry et al.,
- * 1994). A node that has got it stands in the place of those.
+ * A record of the nodes at which a client has read or written which keys. It tells a node which
+ * peers to catch up from before answering that client (the session guarantees of Terry et al.,
+ * 1994). A node that has caught up replaces those peers in the record.
  *
  * <p>Kept by bucket, and for at most {@value #MAX_BUCKETS} of these; of the others together, where
  * any of them was touched. As text it is opaque, some bytes a bucket. Immutable.
@@ -30,7 +30,7 @@ public final class StoreSession {
   public static final StoreSession EMPTY =
       new StoreSession(Collections.emptyNavigableMap(), Collections.emptyNavigableSet());
 
-  /** What each text begins with. */
+  /** The prefix of every encoded session. */
   public static final String MARK = "s.";
 
   static final int MAX_BUCKETS = 64;
@@ -45,19 +45,19 @@ public final class StoreSession {
     this.elsewhere = elsewhere;
   }
 
-  /** Of a client that has read or written a key at a node. */
+  /** Returns the session of a client that has read or written a key at a node. */
   static StoreSession of(String key, String node) {
     TreeMap<Integer, NavigableSet<String>> one = new TreeMap<>();
     one.put(Buckets.of(key), new TreeSet<>(Set.of(node)));
     return new StoreSession(one, Collections.emptyNavigableSet());
   }
 
-  /** Whether nothing was seen. */
+  /** Returns whether nothing was seen. */
   public boolean isEmpty() {
     return buckets.isEmpty() && elsewhere.isEmpty();
   }
 
-  /** Where something of the key may be that the client has seen. */
+  /** Returns the nodes at which the client may have seen the key. */
   Set<String> nodesOf(String key) {
     return Collections.unmodifiableSet(of(Buckets.of(key)));
   }
@@ -67,7 +67,7 @@ public final class StoreSession {
     return nodes == null ? elsewhere : nodes;
   }
 
-  /** All that either has seen. */
+  /** Returns all that either has seen. */
   public StoreSession merge(StoreSession other) {
     TreeMap<Integer, NavigableSet<String>> all = new TreeMap<>();
     for (Map<Integer, NavigableSet<String>> each : List.of(buckets, other.buckets)) {
@@ -76,7 +76,7 @@ public final class StoreSession {
     return bounded(all, union(elsewhere, other.elsewhere));
   }
 
-  /** The same with a node that has what all others had of these buckets. */
+  /** Returns a copy in which a node that has caught up on these buckets replaces all others. */
   public StoreSession replacedBy(StoreSession there) {
     TreeMap<Integer, NavigableSet<String>> all = new TreeMap<>(buckets);
     all.putAll(there.buckets);
@@ -101,7 +101,7 @@ public final class StoreSession {
     return all;
   }
 
-  /** The text, for {@link #parse}; of ASCII letters, digits and {@code . - _}. */
+  /** Returns the text, for {@link #parse}; of ASCII letters, digits and {@code . - _}. */
   public String text() {
     NavigableSet<String> names = new TreeSet<>(elsewhere);
     buckets.values().forEach(names::addAll);
@@ -201,7 +201,7 @@ public final class StoreSession {
     return Arrays.hashCode(new Object[] {buckets, elsewhere});
   }
 
-  /** For logs: by bucket, where. */
+  /** Lists the nodes by bucket, for logs. */
   @Override
   public String toString() {
     return "StoreSession" + buckets + elsewhere;

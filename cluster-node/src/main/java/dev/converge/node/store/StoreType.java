@@ -214,7 +214,10 @@ public final class StoreType<V extends CausalCrdt<V>> {
   private final Supplier<ObjectNode> schema;
   private final Map<String, Reader<V>> operations = new LinkedHashMap<>();
 
-  /** Of what the keys of its store are, if that is a map, and what stands at dots; null if none. */
+  /**
+   * The classes of the store's keys, if it is a map, and of the values at its dots; null if there
+   * are none.
+   */
   private @Nullable Class<?> keys;
 
   private @Nullable Class<?> contents;
@@ -275,7 +278,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
         });
   }
 
-  /** An operation at an index; one that is out of range is bad input. */
+  /** Returns an operation at an index; one that is out of range is bad input. */
   private static <V> Mutation<V> at(Fields fields, Step<V, Integer> step) {
     int index = natural(fields.notNegative("index"));
     return (value, writer) -> {
@@ -287,7 +290,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
     };
   }
 
-  /** No sequence is as long as the greatest. */
+  /** Caps a number at the largest int, which exceeds any sequence's length. */
   private static int natural(BigInteger number) {
     return number.min(BigInteger.valueOf(Integer.MAX_VALUE)).intValue();
   }
@@ -333,7 +336,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
             map.put(writer.replica(), after(map.time(name), writer), name, json));
   }
 
-  /** A time at which a write shows over the one there is. */
+  /** Returns a time at which a write wins over the existing one. */
   private static HybridTimestamp after(Optional<HybridTimestamp> last, Writer writer) {
     return writer.nowAfter(last.orElse(HybridTimestamp.ZERO));
   }
@@ -356,18 +359,18 @@ public final class StoreType<V extends CausalCrdt<V>> {
         .orElseGet(() -> LazyJson.of(JsonNodeFactory.instance.nullNode()));
   }
 
-  /** The names of all types, in the order of the table. */
+  /** Returns the names of all types, in the order of the table. */
   public static Set<String> names() {
     return Collections.unmodifiableSet(ALL.keySet());
   }
 
-  /** The type of this name; empty if this node does not know it. */
+  /** Returns the type of this name; empty if this node does not know it. */
   public static Optional<StoreType<?>> find(String name) {
     return Optional.ofNullable(ALL.get(name));
   }
 
   /**
-   * The type of this name.
+   * Returns the type of this name.
    *
    * @throws BadInputException if there is none; names those that there are
    */
@@ -379,43 +382,46 @@ public final class StoreType<V extends CausalCrdt<V>> {
                     "no type '" + name + "'; the types are " + ALL.keySet(), "type"));
   }
 
-  /** The name, as in HTTP and on the wire. */
+  /** Returns the name, as in HTTP and on the wire. */
   public String name() {
     return causal.name();
   }
 
   /**
-   * Whether it can stand in a map; sequences cannot, as a map that removes them knows nothing of
-   * their generations.
+   * Returns whether it can stand in a map; sequences cannot, as a map that removes them knows
+   * nothing of their generations.
    */
   public boolean isNestable() {
     return isNestable;
   }
 
-  /** The CRDT's type. */
+  /** Returns the CRDT's type. */
   public CausalType<V> causal() {
     return causal;
   }
 
-  /** The JSON form of a value. O(n log n). */
+  /** Returns the JSON form of a value. O(n log n). */
   public JsonNode json(V value) {
     return lazyJson(value).tree();
   }
 
   /**
-   * The same, made as far as it is read. It stays as the value is now. O(1), of a sequence
-   * O(parts).
+   * Returns the JSON form of the current value, generated lazily as it is read. O(1); for a
+   * sequence O(parts).
    */
   public LazyJson lazyJson(V value) {
     return json.apply(value);
   }
 
-  /** What {@link #json} looks like, as JSON Schema. */
+  /** Returns the JSON Schema of {@link #json}. */
   public ObjectNode schema() {
     return schema.get();
   }
 
-  /** The operations by name, in the order of the table, with what each takes beside its name. */
+  /**
+   * Returns the operations by name, in the order of the table, with what each takes beside its
+   * name.
+   */
   public Map<String, Form> operations() {
     Map<String, Form> forms = new LinkedHashMap<>();
     operations.forEach((name, reader) -> forms.put(name, Form.of(reader::read)));

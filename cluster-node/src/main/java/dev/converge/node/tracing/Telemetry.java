@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where the spans of a node go: to what the program around it has set as {@link
- * GlobalOpenTelemetry}, an agent for example; else to what OpenTelemetry's own variables say, such
- * as {@code OTEL_EXPORTER_OTLP_ENDPOINT}; nowhere if they say nothing.
+ * The destination of a node's spans: the {@link GlobalOpenTelemetry} set by the host program or an
+ * agent; else the one named by OpenTelemetry's variables, such as {@code
+ * OTEL_EXPORTER_OTLP_ENDPOINT}; else none.
  */
 public final class Telemetry implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Telemetry.class);
@@ -27,7 +27,7 @@ public final class Telemetry implements AutoCloseable {
     "OTEL_TRACES_EXPORTER", "OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"
   };
 
-  /** What holds unless a variable says otherwise. */
+  /** The settings that apply unless a variable overrides them. */
   private static final Map<String, String> DEFAULTS =
       Map.of(
           "otel.service.name", "converge",
@@ -44,7 +44,7 @@ public final class Telemetry implements AutoCloseable {
   }
 
   /**
-   * That of a node.
+   * Sets up telemetry for a node.
    *
    * @throws IllegalStateException if a variable says what cannot be
    */
@@ -75,7 +75,7 @@ public final class Telemetry implements AutoCloseable {
     }
   }
 
-  /** Whether the environment or the properties ask for traces. */
+  /** Returns whether the environment or the properties ask for traces. */
   static boolean isSwitchedOn(
       Function<String, @Nullable String> environment,
       Function<String, @Nullable String> properties) {
@@ -89,7 +89,7 @@ public final class Telemetry implements AutoCloseable {
     return false;
   }
 
-  /** Where to make spans. */
+  /** Returns the API for creating spans. */
   public OpenTelemetry api() {
     return telemetry;
   }

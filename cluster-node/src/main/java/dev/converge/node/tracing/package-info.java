@@ -1,4 +1,4 @@
-/** Where the spans of a node go. */
+/** The export of a node's spans. */
 @NullMarked
 package dev.converge.node.tracing;
 

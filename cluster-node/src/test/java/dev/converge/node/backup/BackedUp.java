@@ -21,7 +21,7 @@ import java.util.concurrent.ForkJoinPool;
 final class BackedUp {
   private BackedUp() {}
 
-  /** An event of an entity that nobody folds. */
+  /** Returns an event of an entity that nobody folds. */
   static LogRow row(
       ReplicaId origin, long lsn, HybridTimestamp time, VersionVector after, String key) {
     byte[] payload = ("event " + lsn).getBytes(StandardCharsets.UTF_8);
@@ -33,7 +33,7 @@ final class BackedUp {
         origin, lsn, after, new LogEntry.Event(key, EventRecordCodec.encode(event)), 0);
   }
 
-  /** A store that nobody has written to. */
+  /** Returns a store that nobody has written to. */
   static StoreExport noStore() {
     try (ReplicatedStore store =
         new ReplicatedStore(

@@ -4,7 +4,7 @@ package dev.converge.node.cli;
 public final class FakeMain {
   private FakeMain() {}
 
-  /** As {@link Main#main}. */
+  /** Works like {@link Main#main}. */
   public static void main(String[] args) {
     System.exit(Main.run(FakeMain.class, FakeNode::start, args));
   }

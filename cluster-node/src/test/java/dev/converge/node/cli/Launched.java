@@ -61,7 +61,7 @@ final class Launched implements AutoCloseable {
     return this;
   }
 
-  /** The process id that the launcher has given last for {@code node}. */
+  /** Returns the process id that the launcher has given last for {@code node}. */
   ProcessHandle child(String node) {
     ProcessHandle last = null;
     for (String line : lines) {

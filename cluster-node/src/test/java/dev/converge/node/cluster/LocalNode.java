@@ -19,7 +19,7 @@ import java.util.Map;
 
 /** A node of several in this JVM: a runtime, and the JDK's HTTP server for its peers. */
 final class LocalNode implements AutoCloseable {
-  /** As the default, with a short grace time: no test here is about it. */
+  /** The default settings with a short grace time, which no test here is about. */
   private static final TopologySettings QUICK =
       new TopologySettings(1_500, 5_000, 2_500, 2_000, 1_000, 8_000, 60_000, 300_000);
 

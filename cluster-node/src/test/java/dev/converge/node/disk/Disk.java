@@ -73,7 +73,7 @@ final class Disk {
       }
     }
 
-    /** Without some blocks, or not at all. */
+    /** Applies the change with some blocks lost, or not at all. */
     void applySome(Content to, Random random, double lost) {
       if (data == null) {
         if (random.nextDouble() >= lost) {
@@ -91,7 +91,7 @@ final class Disk {
     }
   }
 
-  /** A folder with these files, all of it on the disk. */
+  /** Returns a folder with these files, all of it on the disk. */
   static Disk of(Path folder) throws IOException {
     Disk disk = new Disk();
     try (var found = Files.list(folder)) {
@@ -159,14 +159,14 @@ final class Disk {
     renaming.clear();
   }
 
-  /** What a process that is killed leaves behind. */
+  /** Writes the files as a killed process leaves them. */
   void writeTo(Path folder) throws IOException {
     for (Map.Entry<String, File> each : names.entrySet()) {
       write(each.getValue().now, folder.resolve(each.getKey()));
     }
   }
 
-  /** What is left when the power is lost. */
+  /** Writes the files as a power loss may leave them. */
   void writeSomeTo(Path folder, Random random) throws IOException {
     Map<String, File> left = new TreeMap<>(storedNames);
     renaming.subList(0, random.nextInt(renaming.size() + 1)).forEach(step -> step.accept(left));

@@ -114,7 +114,7 @@ final class DiskWriter {
     }
   }
 
-  /** Several writes under way, as they come from entities and peers. */
+  /** Issues several concurrent writes, as entities and peers do. */
   private void writeRows(JournalDatabase journal) throws IOException {
     long own = journal.held().get(SELF);
     long peer = journal.held().get(PEER);
@@ -184,7 +184,7 @@ final class DiskWriter {
         .orElse(0L);
   }
 
-  /** The numbers of the lists that are there. */
+  /** Returns the numbers of the lists that are there. */
   static List<Integer> lists(ReplicatedStore store) {
     return store.keys("list-", "", 10_000).stream()
         .map(entry -> Integer.valueOf(entry.key().substring("list-".length())))
@@ -217,7 +217,7 @@ final class DiskWriter {
     return future.orTimeout(60, TimeUnit.SECONDS).join();
   }
 
-  /** In one call, which is the mark in the trace. */
+  /** Reports an acknowledgement in a single system call, which marks it in the trace. */
   private void say(String name, long value, boolean isForced) throws IOException {
     String line = name + " " + value + (isForced ? " forced\n" : "\n");
     said.write(line.getBytes(StandardCharsets.US_ASCII));

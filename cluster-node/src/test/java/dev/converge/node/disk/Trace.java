@@ -17,11 +17,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a process did to the files of one folder, in order, as {@code strace} has written it down.
- * Files in folders below are left out, and so is SQLite's {@code -shm}, which is made anew.
+ * A process's operations on the files of one folder, in order, as recorded by {@code strace}. Files
+ * in folders below are left out, and so is SQLite's {@code -shm}, which is made anew.
  */
 final class Trace {
-  /** Not every processor has each of them; those without a model end the test. */
+  /**
+   * The traced system calls. Not every processor has all of them; one without a model fails the
+   * test.
+   */
   private static final String CALLS =
       Stream.of(
               "openat",
@@ -55,7 +58,7 @@ final class Trace {
     void apply(Disk disk);
   }
 
-  /** What was acknowledged at that moment. */
+  /** An acknowledgement at this point of the trace. */
   record Said(String name, long value, boolean isForced) implements Call {
     @Override
     public void apply(Disk disk) {
@@ -76,7 +79,7 @@ final class Trace {
     this.folder = folder;
   }
 
-  /** A command that writes the trace of another, which follows, to {@code file}. */
+  /** Returns a command that writes the trace of another, which follows, to {@code file}. */
   static List<String> command(Path file) {
     return List.of(
         "strace",
@@ -203,7 +206,7 @@ final class Trace {
     calls.add(Said.read(line));
   }
 
-  /** The name of a file in the folder that counts, or null. */
+  /** Returns the name of a file in the folder that counts, or null. */
   private @Nullable String name(String path) {
     Path file = Path.of(path.replace("(deleted)", ""));
     return folder.equals(file.getParent()) && !path.endsWith("-shm")
@@ -221,7 +224,7 @@ final class Trace {
     return unescape(arguments, start, arguments.lastIndexOf('"'));
   }
 
-  /** As in C, with numbers of up to three octal digits. */
+  /** Decodes C escapes, with up to three octal digits. */
   private static byte[] unescape(String text, int from, int to) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(to - from);
     for (int at = from; at < to; at++) {

@@ -1,4 +1,4 @@
-/** What a node has on its disk, whenever it is killed or loses the power. */
+/** Tests of a node's files after a kill or power loss at any moment. */
 @NullMarked
 package dev.converge.node.disk;
 

@@ -16,7 +16,7 @@ public final class MonitoringFiles {
 
   private MonitoringFiles() {}
 
-  /** What a pattern's first group finds in a file. */
+  /** Returns the matches of a pattern's first group in a file. */
   static Set<String> found(Path file, String pattern) throws IOException {
     return Pattern.compile(pattern)
         .matcher(Files.readString(file))
@@ -25,7 +25,7 @@ public final class MonitoringFiles {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** The metrics that they ask for. */
+  /** Returns the metrics that they ask for. */
   public static Set<String> metrics() throws IOException {
     String name = "\\b((?:converge|jvm|process)_[a-z_]+)\\b";
     Set<String> all = found(RULES, name);

@@ -92,7 +92,7 @@ public final class PrometheusText {
     }
   }
 
-  /** What is wrong with it. */
+  /** Returns the format errors found. */
   public List<String> complaints() {
     return complaints;
   }

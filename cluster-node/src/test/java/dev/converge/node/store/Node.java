@@ -25,12 +25,12 @@ public final class Node implements AutoCloseable {
 
   private ActorSystem system;
 
-  /** In memory, in a cluster of so many. */
+  /** Creates an in-memory node of a cluster of the given size. */
   public Node(String name, int nodes) {
     this(name, nodes, null);
   }
 
-  /** With a database in {@code folder}; in memory if that is null. */
+  /** Creates a node with a database in {@code folder}; in memory if that is null. */
   Node(String name, int nodes, @Nullable Path folder) {
     this.name = name;
     AtomicLong time = new AtomicLong(1_000);
@@ -73,9 +73,7 @@ public final class Node implements AutoCloseable {
     return count[0];
   }
 
-  /**
-   * As a merge of clusters does: the store is taken back, the ActorSystem ends, another one begins.
-   */
+  /** Detaches the store and replaces the ActorSystem, as a cluster merge does. */
   void replaceSystem() {
     store.detach().toCompletableFuture().join();
     end();

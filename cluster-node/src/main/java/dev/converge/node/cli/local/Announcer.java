@@ -16,7 +16,7 @@ final class Announcer {
           129, "SIGHUP", 130, "SIGINT", 131, "SIGQUIT", 134, "SIGABRT", 135, "SIGBUS", 136,
           "SIGFPE", 137, "SIGKILL", 139, "SIGSEGV", 143, "SIGTERM");
 
-  /** Of a JVM with {@code -XX:+ExitOnOutOfMemoryError}. */
+  /** The exit code of a JVM with {@code -XX:+ExitOnOutOfMemoryError}. */
   private static final int OUT_OF_MEMORY = 3;
 
   private static final int TAIL = 8;
@@ -40,7 +40,7 @@ final class Announcer {
   }
 
   /**
-   * The lines for {@code said}.
+   * Returns the lines for {@code said}.
    *
    * @param tail the last lines that the node concerned has left
    * @param millis since the beginning
@@ -97,7 +97,7 @@ final class Announcer {
     return lines;
   }
 
-  /** How a process ended, from its exit code. */
+  /** Describes how a process ended, from its exit code. */
   static String ended(int exit) {
     if (exit == OUT_OF_MEMORY) {
       return "ran out of memory (CONVERGE_JAVA_OPTS=-Xmx1g gives each node more)";

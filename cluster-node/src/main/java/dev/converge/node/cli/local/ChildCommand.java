@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How a node's process is started: this JVM's own {@code java} and class path, and a main class
- * that understands {@code node --config FILE --supervised}. Immutable.
+ * The command that starts a node's process: this JVM's own {@code java} and class path, and a main
+ * class that understands {@code node --config FILE --supervised}. Immutable.
  *
  * @param mainClass the class with the main method
  * @param jvmOptions options of the JVM, after the defaults
@@ -16,13 +16,13 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
   /** The first Java that warns of what Pekko's mailboxes and SQLite need; later ones refuse it. */
   private static final int GUARDS_MEMORY = 24;
 
-  /** Copies the list. */
   public ChildCommand {
     jvmOptions = List.copyOf(jvmOptions);
   }
 
   /**
-   * With the JVM options from the environment variable {@code CONVERGE_JAVA_OPTS}, if it is set.
+   * Creates a command with the JVM options from the environment variable {@code
+   * CONVERGE_JAVA_OPTS}, if it is set.
    */
   public static ChildCommand of(String mainClass) {
     String options = System.getenv().getOrDefault("CONVERGE_JAVA_OPTS", "").trim();
@@ -31,8 +31,9 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
   }
 
   /**
-   * Small and quick to start, for several JVMs side by side on a developer's machine. An error of
-   * memory ends the process, and the supervisor starts it again. The JVM refuses two collectors.
+   * Returns options for small, fast-starting JVMs that run side by side on a developer's machine.
+   * An error of memory ends the process, and the supervisor starts it again. The JVM refuses two
+   * collectors.
    */
   List<String> defaults(int javaVersion) {
     List<String> options = new ArrayList<>(List.of("-Xmx512m", "-XX:+ExitOnOutOfMemoryError"));
@@ -48,7 +49,7 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
     return options;
   }
 
-  /** The builder of the process: standard input is a pipe, the two outputs are one pipe. */
+  /** Returns the builder of the process: standard input is a pipe, the two outputs are one pipe. */
   ProcessBuilder process(Path config, Path log, Path folder) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -77,7 +77,7 @@ final class ChildProcess {
     }
   }
 
-  /** A grandchild may hold the pipe open; the last lines are not worth waiting for longer. */
+  /** Waits only briefly for the last output, since a grandchild may hold the pipe open. */
   private void awaitOutput() {
     try {
       reader.join(500);

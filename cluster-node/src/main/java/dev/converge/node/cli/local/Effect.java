@@ -1,6 +1,6 @@
 package dev.converge.node.cli.local;
 
-/** What a supervisor wants done. */
+/** An action that the supervisor requests. */
 sealed interface Effect {
   /** Start a process for the node; report it by {@code run}. */
   record Start(int node, int run) implements Effect {}

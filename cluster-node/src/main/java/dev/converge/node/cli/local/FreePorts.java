@@ -20,7 +20,8 @@ public final class FreePorts {
   private FreePorts() {}
 
   /**
-   * The first port of a row of {@code length} free ones, tried at places that {@code random} gives.
+   * Returns the first port of a row of {@code length} free ones, tried at places that {@code
+   * random} gives.
    *
    * @throws IllegalStateException if none was found in a thousand tries
    */

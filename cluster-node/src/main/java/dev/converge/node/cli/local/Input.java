@@ -1,6 +1,6 @@
 package dev.converge.node.cli.local;
 
-/** What happens to a supervisor. A node is named by its number, from 1; a run by its number. */
+/** An input to the supervisor. A node is named by its number, from 1; a run by its number. */
 sealed interface Input {
   /** Time has passed. */
   record Tick() implements Input {}

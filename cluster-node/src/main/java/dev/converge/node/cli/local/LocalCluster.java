@@ -88,7 +88,7 @@ public final class LocalCluster implements AutoCloseable {
     return cluster;
   }
 
-  /** The roots of the nodes' HTTP APIs, in order. */
+  /** Returns the roots of the nodes' HTTP APIs, in order. */
   public List<URI> urls() {
     return layout.urls();
   }
@@ -203,7 +203,7 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /** What the node of a failed start has printed; else the end of its log. */
+  /** Returns the node's output after a failed start; otherwise the end of its log. */
   private List<String> tailFor(Effect.Say said) {
     int node =
         said instanceof Effect.SayDied d
@@ -225,7 +225,7 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /** Monotonic, so that a change of the wall clock restarts nobody early or late. */
+  /** Returns monotonic milliseconds, so that a wall clock change does not shift restarts. */
   private static long now() {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Where the nodes of a local cluster are: names, ports and folders. Node n is {@code node-n}, on
- * the n-th port of each row, in {@code data/node-n}. Immutable.
+ * The names, ports and folders of a local cluster's nodes. Node n is {@code node-n}, on the n-th
+ * port of each row, in {@code data/node-n}. Immutable.
  *
  * @param nodes how many, 1 to {@value #MAX_NODES}
  * @param data the folder of all data
@@ -23,11 +23,11 @@ public record LocalLayout(
   /** The most nodes that one machine is asked to run. */
   public static final int MAX_NODES = 16;
 
-  /** Where every node listens. */
+  /** The address on which every node listens. */
   public static final String HOST = "127.0.0.1";
 
   /**
-   * Checks the numbers.
+   * Validates the node count and the ports.
    *
    * @throws IllegalArgumentException if a number is out of range or the two rows of ports overlap,
    *     with a message for the user
@@ -46,7 +46,7 @@ public record LocalLayout(
     }
   }
 
-  /** Open to all programs of this machine. */
+  /** Creates a layout open to all programs of this machine. */
   public LocalLayout(int nodes, Path data, int httpPort, int remotePort, Optional<Path> settings) {
     this(nodes, data, httpPort, remotePort, settings, false);
   }
@@ -58,22 +58,22 @@ public record LocalLayout(
     }
   }
 
-  /** The name of node {@code n}, from 1. */
+  /** Returns the name of node {@code n}, from 1. */
   public String name(int n) {
     return "node-" + n;
   }
 
-  /** The folder of node {@code n}, from 1. */
+  /** Returns the folder of node {@code n}, from 1. */
   public Path folder(int n) {
     return data.resolve(name(n));
   }
 
-  /** The root of the HTTP API of node {@code n}, from 1. */
+  /** Returns the root of the HTTP API of node {@code n}, from 1. */
   public URI url(int n) {
     return URI.create((isSecure ? "https://" : "http://") + HOST + ":" + (httpPort + n - 1));
   }
 
-  /** The roots of the HTTP APIs of all nodes, in order. */
+  /** Returns the roots of the HTTP APIs of all nodes, in order. */
   public List<URI> urls() {
     return IntStream.rangeClosed(1, nodes).mapToObj(this::url).toList();
   }
@@ -87,7 +87,8 @@ public record LocalLayout(
   }
 
   /**
-   * The configuration of node {@code n}, as HOCON. What the layout decides stands last and wins.
+   * Returns the configuration of node {@code n}, as HOCON. What the layout decides stands last and
+   * wins.
    */
   String configText(int n) {
     StringBuilder text = new StringBuilder(1024);

@@ -18,8 +18,8 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /**
- * What a local cluster is secured by, in its data folder: certificates of an authority of its own,
- * and a token for whoever started it. Immutable.
+ * The credentials in a local cluster's data folder: certificates from its own authority, and a
+ * token for the user who started it. Immutable.
  *
  * @param token the token itself
  * @param trust takes the nodes' certificates
@@ -27,7 +27,7 @@ import javax.net.ssl.SSLContext;
 record LocalSecurity(String token, SSLContext trust) {
   private static final String NAME = "local";
 
-  /** The certificates' folder, with {@code ca.crt}. */
+  /** Returns the certificates' folder, with {@code ca.crt}. */
   static Path certificates(Path data) {
     return data.resolve("certs");
   }
@@ -40,14 +40,14 @@ record LocalSecurity(String token, SSLContext trust) {
     return data.resolve("token");
   }
 
-  /** What the nodes know of tokens. */
+  /** Returns the path of the nodes' tokens file. */
   static Path tokensFile(Path data) {
     return data.resolve("tokens.conf");
   }
 
   /**
-   * What is there, or is made now. Nodes get new certificates at each start, as those last for a
-   * year; the authority and the token stay, so that whoever knows them goes on.
+   * Loads the credentials, creating missing ones. Node certificates last a year and are renewed at
+   * each start; the authority and the token are kept, so that clients keep working.
    *
    * @throws StartupException if a file cannot be read or written
    */
@@ -82,7 +82,7 @@ record LocalSecurity(String token, SSLContext trust) {
     return token;
   }
 
-  /** How to ask the first node, and where its console is: lines to be copied. */
+  /** Returns lines to copy: a request to the first node, and its console's address. */
   List<String> lines(LocalLayout layout) {
     Path data = layout.data();
     return List.of(
@@ -100,7 +100,7 @@ record LocalSecurity(String token, SSLContext trust) {
             + ".   Stop: Ctrl-C");
   }
 
-  /** For a shell, where it has to be. */
+  /** Quotes a path for a shell if necessary. */
   private static String quoted(Path path) {
     String text = path.toString();
     return text.matches("[A-Za-z0-9/._~+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What must be right before a local cluster starts, each with a line that says what to do. */
+/** The checks before a local cluster starts; each failure says in one line what to do. */
 final class Preflight {
   private static final Pattern NODE_FOLDER = Pattern.compile("node-[0-9]+");
   private static final List<String> OF_THE_LAYOUT =
@@ -106,7 +106,9 @@ final class Preflight {
     }
   }
 
-  /** The folders that nodes of this or an earlier, larger cluster have left in {@code data}. */
+  /**
+   * Returns the folders that nodes of this or an earlier, larger cluster have left in {@code data}.
+   */
   private static List<Path> nodeFolders(Path data) throws StartupException {
     try (Stream<Path> entries = Files.list(data)) {
       return entries

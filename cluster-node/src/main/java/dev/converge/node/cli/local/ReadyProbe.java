@@ -26,7 +26,7 @@ final class ReadyProbe implements AutoCloseable {
   private final ScheduledExecutorService timer;
   private final HttpClient client;
 
-  /** {@code onReady} is told node and run. */
+  /** Creates a probe that calls {@code onReady} with node and run. */
   ReadyProbe(
       LocalLayout layout, Optional<LocalSecurity> security, BiConsumer<Integer, Integer> onReady) {
     this.layout = layout;
@@ -56,7 +56,7 @@ final class ReadyProbe implements AutoCloseable {
         });
   }
 
-  /** Whether the node at {@code url} answers that it is ready. */
+  /** Returns whether the node at {@code url} answers that it is ready. */
   static boolean isReady(HttpClient client, URI url) {
     HttpRequest request =
         HttpRequest.newBuilder(url.resolve("/health/ready")).timeout(TIMEOUT).build();

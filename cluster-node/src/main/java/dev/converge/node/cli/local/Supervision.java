@@ -86,22 +86,22 @@ record Supervision(
     return input instanceof Input.Stop ? stop(now) : tick(now);
   }
 
-  /** Whether all is over: every node stopped or given up. */
+  /** Returns whether all is over: every node stopped or given up. */
   boolean isOver() {
     return children.stream().allMatch(Child::isOver);
   }
 
-  /** Whether every node is ready. */
+  /** Returns whether every node is ready. */
   boolean isUp() {
     return children.stream().allMatch(c -> c instanceof Ready);
   }
 
-  /** Whether no node is left, and not because of a stop. */
+  /** Returns whether no node is left, and not because of a stop. */
   boolean hasFailed() {
     return children.stream().allMatch(c -> c instanceof GivenUp);
   }
 
-  /** When a {@link Input.Tick} is next due. */
+  /** Returns when a {@link Input.Tick} is next due. */
   OptionalLong nextDeadline() {
     return children.stream().mapToLong(Supervision::deadline).filter(t -> t < KILLED).min();
   }

@@ -4,8 +4,8 @@ import java.util.Comparator;
 import java.util.UUID;
 
 /**
- * What decides which of two clusters stays when they meet: more living members, then the lower
- * lowest name, then the lower cluster id. A total order on clusters; the greater one stays.
+ * The rank that decides which of two clusters stays when they meet: more living members, then the
+ * lower lowest name, then the lower cluster id. A total order on clusters; the greater one stays.
  *
  * @param members how many members the claiming node can speak for: itself, and those that answer it
  *     and know it as it knows them. Dead members do not count, they lose nothing by a merge.

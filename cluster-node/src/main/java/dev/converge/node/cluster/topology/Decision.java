@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** What a node decides at one tick; the table is at {@link Topology}. */
+/** A node's decision at one tick; the table is at {@link Topology}. */
 final class Decision {
   private static final String REMOVED = "another member has removed this node from its cluster";
 
@@ -108,7 +108,10 @@ final class Decision {
     return new Topology.Step(before.at(now, new Phase.In(lowestId), troubles, merges), List.of());
   }
 
-  /** Alone, it was founded just now; else it bears the name that its members give it. */
+  /**
+   * Returns the id of the cluster just entered: a fresh one if this node is alone, else the one its
+   * members report.
+   */
   private UUID clusterEntered(Phase.Out out) {
     if (before.membership().seats().size() <= 1) {
       return freshId;
@@ -122,7 +125,9 @@ final class Decision {
     return told.orElse(asked == null ? freshId : asked);
   }
 
-  /** The peers to ask along with the best placed one; not those that only bear the same id. */
+  /**
+   * Returns the peers to ask along with the best placed one; not those that only bear the same id.
+   */
   private List<String> sameCluster(PeerReport best) {
     List<String> names = new ArrayList<>(List.of(best.name()));
     live.stream()
@@ -170,8 +175,8 @@ final class Decision {
   }
 
   /**
-   * A third node that is together with both will bring the peer the news of this one. Without such
-   * a one it may never come: a member takes no gossip from a system that it does not know.
+   * Returns whether a third node is clustered with both, and so will gossip this node to the peer.
+   * Otherwise that may never happen: a member ignores gossip from unknown systems.
    */
   private boolean hasGoBetween(PeerReport peer) {
     return live.stream()
@@ -182,7 +187,7 @@ final class Decision {
                     && Membership.has(peer.seats(), third.uid()));
   }
 
-  /** Whether this node gives way to the peer; of two that meet exactly one does. */
+  /** Returns whether this node gives way to the peer; of two that meet exactly one does. */
   private static boolean yields(PeerReport mine, PeerReport peer) {
     int order = byClaim().compare(mine.claim(), peer.claim());
     return order == 0 ? mine.name().compareTo(peer.name()) > 0 : order < 0;

@@ -3,16 +3,16 @@ package dev.converge.node.cluster.topology;
 import java.util.List;
 
 /**
- * What one cluster system knows about the members of its cluster. Immutable.
+ * One cluster system's view of its members. Immutable.
  *
  * @param uid the id of the observing system itself; a new one for each life of the system
  * @param standing where the observing system stands in that cluster
  * @param seats every member that is not removed, the observer included, unreachable ones too
  */
 public record Membership(long uid, Standing standing, List<Seat> seats) {
-  /** Where a system stands in its own cluster. */
+  /** A system's status in its own cluster. */
   public enum Standing {
-    /** Not joined, or not yet. */
+    /** The system has not joined. */
     NONE,
     /** Joining, weakly up or up: a full member for all that Converge does. */
     MEMBER,
@@ -30,13 +30,12 @@ public record Membership(long uid, Standing standing, List<Seat> seats) {
    */
   public record Seat(String name, long uid) {}
 
-  /** Copies the list. */
   public Membership {
     seats = List.copyOf(seats);
   }
 
   /**
-   * A system that belongs to nothing yet.
+   * Returns a system that belongs to nothing yet.
    *
    * @param uid its id
    * @return the empty membership
@@ -46,7 +45,7 @@ public record Membership(long uid, Standing standing, List<Seat> seats) {
   }
 
   /**
-   * Whether a system holds a seat here. O(members).
+   * Returns whether a system holds a seat here. O(members).
    *
    * @param systemUid the system's id
    * @return whether it is a member

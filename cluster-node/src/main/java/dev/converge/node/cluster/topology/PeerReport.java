@@ -6,7 +6,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node tells its peers about itself, over a channel that does not depend on the cluster.
+ * A node's status report to its peers, sent over a channel that does not depend on the cluster.
  * Immutable.
  *
  * @param name the node's configured name
@@ -28,7 +28,7 @@ public record PeerReport(
     @Nullable ClusterRank claim,
     Set<Long> quarantinedBy) {
   /**
-   * Copies the collections.
+   * Checks that a node in a cluster reports the cluster's id and its claim.
    *
    * @throws IllegalArgumentException if a node that is in has no cluster id or claim
    */

@@ -3,7 +3,7 @@ package dev.converge.node.cluster.topology;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Where a node is on its way into a cluster. */
+/** A stage on a node's way into a cluster. */
 public sealed interface Phase {
   /** The phase without its details, as peers see it. */
   enum Name {
@@ -16,14 +16,14 @@ public sealed interface Phase {
   }
 
   /**
-   * The phase's name.
+   * Returns the phase's name.
    *
    * @return its name
    */
   Name name();
 
   /**
-   * In no cluster; the node serves from its own store all the same.
+   * The node is in no cluster; the node serves from its own store all the same.
    *
    * @param since when the grace time began, in milliseconds
    * @param askedAt when a join was last asked for, in milliseconds; meaningless while {@code
@@ -38,7 +38,7 @@ public sealed interface Phase {
   }
 
   /**
-   * In a cluster, be it one of this node alone.
+   * The node is in a cluster, be it one of this node alone.
    *
    * @param clusterId which one
    */

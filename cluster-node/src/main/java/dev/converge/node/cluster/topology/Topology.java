@@ -87,7 +87,6 @@ public record Topology(
    */
   public record Step(Topology state, List<TopologyEffect> effects) {}
 
-  /** Copies the collections. */
   public Topology {
     sights = Map.copyOf(sights);
     quarantinedBy = Set.copyOf(quarantinedBy);
@@ -95,7 +94,7 @@ public record Topology(
   }
 
   /**
-   * A node that has just started.
+   * Returns the state of a node that has just started.
    *
    * @param self its name; names are ordered as strings
    * @param settings the times
@@ -117,7 +116,7 @@ public record Topology(
   }
 
   /**
-   * One step.
+   * Processes one input and returns the next state and its effects.
    *
    * @param input what happened
    * @return the next state and what to do
@@ -140,7 +139,7 @@ public record Topology(
   }
 
   /**
-   * Where the node is, as it tells its peers.
+   * Returns the status that the node reports to its peers.
    *
    * @return the report
    */
@@ -158,7 +157,7 @@ public record Topology(
   }
 
   /**
-   * The peers that have answered lately. O(peers).
+   * Returns the peers that have answered lately. O(peers).
    *
    * @return their last reports, by name
    */
@@ -174,14 +173,16 @@ public record Topology(
     return live;
   }
 
-  /** Each knows the present system of the other as a member: they are in one cluster. */
+  /**
+   * Returns whether both nodes are in one cluster: each has the other's current system as a member.
+   */
   boolean together(PeerReport peer) {
     return peer.isIn()
         && membership.has(peer.uid())
         && Membership.has(peer.seats(), membership.uid());
   }
 
-  /** What this node can speak for: the peers that answer and are together with it. */
+  /** Returns the rank that this node can claim, counting the live peers clustered with it. */
   private ClusterRank claim(UUID clusterId) {
     int members = 1;
     String lowest = self;

@@ -2,7 +2,10 @@ package dev.converge.node.cluster.topology;
 
 import java.util.List;
 
-/** What the machine wants done. The caller does it in order, and reports back by inputs. */
+/**
+ * An action that the state machine requests. The caller executes actions in order and reports back
+ * through inputs.
+ */
 public sealed interface TopologyEffect {
   /**
    * Ask these peers to let the cluster system in. May be asked again while an earlier attempt runs;
@@ -11,7 +14,6 @@ public sealed interface TopologyEffect {
    * @param names peers of one cluster, the best placed first; never empty
    */
   record JoinPeers(List<String> names) implements TopologyEffect {
-    /** Copies the list. */
     public JoinPeers {
       names = List.copyOf(names);
     }

@@ -2,7 +2,7 @@ package dev.converge.node.cluster.topology;
 
 import java.util.UUID;
 
-/** What can happen to the machine. All times are in milliseconds of one monotonic clock. */
+/** An input to the state machine. All times are in milliseconds of one monotonic clock. */
 public sealed interface TopologyInput {
   /**
    * Time has passed. Every decision is made here; the other inputs only record facts.

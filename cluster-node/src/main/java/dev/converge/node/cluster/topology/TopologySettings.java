@@ -23,7 +23,7 @@ public record TopologySettings(
     long dropped,
     long keptOut,
     long longestHold) {
-  /** What a node uses. */
+  /** The settings that a node uses. */
   public static final TopologySettings DEFAULT =
       new TopologySettings(3_000, 5_000, 2_500, 2_000, 1_000, 8_000, 60_000, 300_000);
 }

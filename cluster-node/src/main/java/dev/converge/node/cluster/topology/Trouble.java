@@ -1,7 +1,7 @@
 package dev.converge.node.cluster.topology;
 
 /**
- * Something between this node and a peer that only a merge of this node can mend.
+ * A fault between this node and a peer that only a merge of this node can repair.
  *
  * @param kind what
  * @param since since when it is seen without a break, in milliseconds

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  */
 public interface Credentials {
   /**
-   * Whose the token is.
+   * Looks up a token's principal.
    *
    * @param token as it stands behind {@code Bearer}
    * @return empty if these credentials do not know it, so others may be asked; fails with {@link
@@ -21,14 +21,14 @@ public interface Credentials {
   CompletionStage<Optional<Principal>> principalOf(String token);
 
   /**
-   * Who shows the certificate of a program, which names it {@code converge:client:NAME}. As {@link
-   * #principalOf} otherwise.
+   * Looks up the principal of a client certificate named {@code converge:client:NAME}. Otherwise
+   * like {@link #principalOf}.
    */
   default CompletionStage<Optional<Principal>> principalNamed(String name) {
     return CompletableFuture.completedFuture(Optional.empty());
   }
 
-  /** These, and {@code next} for whatever they do not know. */
+  /** Returns credentials that fall back to {@code next} for callers unknown here. */
   default Credentials or(Credentials next) {
     Credentials first = this;
     return new Credentials() {
@@ -53,11 +53,10 @@ public interface Credentials {
     };
   }
 
-  /** Nobody can say at present whose a token is. The message says why; it may be tried again. */
+  /** A temporary failure to verify a token. The message says why; the request may be retried. */
   final class UnavailableException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** With the reason. */
     public UnavailableException(String message) {
       super(message, null, false, false);
     }
@@ -67,7 +66,7 @@ public interface Credentials {
   final class RefusedException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** With the reason, such as {@code "the token of 'shop' has ended"}. */
+    /** Creates the exception with the reason, such as {@code "the token of 'shop' has ended"}. */
     public RefusedException(String message) {
       super(message, null, false, false);
     }

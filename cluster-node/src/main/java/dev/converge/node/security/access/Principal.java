@@ -19,17 +19,17 @@ public record Principal(
     this(name, role, scopes, until, Optional.empty());
   }
 
-  /** Whoever shows neither a token nor a certificate, where the node lets him in. */
+  /** Returns the anonymous principal, for admitted callers with neither token nor certificate. */
   public static Principal anybody(Role role) {
     return new Principal("", role, Scopes.ALL, Optional.empty());
   }
 
-  /** Whether nobody knows who this is. */
+  /** Returns whether the caller is anonymous. */
   public boolean isAnybody() {
     return name.isEmpty();
   }
 
-  /** Whether his time is over. */
+  /** Returns whether the caller's access has expired. */
   public boolean hasEnded(Instant now) {
     return until.isPresent() && !now.isBefore(until.get());
   }

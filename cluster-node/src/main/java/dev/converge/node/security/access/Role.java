@@ -2,22 +2,25 @@ package dev.converge.node.security.access;
 
 import java.util.Locale;
 
-/** What somebody may do. Each role may do what those before it may. */
+/** A level of permission. Each role includes those before it. */
 public enum Role {
   /** Reads data, histories and the state of the cluster, and follows changes. */
   READ,
-  /** Also runs commands and operations, and decides conflicts. */
+  /** The role that also runs commands and operations, and decides conflicts. */
   WRITE,
-  /** Also does what concerns the whole node or cannot be undone: retires, restores, erases. */
+  /**
+   * The role that also does what concerns the whole node or cannot be undone: retires, restores,
+   * erases.
+   */
   OPERATE;
 
-  /** Whether whoever has this role may do what takes {@code other}. */
+  /** Returns whether this role includes the permissions of {@code other}. */
   public boolean includes(Role other) {
     return compareTo(other) >= 0;
   }
 
   /**
-   * The role that is written so.
+   * Parses a role's name.
    *
    * @throws IllegalArgumentException if there is none
    */
@@ -30,7 +33,7 @@ public enum Role {
     throw new IllegalArgumentException("'role' is read, write or operate, not '" + text + "'");
   }
 
-  /** As it is written in files and messages. */
+  /** Returns the name as written in files and messages. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which data somebody may see and change. Immutable.
+ * The data that a caller may read and change. Immutable.
  *
  * @param keys what the keys of the store begin with; {@code ""} for all of them
  * @param types types of entities: {@code cart}, {@code cart:eu-} for those whose ids begin so,
@@ -16,15 +16,14 @@ public record Scopes(List<String> keys, List<String> types) {
   /** Everything. */
   public static final Scopes ALL = new Scopes(List.of(""), List.of(""));
 
-  /** Copies the lists. */
   public Scopes {
     keys = List.copyOf(keys);
     types = List.copyOf(types);
   }
 
   /**
-   * What a token says: everything if it says nothing, else what it names and no more. One that
-   * names types alone is not for the store.
+   * Returns a token's scopes: everything if it names none, else only those named. A token that
+   * names only types has no access to the store.
    */
   public static Scopes said(Optional<List<String>> keys, Optional<List<String>> types) {
     return keys.isEmpty() && types.isEmpty()
@@ -32,35 +31,38 @@ public record Scopes(List<String> keys, List<String> types) {
         : new Scopes(keys.orElse(List.of()), types.orElse(List.of()));
   }
 
-  /** Whether this is everything. */
+  /** Returns whether this is everything. */
   public boolean isAll() {
     return keys.contains("") && types.contains("");
   }
 
-  /** Whether a key of the store is among these; given a prefix, whether all keys with it are. */
+  /**
+   * Returns whether a key of the store is among these; given a prefix, whether all keys with it
+   * are.
+   */
   public boolean hasKey(String keyOrPrefix) {
     return startsWithOneOf(keyOrPrefix, keys);
   }
 
-  /** Whether an entity is among these. */
+  /** Returns whether an entity is among these. */
   public boolean hasEntity(String type, String id) {
     return startsWithOneOf(id, idsOf(type));
   }
 
   /**
-   * The part of the keys with a prefix that is among these, as prefixes: none begins with another,
-   * and they are sorted by code point, as keys are.
+   * Returns the part of the keys with a prefix that is among these, as prefixes: none begins with
+   * another, and they are sorted by code point, as keys are.
    */
   public List<String> keysWithin(String prefix) {
     return within(prefix, keys);
   }
 
-  /** As {@link #keysWithin}, of the ids of a type. */
+  /** Works like {@link #keysWithin} for the ids of a type. */
   public List<String> idsWithin(String type, String prefix) {
     return within(prefix, idsOf(type));
   }
 
-  /** What the ids of a type begin with that are among these. */
+  /** Returns the id prefixes of a type that are in scope. */
   private List<String> idsOf(String type) {
     List<String> prefixes = new ArrayList<>(types.size());
     for (String each : types) {

@@ -30,7 +30,7 @@ public record Token(Principal principal, Optional<String> hash) {
   private static final String HASH = "sha256:";
   private static final Set<String> KEYS = Set.of("name", "role", "keys", "types", "until", "hash");
 
-  /** What is hashed instead of the token itself, which nobody keeps. */
+  /** Returns the hash that is stored instead of the token. */
   public static byte[] hash(String token) {
     return Sha256.of(token.getBytes(StandardCharsets.UTF_8));
   }
@@ -68,7 +68,7 @@ public record Token(Principal principal, Optional<String> hash) {
   }
 
   /**
-   * The name, if it is one.
+   * Validates and returns a name.
    *
    * @throws IllegalArgumentException otherwise
    */
@@ -81,7 +81,7 @@ public record Token(Principal principal, Optional<String> hash) {
   }
 
   /**
-   * When something ends: the end of a day in UTC, or a time such as {@code 2027-12-31T12:00:00Z}.
+   * Parses an expiry: the end of a day in UTC, or a time such as {@code 2027-12-31T12:00:00Z}.
    *
    * @throws IllegalArgumentException if it is neither
    */
@@ -124,7 +124,7 @@ public record Token(Principal principal, Optional<String> hash) {
     }
   }
 
-  /** The line that {@link #parse} reads. */
+  /** Returns the line that {@link #parse} reads. */
   public String line() {
     StringBuilder line =
         new StringBuilder("{ name = ")
@@ -149,14 +149,14 @@ public record Token(Principal principal, Optional<String> hash) {
     }
   }
 
-  /** As {@link #until(String)} reads it. */
+  /** Formats an expiry as {@link #until(String)} reads it. */
   public static String shown(Instant until) {
     return until.atOffset(ZoneOffset.UTC).toLocalTime().equals(LocalTime.MIDNIGHT)
         ? until.atOffset(ZoneOffset.UTC).toLocalDate().minusDays(1).toString()
         : until.toString();
   }
 
-  /** A token for {@code principal} whose text is {@code secret}. */
+  /** Returns a token for {@code principal} whose text is {@code secret}. */
   public static Token of(Principal principal, String secret) {
     return new Token(principal, Optional.of(HexFormat.of().formatHex(hash(secret))));
   }

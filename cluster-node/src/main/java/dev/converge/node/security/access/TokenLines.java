@@ -22,7 +22,7 @@ public record TokenLines(List<String> lines) {
   private static final int BYTES = 32;
 
   /**
-   * Checks the lines.
+   * Checks that the lines parse.
    *
    * @throws IllegalArgumentException if one of them is wrong; names it
    */
@@ -32,7 +32,7 @@ public record TokenLines(List<String> lines) {
   }
 
   /**
-   * The lines of a file; none if there is no file.
+   * Returns the lines of a file; none if there is no file.
    *
    * @throws IllegalArgumentException if one of them is wrong; names it
    */
@@ -40,20 +40,20 @@ public record TokenLines(List<String> lines) {
     return new TokenLines(Files.exists(file) ? Files.readAllLines(file) : List.of());
   }
 
-  /** A new token: 256 random bits. */
+  /** Returns a new token: 256 random bits. */
   public static String secret() {
     byte[] random = new byte[BYTES];
     new SecureRandom().nextBytes(random);
     return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
   }
 
-  /** Who has a token, in the order of the lines. */
+  /** Returns the tokens in file order. */
   public List<Token> tokens() {
     return lines.stream().filter(Tokens::isToken).map(Token::parse).toList();
   }
 
   /**
-   * With one more.
+   * Returns a copy with one more token.
    *
    * @throws IllegalArgumentException if there is one of that name
    */
@@ -63,7 +63,7 @@ public record TokenLines(List<String> lines) {
     return new TokenLines(more);
   }
 
-  /** Without that of {@code name}; the same if there is none. */
+  /** Returns a copy without the token of {@code name}, if there is one. */
   public TokenLines without(String name) {
     return new TokenLines(
         lines.stream()
@@ -72,7 +72,7 @@ public record TokenLines(List<String> lines) {
             .toList());
   }
 
-  /** What the file has. */
+  /** Returns the file's content. */
   public byte[] bytes() {
     return (String.join("\n", lines) + "\n").getBytes(UTF_8);
   }

@@ -7,11 +7,13 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a tokens file says: each line a {@link Token}, empty, or a comment behind #. Immutable. */
+/** A parsed tokens file: each line a {@link Token}, empty, or a comment behind #. Immutable. */
 final class Tokens {
   private final Map<String, Principal> byName = new HashMap<>();
 
-  /** By the first eight bytes of the hash, which tell nobody how near a guess is. */
+  /**
+   * The tokens by the first eight bytes of their hash, which do not reveal how close a guess is.
+   */
   private final Map<Long, Known> byHash = new HashMap<>();
 
   @SuppressWarnings("ArrayRecordComponent") // never compared but by its hash
@@ -37,7 +39,7 @@ final class Tokens {
     }
   }
 
-  /** Whether a line has a token. */
+  /** Returns whether a line has a token. */
   static boolean isToken(String line) {
     return !line.isBlank() && !line.strip().startsWith("#");
   }
@@ -65,7 +67,7 @@ final class Tokens {
     return ByteBuffer.wrap(hash).getLong();
   }
 
-  /** Whose a token is. */
+  /** Looks up a token's principal. */
   Optional<Principal> find(String token) {
     byte[] hash = Token.hash(token);
     Known known = byHash.get(head(hash));
@@ -74,7 +76,7 @@ final class Tokens {
         : Optional.empty();
   }
 
-  /** Who has a name. */
+  /** Looks up a principal by name. */
   Optional<Principal> named(String name) {
     return Optional.ofNullable(byName.get(name));
   }

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * somebody asks. One that is not whole is said once, and the last good one goes on. Thread-safe.
  */
 public final class TokensFile implements Credentials {
-  /** How long a token may live that was taken out of the file. */
+  /** The longest that a token stays valid after its removal from the file. */
   public static final Duration RELOAD = Duration.ofSeconds(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(TokensFile.class);
@@ -30,7 +30,7 @@ public final class TokensFile implements Credentials {
   private String trouble = "";
 
   /**
-   * The tokens of a file.
+   * Loads the tokens of a file.
    *
    * @throws IllegalStateException if it is not whole; says what to do
    */

@@ -1,6 +1,6 @@
 /**
- * Who asks, and what he may do: {@link dev.converge.node.security.access.Credentials} make a {@link
- * dev.converge.node.security.access.Principal} of a token.
+ * Authentication and authorization: {@link dev.converge.node.security.access.Credentials} make a
+ * {@link dev.converge.node.security.access.Principal} of a token.
  */
 @org.jspecify.annotations.NullMarked
 package dev.converge.node.security.access;

@@ -12,9 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What the claims of a checked token make of somebody. Pure. */
+/** A mapping from a verified token's claims to a principal. Pure. */
 final class Claims {
-  /** What names who asks, the first that is there: users, then programs that have no subject. */
+  /**
+   * The claims that name the caller, in order of preference: users, then programs without a
+   * subject.
+   */
   private static final List<String> NAMES = List.of("sub", "client_id", "azp");
 
   private static final int LONGEST_NAME = 255;
@@ -26,7 +29,7 @@ final class Claims {
   }
 
   /**
-   * Who that is, and what he may.
+   * Derives the caller's identity and permissions.
    *
    * @param until when the token ends
    * @throws RefusedException if it names nobody, or allows nothing; says which claim is missing
@@ -61,7 +64,7 @@ final class Claims {
   }
 
   /**
-   * The texts of a claim: a list, or one text.
+   * Returns the texts of a claim: a list, or one text.
    *
    * @param between what stands between several in one text; null if it is one
    * @return empty if there is no such claim
@@ -86,7 +89,10 @@ final class Claims {
     return Optional.of(texts);
   }
 
-  /** Names of claims may have dots themselves, as those that begin with https:// have. */
+  /**
+   * Finds a claim by path; claim names may contain dots themselves, as those starting with https://
+   * do.
+   */
   private static @Nullable Object find(Map<?, ?> claims, String path) {
     Object whole = claims.get(path);
     for (int dot = path.indexOf('.'); whole == null && dot > 0; dot = path.indexOf('.', dot + 1)) {

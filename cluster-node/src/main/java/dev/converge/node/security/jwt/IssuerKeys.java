@@ -77,7 +77,7 @@ final class IssuerKeys implements JWKSetSource<SecurityContext> {
     return keys;
   }
 
-  /** Whether the last attempt has failed. */
+  /** Returns whether the last attempt has failed. */
   boolean isAway() {
     return isAway;
   }

@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class JwtCredentials implements Credentials {
   private static final Logger LOG = LoggerFactory.getLogger(JwtCredentials.class);
 
-  /** Those with two keys: whoever can check a token cannot make one. */
+  /** The asymmetric algorithms, with which a verifier cannot create tokens. */
   private static final Set<JWSAlgorithm> ALGORITHMS =
       Set.of(
           JWSAlgorithm.RS256,
@@ -73,13 +73,13 @@ public final class JwtCredentials implements Credentials {
   /** Checks signatures, which costs some tenths of a millisecond, and waits for the issuer. */
   private final ExecutorService threads;
 
-  /** By the hash of the token, so that the time of a look tells nothing about others' tokens. */
+  /** Verified tokens by hash, so that look-up timing reveals nothing about other tokens. */
   private final Map<ByteBuffer, Checked> known = new ConcurrentHashMap<>();
 
   private record Checked(Principal who, Instant until) {}
 
   /**
-   * How long what is known counts.
+   * The lifetimes of cached keys and tokens.
    *
    * @param keys the issuer's keys
    * @param ahead how long before their end they are fetched again
@@ -95,7 +95,7 @@ public final class JwtCredentials implements Credentials {
             Duration.ofMinutes(1));
   }
 
-  /** Those of that issuer, who is asked for its keys when the first token comes. */
+  /** Creates credentials for an issuer, whose keys are fetched when the first token arrives. */
   public JwtCredentials(JwtConfig config) {
     this(config, Times.DEFAULT);
   }

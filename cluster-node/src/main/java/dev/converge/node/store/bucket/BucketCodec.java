@@ -60,7 +60,7 @@ public final class BucketCodec {
     return out.toByteArray();
   }
 
-  /** The bytes of what a state has seen, without the state. */
+  /** Returns the bytes of what a state has seen, without the state. */
   public static byte[] encodeSeen(ORMap<String, Variant> state) {
     return encode(
         Buckets.TYPE.restoreUnchecked(

@@ -10,9 +10,9 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import java.util.Collection;
 
-/** How keys are spread over buckets. Part of the wire format: the same on every node, for ever. */
+/** The assignment of keys to buckets. Part of the wire format: the same on every node, for ever. */
 public final class Buckets {
-  /** How many buckets there are: a million keys are some 250 in each. */
+  /** The number of buckets: a million keys give about 250 in each. */
   public static final int COUNT = 4_096;
 
   /** The type of a bucket's state. */
@@ -23,7 +23,7 @@ public final class Buckets {
 
   private Buckets() {}
 
-  /** The bucket of {@code key}: FNV-1a over its UTF-16 code units, with a final mix. */
+  /** Returns the bucket of {@code key}: FNV-1a over its UTF-16 code units, with a final mix. */
   public static int of(String key) {
     int hash = 0x811c9dc5;
     for (int i = 0; i < key.length(); i++) {
@@ -35,17 +35,17 @@ public final class Buckets {
     return hash & COUNT - 1;
   }
 
-  /** The delta of {@code store}, which has also seen {@code replaced}. */
+  /** Returns the delta of {@code store}, which has also seen {@code replaced}. */
   static ORMap<String, Variant> delta(DotMap<String, DotStore> store, Collection<Dot> replaced) {
     return TYPE.restoreUnchecked(Causal.delta(store, replaced));
   }
 
-  /** The delta that takes away {@code dots}. */
+  /** Returns the delta that takes away {@code dots}. */
   static ORMap<String, Variant> removal(Collection<Dot> dots) {
     return delta(DotMap.none(), dots);
   }
 
-  /** The same values, having seen {@code context} too. */
+  /** Returns the same values with their context extended by {@code context}. */
   public static ORMap<String, Variant> widened(
       ORMap<String, Variant> state, CausalContext context) {
     return context == state.causal().context()

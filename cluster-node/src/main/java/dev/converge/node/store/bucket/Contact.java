@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Whether this node has all that the others had a moment ago. It has of a bucket if it has heard
- * from each of them all the time since the two were seen to have the same in it. Thread-safe.
+ * A tracker of whether this node is up to date with all peers. That holds for a bucket if each peer
+ * has been heard continuously since the two copies were last equal. Thread-safe.
  */
 public final class Contact {
   /** Nodes compare twice a second; who is silent for longer than this is away. */
@@ -23,12 +23,12 @@ public final class Contact {
 
   private final Map<String, Peer> peers = new TreeMap<>();
 
-  /** With these others, all of which are away. */
+  /** Tracks these peers, all initially absent. */
   Contact(Set<String> names) {
     names.forEach(name -> peers.put(name, new Peer()));
   }
 
-  /** A peer has said something. */
+  /** Records a message from a peer. */
   public synchronized void heard(String name, long now) {
     Peer peer = peers.get(name);
     if (peer != null) {
@@ -38,7 +38,7 @@ public final class Contact {
     }
   }
 
-  /** A peer has of that bucket what is here, and it has nothing more that it did not show. */
+  /** Records that a peer's copy of a bucket equals the local one, with nothing withheld. */
   public synchronized void same(String name, int bucket) {
     Peer peer = peers.get(name);
     if (peer != null && peer.isHere) {
@@ -46,7 +46,7 @@ public final class Contact {
     }
   }
 
-  /** A peer has what is here, and nothing more. */
+  /** Records that all of a peer's buckets equal the local ones. */
   public synchronized void same(String name) {
     Peer peer = peers.get(name);
     if (peer != null && peer.isHere) {
@@ -61,13 +61,13 @@ public final class Contact {
     }
   }
 
-  /** Whether all others are here. */
+  /** Returns whether all peers are in contact. */
   public synchronized boolean isWhole(long now) {
     peers.values().forEach(peer -> look(peer, now));
     return peers.values().stream().allMatch(peer -> peer.isHere);
   }
 
-  /** Whether nothing of a bucket can be unknown here but what is under way just now. */
+  /** Returns whether the bucket lacks nothing but writes currently in transit. */
   public synchronized boolean isSure(int bucket) {
     return peers.values().stream().allMatch(peer -> peer.isHere && peer.same.get(bucket));
   }

@@ -41,8 +41,8 @@ public final class DeltaSlicer<E extends Exception> {
   }
 
   /**
-   * The dots of {@code wanted}, or as many as go into {@code mostBytes}. Those that are not alive
-   * any more are in what the first piece has seen.
+   * Returns the dots of {@code wanted}, or as many as go into {@code mostBytes}. Those that are not
+   * alive any more are in what the first piece has seen.
    */
   public static List<ORMap<String, Variant>> of(
       ORMap<String, Variant> state, DotRuns wanted, int pieceBytes, long mostBytes) {
@@ -51,7 +51,7 @@ public final class DeltaSlicer<E extends Exception> {
     return pieces;
   }
 
-  /** The same of all of {@code wanted}; {@code taker} has each piece before the next is made. */
+  /** Slices all of {@code wanted}, passing each piece to {@code taker} before building the next. */
   public static <E extends Exception> void each(
       ORMap<String, Variant> state,
       DotRuns wanted,
@@ -146,7 +146,7 @@ public final class DeltaSlicer<E extends Exception> {
     }
   }
 
-  /** In parts that are small enough, if they can be. */
+  /** Splits a store into parts that are small enough, where possible. */
   private void split(DotStore large, Taker<DotStore, E> parts) throws E {
     if (large instanceof DotMap<?, ?> map) {
       Map<Object, DotStore> part = new HashMap<>();
@@ -181,7 +181,10 @@ public final class DeltaSlicer<E extends Exception> {
     }
   }
 
-  /** What of {@code store} is wanted; null if nothing is, the very object if all is. */
+  /**
+   * Returns the wanted part of {@code store}: null if nothing is wanted, the same instance if all
+   * is.
+   */
   static @Nullable DotStore restrict(DotStore store, DotRuns wanted) {
     int[] found = {0};
     store.forEachDotParts(

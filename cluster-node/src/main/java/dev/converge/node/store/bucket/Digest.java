@@ -11,10 +11,12 @@ import org.jspecify.annotations.Nullable;
  * change in O(change). Part of the wire format.
  */
 public final class Digest {
-  /** Of entries with more dots only those that a change names are looked at, if these are few. */
+  /**
+   * The entry size, in dots, above which only a change's own dots are examined, if they are few.
+   */
   private static final int SMALL = 64;
 
-  /** What it costs to look for a dot, in dots gone through. */
+  /** The cost of looking up a dot, relative to iterating over one. */
   private static final int LOOK = 8;
 
   private Digest() {}
@@ -30,7 +32,7 @@ public final class Digest {
     return mix(mix(sequence) + replica.hashCode());
   }
 
-  /** Of all that is alive. O(n). */
+  /** Returns the digest of all live dots. O(n). */
   static long of(@Nullable DotStore store) {
     if (store == null) {
       return 0;
@@ -41,8 +43,8 @@ public final class Digest {
   }
 
   /**
-   * By how much the sum changes if {@code before}, which has seen {@code seen}, becomes {@code
-   * after} by a delta.
+   * Returns by how much the sum changes if {@code before}, which has seen {@code seen}, becomes
+   * {@code after} by a delta.
    *
    * @param delta what the delta has in that place; null if nothing
    * @param deltaContext what it has seen
@@ -80,7 +82,7 @@ public final class Digest {
     return sum[0];
   }
 
-  /** Of all that was seen. O(runs). */
+  /** Returns the digest of all dots seen. O(runs). */
   static long of(CausalContext context) {
     long[] sum = {0};
     context.forEachRun((replica, first, last) -> sum[0] += mix(of(replica, first) + mix(last) + 1));

@@ -29,14 +29,14 @@ public final class DotRuns {
     this.runs = runs;
   }
 
-  /** The dots alive in {@code store}. O(n log n). */
+  /** Returns the dots alive in {@code store}. O(n log n). */
   public static DotRuns of(DotStore store) {
     Collector collector = new Collector();
     store.forEachDotParts(collector::add);
     return collector.runs();
   }
 
-  /** What {@code context} has seen. O(runs). */
+  /** Returns the dots that {@code context} has seen. O(runs). */
   public static DotRuns of(CausalContext context) {
     Map<ReplicaId, Numbers> byReplica = new HashMap<>();
     context.forEachRun(
@@ -50,7 +50,7 @@ public final class DotRuns {
     return runs.isEmpty() ? EMPTY : new DotRuns(runs);
   }
 
-  /** These dots. */
+  /** Returns the given dots as runs. */
   public static DotRuns of(Iterable<Dot> dots) {
     Collector collector = new Collector();
     dots.forEach(dot -> collector.add(dot.replica(), dot.sequence()));
@@ -99,7 +99,9 @@ public final class DotRuns {
     }
   }
 
-  /** With a run of {@code replica} that is behind all of its runs here, and does not touch them. */
+  /**
+   * Appends a run of {@code replica}, which must follow its existing runs without touching them.
+   */
   DotRuns with(ReplicaId replica, long first, long last) {
     TreeMap<ReplicaId, long[]> more = new TreeMap<>(runs);
     long[] own = runs.getOrDefault(replica, new long[0]);
@@ -114,14 +116,14 @@ public final class DotRuns {
     return runs.isEmpty();
   }
 
-  /** How many runs. */
+  /** Returns the number of runs. */
   public int runCount() {
     int[] count = {0};
     runs.values().forEach(own -> count[0] += own.length / 2);
     return count[0];
   }
 
-  /** How many dots; {@link Long#MAX_VALUE} if there are more. */
+  /** Returns the number of dots, capped at {@link Long#MAX_VALUE}. */
   public long size() {
     long size = 0;
     for (long[] own : runs.values()) {
@@ -153,7 +155,9 @@ public final class DotRuns {
         });
   }
 
-  /** Those that {@code context} has not seen. O(dots): for dots that are alive somewhere. */
+  /**
+   * Returns the dots that {@code context} has not seen. O(dots): for dots that are alive somewhere.
+   */
   DotRuns minus(CausalContext context) {
     Collector collector = new Collector();
     forEachRun(
@@ -168,7 +172,7 @@ public final class DotRuns {
     return collector.runs();
   }
 
-  /** The first {@code most} dots. */
+  /** Returns the first {@code most} dots. */
   public DotRuns first(long most) {
     TreeMap<ReplicaId, long[]> taken = new TreeMap<>();
     long left = most;
@@ -189,8 +193,8 @@ public final class DotRuns {
   }
 
   /**
-   * The last dot of the first {@code mostRuns} runs behind {@code after}, or of the first {@code
-   * mostDots} dots if that is less; null if there are no more than that.
+   * Returns the last dot of the first {@code mostRuns} runs behind {@code after}, or of the first
+   * {@code mostDots} dots if that is less; null if there are no more than that.
    */
   @Nullable Dot endOf(@Nullable Dot after, int mostRuns, long mostDots) {
     int runsLeft = mostRuns;
@@ -215,7 +219,7 @@ public final class DotRuns {
   }
 
   /**
-   * Those behind {@code after} up to {@code to}, in the order of dots.
+   * Returns the dots after {@code after} up to {@code to}, in the order of dots.
    *
    * @param after null for from the first
    * @param to null for up to the last
@@ -305,7 +309,7 @@ public final class DotRuns {
     return toString().hashCode();
   }
 
-  /** {@code n1:1-7 n1:9-9}. */
+  /** Formats as {@code n1:1-7 n1:9-9}. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();

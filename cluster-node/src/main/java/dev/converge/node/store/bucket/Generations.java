@@ -14,15 +14,15 @@ import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** What the removal of a key means for the generations of a sequence: see {@link SequenceValue}. */
+/** The effect of removing a key on the generations of a sequence: see {@link SequenceValue}. */
 final class Generations {
   private static final List<StoreType<?>> SEQUENCES = List.of(StoreType.TEXT, StoreType.RGA);
 
   private Generations() {}
 
   /**
-   * The delta that removes what is under {@code key}, and the roots of what is there and has come
-   * without them: a part of a text would be left otherwise.
+   * Returns the delta that removes what is under {@code key}, and the roots of what is there and
+   * has come without them: a part of a text would be left otherwise.
    */
   static ORMap<String, Variant> removal(ORMap<String, Variant> state, String key) {
     List<Dot> missing =
@@ -31,7 +31,7 @@ final class Generations {
     return missing.isEmpty() ? removal : removal.merge(Buckets.removal(missing));
   }
 
-  /** The parts of generations that were removed, in what stands under a key. */
+  /** Returns the parts of generations that were removed, in what stands under a key. */
   static List<Dot> garbage(@Nullable DotStore variant, CausalContext context) {
     return in(variant, context, SequenceValue::garbage);
   }

@@ -8,9 +8,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Whether the heap is too full for more of the store, all of which is in memory. A node without
- * room only collects garbage, ends, and cannot load again what it had; so it refuses to grow
- * before.
+ * A check for whether the heap is too full for the in-memory store to grow. A node without room
+ * only collects garbage, dies, and cannot reload its data, so it refuses to grow before that.
  *
  * <p>The JVM knows what is in use after a collection of the old generation, but only from the last
  * one, and something may have been deleted since. So where it says that there is no room, one is
@@ -22,7 +21,7 @@ final class HeapRoom implements BooleanSupplier {
 
   private static final long LOOK_NANOS = 100_000_000;
 
-  /** Between two collections, and so many times as long as one takes. */
+  /** The least time between two collections: absolute, and as a multiple of one's duration. */
   private static final long COLLECT_NANOS = 10_000_000_000L;
 
   private static final int COLLECT_TIMES = 20;
@@ -34,13 +33,13 @@ final class HeapRoom implements BooleanSupplier {
   private volatile boolean isKnownFull;
   private long nextCollect;
 
-  /** Of this JVM. */
+  /** Watches this JVM's heap. */
   HeapRoom() {
     this(HeapRoom::isOldFull, System::gc, System::nanoTime);
   }
 
   /**
-   * Of any heap.
+   * Watches an arbitrary heap.
    *
    * @param isFull whether it was full after the last collection
    */
@@ -52,7 +51,7 @@ final class HeapRoom implements BooleanSupplier {
     this.nextCollect = nextLook;
   }
 
-  /** Whether there is no room. */
+  /** Returns whether there is no room. */
   @Override
   public boolean getAsBoolean() {
     return nanos.getAsLong() - nextLook < 0 ? isKnownFull : look();

@@ -15,10 +15,10 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When each key that may expire was last seen to change, in milliseconds of a count that goes on
- * while expiry is possible at all. Some 48 bytes a key that a rule fits, beside the key itself;
- * nothing for others. A change costs O(rules), whatever the number of keys; a look for what is idle
- * O(what is). Thread-safe.
+ * The last observed change of each key that may expire, in milliseconds of a clock that runs only
+ * while expiry is possible. Some 48 bytes a key that a rule fits, beside the key itself; nothing
+ * for others. A change costs O(rules), whatever the number of keys; a look for what is idle O(what
+ * is). Thread-safe.
  */
 public final class IdleKeys {
   /** Keys of one rule, the one that changed longest ago first. Guarded by itself. */
@@ -41,7 +41,7 @@ public final class IdleKeys {
   private volatile Long count = 0L;
 
   /**
-   * No key yet.
+   * Creates an empty instance.
    *
    * @param isStored whether {@link #takeFresh} will be asked for
    */
@@ -73,7 +73,7 @@ public final class IdleKeys {
   }
 
   /**
-   * A key has changed.
+   * Records that a key has changed.
    *
    * @param known gives the object that stands for a key elsewhere already, so that none is kept
    *     twice
@@ -92,7 +92,7 @@ public final class IdleKeys {
     }
   }
 
-  /** A key is not there any more. */
+  /** Forgets a removed key. */
   void gone(String key) {
     Keys keys = of(key);
     if (keys != null) {
@@ -104,7 +104,7 @@ public final class IdleKeys {
   }
 
   /**
-   * Keys as they were when they were stored.
+   * Loads keys as they were when they were stored.
    *
    * @param found by key, when it last changed
    */
@@ -121,7 +121,7 @@ public final class IdleKeys {
     }
   }
 
-  /** Whether a key did not change for its time and {@code grace} more. */
+  /** Returns whether a key did not change for its time and {@code grace} more. */
   public boolean isIdle(String key, long grace) {
     Keys keys = of(key);
     if (keys == null) {
@@ -137,7 +137,7 @@ public final class IdleKeys {
   public record Idle(String key, long grace) {}
 
   /**
-   * Keys that did not change for their time, and whose grace is over too.
+   * Returns the keys that did not change for their time, and whose grace is over too.
    *
    * @param grace by the hash of a key and its time, how long it is left to others
    * @param limit at most so many
@@ -162,12 +162,12 @@ public final class IdleKeys {
     return idle;
   }
 
-  /** How long a node leaves a key to others. */
+  /** The time for which a node leaves a key's expiry to other nodes. */
   public interface GraceOf {
     long of(String key, Duration after);
   }
 
-  /** What has changed since the last call. */
+  /** Returns the keys changed since the last call. */
   public List<String> takeFresh() {
     List<String> taken = new ArrayList<>();
     for (Keys keys : rules) {
@@ -179,7 +179,7 @@ public final class IdleKeys {
     return taken;
   }
 
-  /** What was {@link #takeFresh taken} could not be stored. */
+  /** Requeues {@link #takeFresh taken} keys that could not be stored. */
   public void notStored(Collection<String> taken) {
     for (String key : taken) {
       Keys keys = of(key);
@@ -193,12 +193,12 @@ public final class IdleKeys {
     }
   }
 
-  /** The longest time of a rule in milliseconds, or the shortest. */
+  /** Returns the longest time of a rule in milliseconds, or the shortest. */
   public long time(LongBinaryOperator which) {
     return rules.stream().mapToLong(keys -> keys.rule.after().toMillis()).reduce(which).orElse(0);
   }
 
-  /** How many keys there are that may expire. */
+  /** Returns the number of keys that may expire. */
   public int size() {
     int size = 0;
     for (Keys keys : rules) {

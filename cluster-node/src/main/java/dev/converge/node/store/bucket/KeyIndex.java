@@ -16,7 +16,7 @@ final class KeyIndex {
   private final AtomicInteger count = new AtomicInteger();
   private final List<LocalBucket> buckets;
 
-  /** From the first question on; has all keys once {@link #isWhole}. */
+  /** The sorted keys, built on first use; complete once {@link #isWhole}. */
   private volatile @Nullable NavigableSet<String> order;
 
   private volatile boolean isWhole;
@@ -25,12 +25,12 @@ final class KeyIndex {
     this.buckets = buckets;
   }
 
-  /** How many keys there are. */
+  /** Returns the number of keys. */
   int size() {
     return count.get();
   }
 
-  /** A key has come. Under the lock of its bucket. */
+  /** Adds a key. The caller holds its bucket's lock. */
   void add(String key) {
     count.incrementAndGet();
     NavigableSet<String> keys = order;
@@ -39,7 +39,7 @@ final class KeyIndex {
     }
   }
 
-  /** A key has gone. Under the lock of its bucket. */
+  /** Removes a key. The caller holds its bucket's lock. */
   void remove(String key) {
     count.decrementAndGet();
     NavigableSet<String> keys = order;
@@ -48,7 +48,7 @@ final class KeyIndex {
     }
   }
 
-  /** All keys in order. The first call takes O(keys · log keys), later ones nothing. */
+  /** Returns all keys in order. The first call takes O(keys · log keys), later ones nothing. */
   NavigableSet<String> inOrder() {
     NavigableSet<String> keys = order;
     return keys != null && isWhole ? keys : built();

@@ -64,7 +64,7 @@ public final class LocalBucket {
   }
 
   /**
-   * What others are told of a write that somebody waits for.
+   * The delta sent to peers for an awaited write.
    *
    * @param delta what to join
    * @param base how far the writer had counted before that
@@ -72,7 +72,7 @@ public final class LocalBucket {
   public record Told(ORMap<String, Variant> delta, long base) {}
 
   /**
-   * What other nodes may be shown.
+   * The state that peers may see.
    *
    * @param state values and what was seen
    * @param hash of the values
@@ -81,7 +81,7 @@ public final class LocalBucket {
   public record Shared(ORMap<String, Variant> state, long hash, boolean isAll) {}
 
   /**
-   * What is to be told and saved since the last call.
+   * The changes to send and save since the last call.
    *
    * @param own writes made here that others are to be told of; null if there are none
    * @param base how far the writer had counted before those
@@ -138,19 +138,19 @@ public final class LocalBucket {
     return state;
   }
 
-  /** What other nodes may be shown. */
+  /** Returns the state that peers may see. */
   public synchronized Shared shared() {
     return isDurable
         ? new Shared(savedState, savedHash, savedState == state)
         : new Shared(state, hash, true);
   }
 
-  /** Whether others may be shown all that is here. */
+  /** Returns whether others may be shown all that is here. */
   public boolean isAllShown() {
     return !isDurable || state == Buckets.EMPTY || shared().isAll();
   }
 
-  /** Stands for all that {@link #shared} has; 0 if that is nothing. */
+  /** Returns the digest of {@link #shared}; 0 if that is empty. */
   public long digest() {
     return state == Buckets.EMPTY ? 0 : digestOfAll();
   }
@@ -275,9 +275,8 @@ public final class LocalBucket {
   }
 
   /**
-   * What others are to be told of an awaited write that is saved: also of those before it whose
-   * writers have not told of them yet. Those who wait wake up in any order, and a node takes
-   * nothing in before what it follows.
+   * Returns the delta to send for a saved, awaited write, including earlier writes that are still
+   * unsent. Waiters wake in any order, and a node accepts no delta before its predecessors.
    */
   public synchronized Told tell(Step step) {
     if (awaited.stream().noneMatch(told -> told.delta() == step.delta())) {
@@ -300,9 +299,9 @@ public final class LocalBucket {
   // The lives of a writer: see Lives
 
   /**
-   * Every node has said that it knows of no dot of an earlier life of {@code writer} that is not
-   * known here. So what lies between was never minted, or is lost for ever: the gap is closed, and
-   * the lives become one row of numbers in the context.
+   * Closes the gap between the lives of {@code writer}, making their numbers contiguous in the
+   * context. Every node must have reported that it knows no further dot of an earlier life, so that
+   * the numbers in between were never minted or are lost for ever.
    */
   public synchronized boolean seal(Writer writer) {
     isSealed = true;
@@ -312,7 +311,7 @@ public final class LocalBucket {
     return sealed != context;
   }
 
-  /** Whether dots of an earlier life are here, and the gap after them is open. */
+  /** Returns whether dots of an earlier life are here, and the gap after them is open. */
   public boolean hasGap(Writer writer) {
     ORMap<String, Variant> present = state;
     return present != Buckets.EMPTY && WriterRuns.hasGap(Buckets.context(present), writer);
@@ -330,7 +329,7 @@ public final class LocalBucket {
     return garbage.isEmpty() ? Step.none(Buckets.EMPTY, state) : join(Buckets.removal(garbage));
   }
 
-  /** What was seen of {@code replica}, up to {@code last}. */
+  /** Returns the dots seen of {@code replica}, up to {@code last}. */
   public DotRuns known(ReplicaId replica, long last) {
     return WriterRuns.known(Buckets.context(state), replica, last);
   }
@@ -469,7 +468,7 @@ public final class LocalBucket {
 
   // What is to be told and saved
 
-  /** What has come since the last call; null if nothing has. For one thread. */
+  /** Returns the changes since the last call; null if there are none. For one thread. */
   public @Nullable Unsaved takeUnsaved() {
     UnsentDeltas own;
     Unsaved others;
@@ -487,7 +486,7 @@ public final class LocalBucket {
     return own.isEmpty() ? others : others.with(own.joined());
   }
 
-  /** {@code taken} is saved. */
+  /** Records that {@code taken} is saved. */
   public void saved(Unsaved taken) {
     CompletableFuture<Void> asked = null;
     synchronized (this) {
@@ -506,7 +505,7 @@ public final class LocalBucket {
     }
   }
 
-  /** {@code taken} could not be saved, and is there to be taken again. */
+  /** Requeues {@code taken} after a failed save. */
   synchronized void notSaved(Unsaved taken) {
     if (taken.own() != null) {
       untold.addFirst(taken.own(), taken.base());
@@ -538,7 +537,7 @@ public final class LocalBucket {
     return whenSaved;
   }
 
-  /** The state as it was saved. Before anything else is done. */
+  /** Loads the saved state; must be called before anything else. */
   synchronized void load(ORMap<String, Variant> loaded) {
     state = loaded;
     hash = Digest.of(Buckets.store(loaded));

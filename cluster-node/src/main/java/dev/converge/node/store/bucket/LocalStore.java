@@ -51,7 +51,7 @@ public final class LocalStore {
   private volatile Runnable onChange = () -> {};
 
   /**
-   * An empty store.
+   * Creates an empty store.
    *
    * @param isDurable whether what is here is saved, and others are shown only what is
    */
@@ -59,14 +59,14 @@ public final class LocalStore {
     this(limits, isDurable, subscriptions, StoreExpiry.NONE);
   }
 
-  /** An empty store, of which keys may expire. */
+  /** Creates an empty store, of which keys may expire. */
   public LocalStore(
       StoreLimits limits, boolean isDurable, Subscriptions subscriptions, StoreExpiry expiry) {
     this(limits, isDurable, subscriptions, expiry, new HeapRoom());
   }
 
   /**
-   * The same.
+   * Creates an empty store with key expiry and a custom check for a full heap.
    *
    * @param isFull whether there is no room in memory for more
    */
@@ -96,12 +96,12 @@ public final class LocalStore {
     return isDurable;
   }
 
-  /** When keys that may expire have last changed. */
+  /** Returns the last change times of keys that may expire. */
   public IdleKeys idle() {
     return idle;
   }
 
-  /** Whether others are here, as far as it matters for that. */
+  /** Returns the tracker of peer contact that expiry depends on. */
   public Contact contact() {
     return contact;
   }
@@ -222,7 +222,7 @@ public final class LocalStore {
   /** A bucket taken, and what was new in it. */
   public record Taken(int bucket, LocalBucket.Unsaved unsaved) {}
 
-  /** What has changed since the last call, each bucket once. */
+  /** Returns the changes since the last call, each bucket once. */
   public List<Taken> takeChanged() {
     List<Integer> indices = new ArrayList<>();
     for (Integer index = changed.poll(); index != null; index = changed.poll()) {
@@ -240,7 +240,7 @@ public final class LocalStore {
     return taken;
   }
 
-  /** {@code taken} could not be saved; it is taken again with the next call. */
+  /** Requeues {@code taken} after a failed save. */
   public void notSaved(List<Taken> taken) {
     for (Taken each : taken) {
       buckets.get(each.bucket()).notSaved(each.unsaved());
@@ -250,7 +250,7 @@ public final class LocalStore {
     }
   }
 
-  /** What was saved is lost: all that is here is taken again. */
+  /** Requeues everything for saving, after the saved data was lost. */
   public void saveAgain() {
     for (int index = 0; index < buckets.size(); index++) {
       if (buckets.get(index).saveAgain()) {
@@ -270,19 +270,19 @@ public final class LocalStore {
     state.keys().forEach(keys::add);
   }
 
-  /** Each key that is there. */
+  /** Visits every key. */
   public void forEachKey(Consumer<String> action) {
     buckets.forEach(bucket -> bucket.state().keys().forEach(action));
   }
 
-  /** How many keys there are. */
+  /** Returns the number of keys. */
   public int size() {
     return keys.size();
   }
 
   /**
-   * The first {@code limit} keys after {@code after} that start with {@code prefix}. O(log keys +
-   * limit), after the first such question.
+   * Returns the first {@code limit} keys after {@code after} that start with {@code prefix}. O(log
+   * keys + limit), after the first such question.
    */
   public List<Entry> keys(String prefix, String after, int limit) {
     List<Entry> page = new ArrayList<>();

@@ -8,9 +8,9 @@ import dev.converge.crdt.clock.ReplicaId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node has seen of a range of dots in one bucket, and what of that is alive there. A range
- * of dots is a range of the causal context too, so each page stands for itself: whatever is in
- * {@code seen} and not in {@code alive} is dead for ever.
+ * The seen and the live dots that a node has in one range of one bucket. A range of dots is a range
+ * of the causal context too, so each page stands for itself: whatever is in {@code seen} and not in
+ * {@code alive} is dead for ever.
  *
  * @param bucket which bucket
  * @param seen of the range
@@ -24,7 +24,7 @@ public record Page(int bucket, DotRuns seen, DotRuns alive, @Nullable Dot end) {
   /** And so many dots, as it is joined as a whole. */
   static final int MAX_DOTS = 20_000;
 
-  /** The page of {@code state} behind {@code after}. O(dots of the bucket · log). */
+  /** Returns the page of {@code state} behind {@code after}. O(dots of the bucket · log). */
   public static Page of(int bucket, ORMap<String, Variant> state, @Nullable Dot after) {
     DotRuns alive = DotRuns.of(Buckets.store(state));
     DotRuns seen = DotRuns.of(Buckets.context(state));
@@ -32,12 +32,12 @@ public record Page(int bucket, DotRuns seen, DotRuns alive, @Nullable Dot end) {
     return new Page(bucket, seen.between(after, end), alive.between(after, end), end);
   }
 
-  /** Whether {@code (replica, sequence)} is dead. */
+  /** Returns whether {@code (replica, sequence)} is dead. */
   boolean isDead(ReplicaId replica, long sequence) {
     return seen.contains(replica, sequence) && !alive.contains(replica, sequence);
   }
 
-  /** What {@code context} lacks of what is alive there. */
+  /** Returns the page's live dots that {@code context} lacks. */
   public DotRuns missing(CausalContext context) {
     return alive.minus(context);
   }

@@ -34,14 +34,14 @@ public final class SizeGuard {
 
   private final StoreLimits limits;
 
-  /** Of values that are not small; null until there is one. */
+  /** The sizes of values that are not small; null until there is one. */
   private @Nullable Map<String, Long> sizes;
 
   SizeGuard(StoreLimits limits) {
     this.limits = limits;
   }
 
-  /** What stands at {@code key} has changed, by something that came from elsewhere. */
+  /** Updates a key's size after a remote change. */
   void joined(String key, @Nullable DotStore was, @Nullable DotStore is) {
     if (sizes != null) {
       sizes.computeIfPresent(key, (same, size) -> is == null ? null : size + growth(was, is));
@@ -105,7 +105,7 @@ public final class SizeGuard {
     }
   }
 
-  /** A key is gone. */
+  /** Forgets a removed key. */
   void removed(String key) {
     if (sizes != null) {
       sizes.remove(key);
@@ -113,8 +113,8 @@ public final class SizeGuard {
   }
 
   /**
-   * By how much the estimate of one state of a value is above that of an earlier one. O(what they
-   * differ in), of values with all in one {@link DotFun} O(n).
+   * Returns the growth in estimated size between two states of a value. O(what they differ in), of
+   * values with all in one {@link DotFun} O(n).
    */
   @SuppressWarnings("unchecked") // Both are of one key, and so of one kind.
   public static long growth(@Nullable DotStore was, @Nullable DotStore is) {
@@ -138,7 +138,7 @@ public final class SizeGuard {
     return (is == null ? 0 : estimate(is)) - (was == null ? 0 : estimate(was));
   }
 
-  /** About how many bytes {@code store} takes when encoded. O(n). */
+  /** Estimates the encoded size of {@code store} in bytes. O(n). */
   public static long estimate(DotStore store) {
     if (store instanceof DotMap<?, ?> map) {
       long bytes = 3;

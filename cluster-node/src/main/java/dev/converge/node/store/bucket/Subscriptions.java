@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who wants to know of changes. A change only marks the key; the value is read when its listener's
+ * The subscribers to changes. A change only marks the key; the value is read when its listener's
  * turn comes, so a slow listener sees fewer changes and always the last one, and what waits for it
  * is bounded by the number of keys. Thread-safe.
  */
@@ -89,7 +89,7 @@ public final class Subscriptions {
     return begun(subscriber, keys, () -> told.accept(keys.size()));
   }
 
-  /** {@code key} has changed. */
+  /** Marks {@code key} as changed for its subscribers. */
   void changed(String key) {
     byKey.getOrDefault(key, Set.of()).forEach(subscriber -> subscriber.mark(key));
     byPrefix.forEach(
@@ -100,7 +100,7 @@ public final class Subscriptions {
         });
   }
 
-  /** Nothing changes any more: all subscriptions end. */
+  /** Ends all subscriptions. */
   public void close() {
     over = true;
     byKey.values().forEach(all -> all.forEach(Subscriber::close));
@@ -116,10 +116,10 @@ public final class Subscriptions {
     /** Keys to tell of. Guarded by this. */
     private Set<String> marked = new LinkedHashSet<>();
 
-    /** What to do when these are told. Guarded by this. */
+    /** The action to run once the pending keys are delivered. Guarded by this. */
     private @Nullable Runnable afterwards;
 
-    /** Whether a run is under way or to come. Guarded by this. */
+    /** True if a delivery is running or scheduled. Guarded by this. */
     private boolean scheduled;
 
     Subscriber(
@@ -182,7 +182,7 @@ public final class Subscriptions {
       }
     }
 
-    /** Whatever a listener throws, it hears of the next change. */
+    /** Calls a listener, which stays subscribed whatever it throws. */
     private void call(Runnable listening, String to) {
       if (!ended.isDone()) {
         try {

@@ -12,7 +12,7 @@ import java.util.List;
  * it is taken.
  */
 final class UnsentDeltas {
-  /** So many deltas wait to be joined; nobody may take them for long. */
+  /** The most deltas kept unjoined, since they may go untaken for a long time. */
   private static final int MAX_WAITING = 1_024;
 
   private final List<ORMap<String, Variant>> deltas = new ArrayList<>(1);
@@ -22,7 +22,7 @@ final class UnsentDeltas {
     return deltas.isEmpty();
   }
 
-  /** How far the writer had counted before the first of them. */
+  /** Returns the writer's sequence number before the first delta. */
   long base() {
     return base;
   }
@@ -49,7 +49,8 @@ final class UnsentDeltas {
   }
 
   /**
-   * They have seen all numbers of {@code replica} up to {@code last} too; nothing if none waits.
+   * Extends the pending deltas' context, if there are any, to all numbers of {@code replica} up to
+   * {@code last}.
    */
   void widen(ReplicaId replica, long last) {
     if (!isEmpty()) {
@@ -58,7 +59,7 @@ final class UnsentDeltas {
     }
   }
 
-  /** All of them as one, which there is. */
+  /** Returns the join of the deltas, of which there must be at least one. */
   ORMap<String, Variant> joined() {
     ORMap<String, Variant> all = deltas.get(0);
     for (ORMap<String, Variant> delta : deltas.subList(1, deltas.size())) {

@@ -7,15 +7,18 @@ import dev.converge.node.store.Writer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a bucket's context says of the lives of a writer. Each process mints dots above all that an
- * earlier one can have minted, so it uses none twice though it remembers none; between the lives is
- * a gap of numbers, until it is known that none of them is used. {@code RestartGaps} says how that
- * comes to be known.
+ * The lives of a writer, as recorded in a bucket's context. Each process mints dots above all that
+ * an earlier one can have minted, so it uses none twice though it remembers none; between the lives
+ * is a gap of numbers, until it is known that none of them is used. {@code RestartGaps} says how
+ * that comes to be known.
  */
 final class WriterRuns {
   private WriterRuns() {}
 
-  /** With the beginning of this life of {@code writer}; {@code context} itself if it has it. */
+  /**
+   * Adds the start of this life of {@code writer}; returns {@code context} itself if it has that
+   * already.
+   */
   static CausalContext begun(CausalContext context, Writer writer, boolean isSealed) {
     ReplicaId own = writer.replica();
     if (writer.life() == 0 || context.next(own).sequence() > writer.life()) {
@@ -26,7 +29,10 @@ final class WriterRuns {
         : context.with(new Dot(own, writer.life()));
   }
 
-  /** Without a gap before this life; {@code context} itself if there is none, or nothing before. */
+  /**
+   * Closes the gap before this life; returns {@code context} itself if there is no gap, or nothing
+   * before it.
+   */
   static CausalContext sealed(CausalContext context, Writer writer) {
     ReplicaId own = writer.replica();
     long seen = context.vector().get(own);
@@ -35,13 +41,13 @@ final class WriterRuns {
         : context.withRange(own, seen + 1, writer.life());
   }
 
-  /** Whether dots of an earlier life were seen, and the gap after them is open. */
+  /** Returns whether dots of an earlier life were seen, and the gap after them is open. */
   static boolean hasGap(CausalContext context, Writer writer) {
     return context.vector().get(writer.replica()) < writer.life()
         && context.next(writer.replica()).sequence() > 1;
   }
 
-  /** What was seen of {@code replica}, up to {@code last}. */
+  /** Returns the dots seen of {@code replica}, up to {@code last}. */
   static DotRuns known(CausalContext context, ReplicaId replica, long last) {
     DotRuns[] own = {DotRuns.EMPTY};
     DotRuns.of(context)
@@ -56,8 +62,8 @@ final class WriterRuns {
   }
 
   /**
-   * With all of {@code replica} up to {@code last}, which its present life has minted first; null
-   * if what was seen of that is not just {@code known}.
+   * Adds all dots of {@code replica} up to {@code last}, the first of its current life; returns
+   * null unless exactly {@code known} was seen of them.
    */
   static @Nullable CausalContext closed(
       CausalContext context, ReplicaId replica, long last, DotRuns known) {
@@ -71,7 +77,7 @@ final class WriterRuns {
         : null;
   }
 
-  /** The beginning of a life is seen by whoever has seen more of it, and by nobody else. */
+  /** Removes the dot that starts a life, which only nodes that have seen more of that life know. */
   private static DotRuns withoutLast(DotRuns runs, ReplicaId replica, long last) {
     return runs.between(null, new Dot(replica, last - 1));
   }

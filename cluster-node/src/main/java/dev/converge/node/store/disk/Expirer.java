@@ -30,7 +30,7 @@ public final class Expirer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Expirer.class);
   private static final int MOST_AT_ONCE = 10_000;
 
-  /** What was not counted for longer than this was a pause, in which others were not heard. */
+  /** The longest step that is not treated as a pause during which peers went unheard. */
   private static final long LONGEST_STEP_MILLIS = 2_000;
 
   private static final long LEAST_GRACE_MILLIS = 1_000;
@@ -49,7 +49,7 @@ public final class Expirer implements AutoCloseable {
   private long storedAt;
 
   /**
-   * For a store that has been loaded.
+   * Creates an expirer for a store that has been loaded.
    *
    * @param database where it is kept; null for memory alone
    * @param millis steady milliseconds
@@ -120,7 +120,7 @@ public final class Expirer implements AutoCloseable {
     }
   }
 
-  /** Longer for each other node that comes first. */
+  /** Returns a key's grace time, which grows with each node that ranks ahead of this one. */
   private long grace(String key, Duration after) {
     long own = weight(writer.replica().name(), key);
     long before = others.stream().filter(name -> weight(name, key) > own).count();

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Which keys have changed when, over a restart: rows that are only added, each with the keys that
- * changed since the row before, as a count of {@link IdleKeys}; a key's last row counts. So what is
- * written is some bytes more than the keys that have changed, each once in each interval.
+ * The change times of keys, kept across restarts: append-only rows, each with the keys that changed
+ * since the row before, as a count of {@link IdleKeys}; a key's last row counts. So what is written
+ * is some bytes more than the keys that have changed, each once in each interval.
  *
  * <p>A row also says up to which row of {@code store_part} it knows: what came after that was not
  * told of before a crash, and counts as changed at the start. Not thread-safe.
@@ -38,7 +38,7 @@ public final class IdleTable {
   }
 
   /**
-   * What is stored.
+   * The table's stored content.
    *
    * @param counted up to where was counted
    * @param knownTo the first row of the store that is not accounted for

@@ -11,27 +11,27 @@ import org.jspecify.annotations.Nullable;
  * the log's beginning can go. Not thread-safe; O(1) a row.
  */
 public final class LogWindow {
-  /** Where a bucket's first row stands: its number, and how many bytes were logged before it. */
+  /** The position of a bucket's first row: its number, and how many bytes were logged before it. */
   private record Start(long number, long bytesBefore) {}
 
-  /** By bucket, the oldest first: rows are only added at the end. */
+  /** The first rows by bucket, oldest first, since rows are only appended. */
   private final LinkedHashMap<Integer, Start> starts = new LinkedHashMap<>();
 
   private long logged;
   private long dropped;
 
-  /** A row was added behind all others. */
+  /** Records an appended row. */
   public void added(int bucket, long number, int bytes) {
     starts.computeIfAbsent(bucket, same -> new Start(number, logged));
     logged += bytes;
   }
 
-  /** No row of a bucket counts any more, as its state is saved. */
+  /** Marks a bucket's rows as obsolete after its state was saved. */
   public void saved(int bucket) {
     starts.remove(bucket);
   }
 
-  /** How many bytes there are from the oldest row that counts to the end. */
+  /** Returns the bytes from the oldest live row to the end. */
   public long bytes() {
     return logged - bytesBefore();
   }
@@ -41,13 +41,13 @@ public final class LogWindow {
     return oldest == null ? logged : oldest.getValue().bytesBefore();
   }
 
-  /** How many bytes stand before the oldest row that counts. */
+  /** Returns the bytes before the oldest live row. */
   public long unusedBytes() {
     return bytesBefore() - dropped;
   }
 
   /**
-   * The number of the oldest row that counts.
+   * Returns the number of the oldest row that counts.
    *
    * @param next the number of the next row, if none does
    */
@@ -56,12 +56,12 @@ public final class LogWindow {
     return oldest == null ? next : oldest.getValue().number();
   }
 
-  /** The rows before that are deleted. */
+  /** Records that the rows before the oldest live one are deleted. */
   public void dropped() {
     dropped = bytesBefore();
   }
 
-  /** The buckets with the oldest rows, at most {@code limit}. */
+  /** Returns the buckets with the oldest rows, at most {@code limit}. */
   public List<Integer> oldest(int limit) {
     return starts.keySet().stream().limit(limit).toList();
   }

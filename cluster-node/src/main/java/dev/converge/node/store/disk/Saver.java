@@ -32,7 +32,7 @@ public final class Saver implements AutoCloseable {
   private static final long RETRY_MILLIS = 1_000;
   private static final long CLOSE_MILLIS = 10_000;
 
-  /** How often the database is asked whether it has what was saved, while nothing changes. */
+  /** The interval at which an idle saver checks that the database still has the saved data. */
   private static final long LOOK_MILLIS = 2_000;
 
   private final LocalStore store;
@@ -61,7 +61,7 @@ public final class Saver implements AutoCloseable {
     thread.start();
   }
 
-  /** There is something to save. Cheap if that is known. */
+  /** Signals that there is something to save. Cheap if already signalled. */
   public void wake() {
     if (!isWoken) {
       lock.lock();
@@ -109,7 +109,7 @@ public final class Saver implements AutoCloseable {
     }
   }
 
-  /** Until there is something to save, or it is time to look at the database: then false. */
+  /** Waits for something to save; returns false if it is time to check the database instead. */
   private boolean await() {
     lock.lock();
     try {

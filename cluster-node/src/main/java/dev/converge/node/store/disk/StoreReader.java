@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads a store's rows once, and joins those of each bucket. For one thread. */
 public final class StoreReader {
-  /** So much of a start's rows waits to be joined; who reads them joins what is beyond. */
+  /**
+   * The most bytes queued for joining at start-up; beyond that the reading thread joins rows
+   * itself.
+   */
   private static final int LOADING_BYTES = 16 << 20;
 
   private final Semaphore loadingBytes = new Semaphore(LOADING_BYTES);
@@ -28,13 +31,16 @@ public final class StoreReader {
   private final boolean hasLog;
   private final BitSet changedLately = new BitSet();
 
-  /** By bucket; each is touched by one thread at a time. */
+  /** The state of each bucket, used by one thread at a time. */
   private final @Nullable Joined[] buckets = new Joined[Buckets.COUNT];
 
-  /** By bucket, the row that its state begins with: those before it do not count. */
+  /** The row at which each bucket's state begins; earlier rows are obsolete. */
   private final long[] states = new long[Buckets.COUNT];
 
-  /** What was seen is taken over at the end: a delta that is joined later may hold it. */
+  /**
+   * A bucket being loaded. Its context is applied last, since a delta joined later may hold those
+   * dots.
+   */
   private static final class Joined {
     private ORMap<String, Variant> state = Buckets.EMPTY;
     private CausalContext seen = CausalContext.empty();
@@ -146,7 +152,7 @@ public final class StoreReader {
     }
   }
 
-  /** The buckets that have late rows. */
+  /** Returns the buckets that have late rows. */
   public BitSet changedLately() {
     return changedLately;
   }

@@ -29,13 +29,13 @@ public final class StoreRows {
   /** A delta, to be joined. */
   public static final int DELTA = 0;
 
-  /** What was seen, to be taken over when all deltas are joined. */
+  /** A row with a context, to apply once all deltas are joined. */
   public static final int SEEN = 1;
 
-  /** The same, of a state that takes the place of all before it. */
+  /** A row with the context of a state that replaces all earlier rows. */
   public static final int STATE = 2;
 
-  /** Of the tables together: from this one on there is a log. */
+  /** The format version of the tables, and the first that has a log. */
   private static final int FORM = 3;
 
   /** Stands before all rows. Versions that know no log read it as a bucket, and refuse. */

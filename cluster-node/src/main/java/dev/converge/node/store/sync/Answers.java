@@ -40,7 +40,7 @@ final class Answers {
     this.store = store;
   }
 
-  /** The digest of each bucket. */
+  /** Returns the digest of each bucket. */
   List<Long> digests() {
     List<Long> digests = new ArrayList<>(Buckets.COUNT);
     for (int i = 0; i < Buckets.COUNT; i++) {
@@ -49,7 +49,7 @@ final class Answers {
     return digests;
   }
 
-  /** One digest of all buckets. */
+  /** Returns one digest of all buckets. */
   long root() {
     return root(digests());
   }

@@ -10,7 +10,7 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to be pushed to one peer. At most one batch is under way, so a slow peer gets fewer and
+ * The queue of pushes to one peer. At most one batch is under way, so a slow peer gets fewer and
  * larger ones; while it is away, what nobody waits for is dropped, and anti-entropy repairs it.
  * Time is an argument. Not thread-safe.
  */
@@ -41,7 +41,7 @@ final class PeerQueue {
   }
 
   /**
-   * What goes out as one message.
+   * The items sent as one message.
    *
    * @param number of the batch
    * @param items what is in it
@@ -59,7 +59,7 @@ final class PeerQueue {
   private final LongSupplier numbers;
 
   /**
-   * An empty queue.
+   * Creates an empty queue.
    *
    * @param numbers of batches: never one twice, as what a peer confirms may be of a queue before
    */
@@ -81,14 +81,14 @@ final class PeerQueue {
     return next(nowMillis);
   }
 
-  /** Whether nothing is under way. */
+  /** Returns whether nothing is under way. */
   boolean isIdle() {
     return underWay == null;
   }
 
   /**
-   * The peer has batch {@code number}: its items, for those who wait; nothing if that was not under
-   * way.
+   * Records the acknowledgement of batch {@code number} and returns its items for the waiters; none
+   * if it was not in flight.
    */
   List<Item> confirmed(long number) {
     Batch batch = underWay;
@@ -106,10 +106,7 @@ final class PeerQueue {
     queuedBytes = 0;
   }
 
-  /**
-   * Time has passed; gives up a batch that is lost, and keeps of it and the queue only what
-   * somebody waits for.
-   */
+  /** Abandons a batch that has timed out, keeping only the awaited items of it and of the queue. */
   void tick(long nowMillis) {
     Batch lost = underWay;
     if (lost == null || nowMillis - sentAt < LOST_AFTER_MILLIS) {
@@ -124,7 +121,7 @@ final class PeerQueue {
     queuedBytes = kept.stream().mapToLong(item -> item.delta().size()).sum();
   }
 
-  /** What to send now: a batch if none is under way and something waits. */
+  /** Returns the next batch, if none is in flight and items are queued. */
   Optional<Batch> next(long nowMillis) {
     if (underWay != null || queue.isEmpty()) {
       return Optional.empty();

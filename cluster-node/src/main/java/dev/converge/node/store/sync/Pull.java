@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * ends. Not thread-safe.
  */
 final class Pull {
-  /** It is given up if nothing comes for so long. */
+  /** The silence after which a pull is abandoned. */
   static final long PATIENCE_MILLIS = 3_000;
 
   /** A message asks for so many dots at most. */
@@ -38,7 +38,7 @@ final class Pull {
   private long lastMillis;
   private boolean isProgress;
 
-  /** Where to read on, for a read of a bucket that takes several pages. */
+  /** The position from which to continue reading a bucket of several pages. */
   private @Nullable Place next;
 
   /**
@@ -57,7 +57,7 @@ final class Pull {
   private final Map<Integer, Incoming> open = new LinkedHashMap<>();
 
   /**
-   * A turn that begins.
+   * Starts a pull.
    *
    * @param reading the read that waits for it; null if none does
    */
@@ -79,7 +79,7 @@ final class Pull {
     return next;
   }
 
-  /** The place to read on from, once all up to there is here; null if there is none. */
+  /** Returns the place to read on from, once all up to there is here; null if there is none. */
   @Nullable Place takeNext() {
     Place place = open.isEmpty() ? next : null;
     next = place == null ? next : null;
@@ -109,7 +109,9 @@ final class Pull {
     return incoming.page.missing(here.merge(Buckets.context(incoming.given)));
   }
 
-  /** What to ask for next; nothing if all is here, or if the last question brought nothing. */
+  /**
+   * Returns the dots to request next; none if all have arrived or the last request brought nothing.
+   */
   List<Wanted> wanted(boolean isFirst) {
     List<Wanted> wanted = new ArrayList<>();
     if (!isFirst && !isProgress) {
@@ -131,7 +133,7 @@ final class Pull {
     return wanted;
   }
 
-  /** Whether all that was asked for is here. */
+  /** Returns whether all that was asked for is here. */
   boolean isComplete() {
     return open.isEmpty() && next == null;
   }

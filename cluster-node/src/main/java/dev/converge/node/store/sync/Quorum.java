@@ -23,7 +23,7 @@ public final class Quorum {
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
   /**
-   * A quorum of which this node is the first member.
+   * Creates a quorum of which this node is the first member.
    *
    * @param number unique in this process
    * @param bucket which bucket
@@ -45,7 +45,7 @@ public final class Quorum {
     }
   }
 
-  /** A quorum in which every node counts. */
+  /** Creates a quorum in which every node counts. */
   public Quorum(long number, int bucket, long base, ByteString delta, int required) {
     this(number, bucket, base, delta, required, Set.of());
   }
@@ -74,7 +74,7 @@ public final class Quorum {
     return required;
   }
 
-  /** How many nodes take part, this one included. */
+  /** Returns how many nodes take part, this one included. */
   public int reached() {
     return 1 + reached.size();
   }
@@ -83,12 +83,12 @@ public final class Quorum {
     return reached.contains(node);
   }
 
-  /** Whether a node can be of use. */
+  /** Returns whether a node can be of use. */
   boolean wants(String node) {
     return among.isEmpty() || among.contains(node);
   }
 
-  /** A node takes part. */
+  /** Counts a node towards the quorum. */
   void reachedBy(String node) {
     if (wants(node) && reached.add(node) && reached() >= required) {
       done.complete(null);

@@ -34,17 +34,17 @@ public final class RestartGaps {
   private final Writer writer;
   private final int others;
 
-  /** By node, the buckets that were the same. */
+  /** The buckets found equal, by node. */
   private final Map<String, BitSet> equal = new HashMap<>();
 
-  /** By node, the buckets in which it has closed the gap. */
+  /** The buckets in which each node has closed the gap. */
   private final Map<String, BitSet> closed = new HashMap<>();
 
   /** Buckets that were the same everywhere. */
   private final BitSet known = new BitSet();
 
   /**
-   * Nothing is known yet.
+   * Creates an empty instance.
    *
    * @param nodes how many nodes are configured, this one included
    */
@@ -60,7 +60,7 @@ public final class RestartGaps {
     }
   }
 
-  /** {@code node} has of that bucket what is here. */
+  /** Records that {@code node} has an equal copy of the bucket. */
   void equal(String node, int bucket) {
     if (!known.get(bucket) && isAll(equal, node, bucket)) {
       known.set(bucket);
@@ -70,14 +70,14 @@ public final class RestartGaps {
     }
   }
 
-  /** {@code node} has what is here. */
+  /** Records that {@code node} has equal copies of all buckets. */
   void allEqual(String node) {
     for (int i = known.nextClearBit(0); i < Buckets.COUNT; i = known.nextClearBit(i + 1)) {
       equal(node, i);
     }
   }
 
-  /** {@code node} has closed the gap in that bucket. */
+  /** Records that {@code node} has closed the gap in that bucket. */
   void closed(String node, int bucket) {
     if (isAll(closed, node, bucket)) {
       closed.values().forEach(each -> each.clear(bucket));
@@ -94,7 +94,7 @@ public final class RestartGaps {
     return count >= others;
   }
 
-  /** What each other node is to be asked to close: what is known of this writer in the buckets. */
+  /** Returns the gaps to ask each peer to close, as this writer's known dots by bucket. */
   List<Wanted> open() {
     List<Wanted> open = new ArrayList<>();
     for (int i = known.nextSetBit(0);

@@ -20,7 +20,7 @@ import org.apache.pekko.cluster.Member;
 public final class StoreActor extends AbstractActor {
   public static final String NAME = "converge-store";
 
-  /** Something to say to the node of that name. */
+  /** A message to send to the named node. */
   record Send(String peer, Body body) {}
 
   private record Node(long uid, ActorSelection store) {}

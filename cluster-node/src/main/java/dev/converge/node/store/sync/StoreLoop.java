@@ -49,7 +49,7 @@ public final class StoreLoop implements AutoCloseable {
   private final Worker thread;
   private final AtomicBoolean isStarted = new AtomicBoolean();
 
-  /** Whether the thread has been told that there are writes, and has not looked yet. */
+  /** True while a notification of writes has been sent to the thread but not yet processed. */
   private final AtomicBoolean isFlushTold = new AtomicBoolean();
 
   private volatile boolean hasMetPeers;
@@ -58,10 +58,10 @@ public final class StoreLoop implements AutoCloseable {
 
   // From here on the thread's own.
 
-  /** Who can be reached by remoting. */
+  /** The peers reachable by remoting. */
   private final Set<String> members = new HashSet<>();
 
-  /** By which number the exchange knows a peer that is up. */
+  /** The number by which the exchange identifies each peer that is up. */
   private final Map<String, Long> lives = new HashMap<>();
 
   private long lastLife;
@@ -69,7 +69,7 @@ public final class StoreLoop implements AutoCloseable {
   private boolean isCoalescing;
 
   /**
-   * An exchange that talks to nobody yet.
+   * Creates an exchange that talks to nobody yet.
    *
    * @param nodes how many nodes are configured
    * @param ended gets the first {@link Error}
@@ -102,7 +102,7 @@ public final class StoreLoop implements AutoCloseable {
     }
   }
 
-  /** Whether a node can be reached by remoting from now on; said again when it has a new life. */
+  /** Records whether a node is reachable by remoting; called again when it restarts. */
   public void remoting(String peer, boolean isThere) {
     execute(
         () -> {
@@ -124,7 +124,7 @@ public final class StoreLoop implements AutoCloseable {
     }
   }
 
-  /** There are local writes to tell of. */
+  /** Signals local writes to push. */
   public void written() {
     if (isStarted.get() && !store.isDurable() && isFlushTold.compareAndSet(false, true)) {
       execute(
@@ -142,12 +142,12 @@ public final class StoreLoop implements AutoCloseable {
     }
   }
 
-  /** A write or a read waits for others. */
+  /** Registers a read or write that waits for other nodes. */
   public void await(Quorum quorum) {
     execute(() -> step(new StoreSync.Await(quorum)));
   }
 
-  /** Whether it has got once what its peers had. */
+  /** Returns whether the store has caught up with its peers at least once. */
   public boolean hasMetPeers() {
     return hasMetPeers;
   }
@@ -160,7 +160,7 @@ public final class StoreLoop implements AutoCloseable {
     }
   }
 
-  /** A message came. */
+  /** Handles a received message. */
   void received(StoreMessage message) {
     execute(
         () -> {
@@ -264,7 +264,7 @@ public final class StoreLoop implements AutoCloseable {
     return self;
   }
 
-  /** Steady milliseconds. */
+  /** Returns monotonic milliseconds. */
   public static long now() {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }

@@ -10,7 +10,7 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stores say to each other. Any of it may be lost, doubled or reordered.
+ * A message between stores. It may be lost, duplicated or reordered.
  *
  * @param from who sends it
  * @param body what it says
@@ -25,7 +25,7 @@ public record StoreMessage(Sender from, Body body) {
    */
   public record Sender(String name, long process, long system) {}
 
-  /** What is said. */
+  /** The content of a message. */
   public sealed interface Body {}
 
   /**
@@ -70,7 +70,7 @@ public record StoreMessage(Sender from, Body body) {
   public record Equal(boolean isAll) implements Body {}
 
   /**
-   * Not all is equal.
+   * The digests of the buckets, sent when the stores differ.
    *
    * @param digests by bucket
    * @param partial the buckets of which the sender has more than it shows
@@ -94,7 +94,7 @@ public record StoreMessage(Sender from, Body body) {
   public record Place(int bucket, @Nullable Dot after) {}
 
   /**
-   * What there is, of some of the buckets asked for.
+   * The pages of some of the requested buckets.
    *
    * @param pull as asked
    * @param pages at least one

@@ -34,8 +34,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node's store and those of the others come to be the same: writes are pushed at once, and
- * anti-entropy brings whatever a push has missed.
+ * The protocol by which the nodes' stores converge: writes are pushed at once, and anti-entropy
+ * brings whatever a push has missed.
  *
  * <table>
  * <caption>Anti-entropy, from the one who lacks something</caption>
@@ -57,7 +57,7 @@ public final class StoreSync {
   /** Time between two comparisons with a peer. */
   static final long COMPARE_MILLIS = 500;
 
-  /** The same with one that says nothing: it is only asked whether it is there again. */
+  /** The comparison interval for a silent peer, which only probes whether it is back. */
   private static final long SILENT_COMPARE_MILLIS = 2_000;
 
   /** Time after which a read asks again. */
@@ -76,7 +76,7 @@ public final class StoreSync {
 
   private static final int BUCKETS_A_TURN = 256;
 
-  /** What happens. */
+  /** An input to the state machine. */
   public sealed interface Input {}
 
   /**
@@ -125,21 +125,23 @@ public final class StoreSync {
     long heardAt;
 
     /**
-     * Whether nothing was heard for so long that nothing is said but a comparison now and then: a
-     * connection may stand for minutes and carry nothing, and all that is said waits in memory.
+     * True if the peer has been silent for so long that it only gets occasional comparisons: a dead
+     * connection may stay open for minutes, buffering everything sent.
      */
     boolean isSilent;
 
-    /** How often each bucket differed in a row: more for one that was not pushed meanwhile. */
+    /**
+     * The consecutive mismatches of each bucket, weighted higher if it was not pushed in between.
+     */
     final int[] strikes = new int[Buckets.COUNT];
 
     /** Buckets that the peer has pushed something of since the last comparison. */
     final BitSet pushed = new BitSet();
 
-    /** Whether all that it had at some comparison is here. */
+    /** True once everything that the peer had at some comparison has arrived. */
     boolean isMet;
 
-    /** When the turns began that bring what differs. */
+    /** The start of the current round of pulls. */
     long roundSince;
 
     /** Buckets to ask for, each from where on. */
@@ -178,7 +180,7 @@ public final class StoreSync {
   private List<Outgoing> out = new ArrayList<>();
 
   /**
-   * For one life of the ActorSystem.
+   * Creates the state machine for one life of the ActorSystem.
    *
    * @param nodes how many nodes are configured
    */
@@ -190,20 +192,20 @@ public final class StoreSync {
     this.answers = new Answers(store);
   }
 
-  /** Whether there are peers, and what they had is here, but for those that say nothing. */
+  /** Returns whether there are peers, and this node has caught up with all that are not silent. */
   boolean hasMetPeers() {
     return peers.values().stream().anyMatch(peer -> peer.isMet)
         && peers.values().stream().allMatch(peer -> peer.isMet || peer.isSilent);
   }
 
-  /** How many peers there are. */
+  /** Returns the number of peers. */
   int peerCount() {
     return peers.size();
   }
 
   /**
-   * Whether writes should be taken now: not while each peer has a batch under way, so that they
-   * come together meanwhile.
+   * Returns whether writes should be taken now: not while each peer has a batch under way, so that
+   * they come together meanwhile.
    */
   boolean wantsWrites() {
     List<Peer> there = peers.values().stream().filter(peer -> !peer.isSilent).toList();

@@ -49,7 +49,7 @@ public final class JsonForms {
         () -> parts.stream().flatMap(part -> part.get().stream()).iterator(), null, JsonForms::any);
   }
 
-  /** How {@link #sorted} describes itself. */
+  /** Returns the schema of {@link #sorted}. */
   public static ObjectNode elements() {
     return Schemas.array(Schemas.textOrNumber());
   }
@@ -90,7 +90,7 @@ public final class JsonForms {
         : JsonNodeFactory.instance.numberNode(number);
   }
 
-  /** What was written concurrently, in an order that is the same at all nodes. */
+  /** Renders concurrent values, in an order that is the same at all nodes. */
   public static LazyJson siblings(Iterable<JsonValue> values) {
     return LazyJson.array(values, Comparator.comparing(JsonValue::text), JsonForms::any);
   }
@@ -104,8 +104,8 @@ public final class JsonForms {
   }
 
   /**
-   * The same of a set that keeps records of removals. It is asked for each element, as such a set
-   * counts all of them before it gives the first.
+   * Renders the sorted elements of a set with removal records. Each element is tested separately,
+   * since such a set counts all of them before yielding the first.
    */
   public static LazyJson sorted(DotMap<Element, ?> records, Predicate<Element> isPresent) {
     return sorted(

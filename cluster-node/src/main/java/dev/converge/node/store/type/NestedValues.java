@@ -29,7 +29,7 @@ public final class NestedValues {
 
   private NestedValues() {}
 
-  /** The name of a field of the map, from what an operation says. */
+  /** Returns the name of a field of the map, from what an operation says. */
   public static String name(Fields fields) {
     String name = fields.text("field");
     int bytes = name.getBytes(StandardCharsets.UTF_8).length;
@@ -82,7 +82,7 @@ public final class NestedValues {
     };
   }
 
-  /** Each field with the value of the type that it shows. */
+  /** Renders each field with the value of the type that it shows. */
   public static LazyJson json(ORMap<String, Variant> map) {
     return LazyJson.object(
         () -> map.stream().filter(field -> shown(field.getValue()).isPresent()).iterator(),
@@ -109,7 +109,7 @@ public final class NestedValues {
   }
 
   /**
-   * Checks what a key shows.
+   * Checks the type that a key shows.
    *
    * @throws KeyTypeMismatchException if that is another type
    */

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What one writer has done to a bounded counter: what stands at its dot. Immutable.
+ * One writer's operations on a bounded counter, stored at its dot. Immutable.
  *
  * <p>Invariant: the row is covered by itself; what was added and received is no less than what was
  * taken and given. So no row, with or without others, is below 0.
@@ -47,7 +47,7 @@ public record RightsRow(
   }
 
   /**
-   * Copies and checks the parts.
+   * Validates the row and copies its collections.
    *
    * @throws IllegalArgumentException if the row is not covered by itself, or is no row
    */
@@ -70,7 +70,7 @@ public record RightsRow(
     }
   }
 
-  /** The row in which nothing has happened. */
+  /** Returns the row in which nothing has happened. */
   public static RightsRow begun(long birth) {
     return new RightsRow(
         new TreeSet<>(java.util.List.of(birth)),
@@ -84,7 +84,7 @@ public record RightsRow(
     return amounts.stream().reduce(BigInteger.ZERO, BigInteger::add);
   }
 
-  /** Increments less decrements. */
+  /** Returns the increments less decrements. */
   public BigInteger net() {
     return added.subtract(taken);
   }
@@ -93,7 +93,7 @@ public record RightsRow(
     return sum(received.values());
   }
 
-  /** Both as one: they are of one writer, and apart. */
+  /** Combines two disjoint rows of the same writer. */
   public RightsRow and(RightsRow other) {
     TreeSet<Long> all = new TreeSet<>(births);
     all.addAll(other.births);
@@ -170,7 +170,7 @@ public record RightsRow(
     return sides;
   }
 
-  /** About how many bytes it takes. */
+  /** Estimates the size in bytes. */
   public long size() {
     return 8L
         + 9L * births.size()

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What tells lists and texts apart. Immutable and thread-safe.
+ * The operations in which lists and texts differ. Immutable and thread-safe.
  *
  * @param <S> the CRDT, of which values and deltas are
  * @param <C> what is inserted and read
@@ -23,7 +23,7 @@ public abstract class SequenceKind<S extends Crdt<S>, C> {
   public static final SequenceKind<Text, String> TEXT = new OfText();
   public static final SequenceKind<RGA<JsonValue>, List<JsonValue>> LIST = new OfList();
 
-  /** Of the type, as in HTTP. */
+  /** The type's name, as in HTTP. */
   public final String name;
 
   public final S empty;
@@ -35,18 +35,18 @@ public abstract class SequenceKind<S extends Crdt<S>, C> {
     this.codec = codec;
   }
 
-  /** The delta that inserts. */
+  /** Returns the delta that inserts. */
   public abstract S insert(S value, ReplicaId id, int index, C content);
 
-  /** The delta that deletes. */
+  /** Returns the delta that deletes. */
   public abstract S delete(S value, int index, int count);
 
   public abstract int size(S value);
 
-  /** What is read, one value after the other. */
+  /** Concatenates the values' visible content. */
   public abstract C content(List<S> values);
 
-  /** What is read from {@code from} to {@code to}, without the last. */
+  /** Returns the content from {@code from} to {@code to} (exclusive). */
   public abstract C part(S value, int from, int to);
 
   final byte[] encode(S delta) {

@@ -12,7 +12,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stands at a dot of a {@link SequenceValue}: the root of a generation, or the delta of some
+ * The value at a dot of a {@link SequenceValue}: the root of a generation, or the delta of some
  * edits, as bytes. Immutable and thread-safe, but for what a root remembers.
  *
  * <pre>
@@ -26,7 +26,7 @@ public final class SequencePart<S extends Crdt<S>> {
   private static final byte[] NONE = {};
 
   /**
-   * What the parts of a generation came to, and of which store.
+   * The joined value of a generation's parts, and the store it was computed from.
    *
    * @param <S> the CRDT
    */
@@ -37,7 +37,9 @@ public final class SequencePart<S extends Crdt<S>> {
   private final long weight;
   private final byte[] bytes;
 
-  /** Of a root. It is no part of the value; memory may run short of it. */
+  /**
+   * A root's cached join. It is not part of the value, and may be dropped under memory pressure.
+   */
   private volatile @Nullable SoftReference<Memory<S>> memory;
 
   private SequencePart(SequenceKind<S, ?> kind, @Nullable Dot root, long weight, byte[] bytes) {
@@ -47,18 +49,18 @@ public final class SequencePart<S extends Crdt<S>> {
     this.bytes = bytes;
   }
 
-  /** The beginning of a generation: its dot is the generation's name. */
+  /** Returns the beginning of a generation: its dot is the generation's name. */
   public static <S extends Crdt<S>> SequencePart<S> root(SequenceKind<S, ?> kind) {
     return new SequencePart<>(kind, null, 0, NONE);
   }
 
-  /** The delta of one edit. */
+  /** Returns the delta of one edit. */
   public static <S extends Crdt<S>> SequencePart<S> of(SequenceKind<S, ?> kind, Dot root, S delta) {
     byte[] bytes = kind.encode(delta);
     return new SequencePart<>(kind, root, 1 + bytes.length / 128, bytes);
   }
 
-  /** The delta of the edits of several parts. */
+  /** Returns the delta of the edits of several parts. */
   public static <S extends Crdt<S>> SequencePart<S> joined(
       SequenceKind<S, ?> kind, Dot root, S delta, long weight) {
     return new SequencePart<>(kind, root, weight, kind.encode(delta));
@@ -72,12 +74,12 @@ public final class SequencePart<S extends Crdt<S>> {
     return root == null;
   }
 
-  /** The generation that the part at {@code own} belongs to. */
+  /** Returns the generation that the part at {@code own} belongs to. */
   public Dot generation(Dot own) {
     return root == null ? own : root;
   }
 
-  /** How many edits, long ones counted as several. */
+  /** Returns the number of edits, counting long ones as several. */
   public long weight() {
     return weight;
   }
@@ -141,7 +143,7 @@ public final class SequencePart<S extends Crdt<S>> {
     return 31 * Arrays.hashCode(bytes) + (root == null ? 0 : root.hashCode());
   }
 
-  /** {@code root}, or {@code n bytes of root's dot}. */
+  /** Formats as {@code root}, or {@code n bytes of root's dot}. */
   @Override
   public String toString() {
     return root == null ? "root" : bytes.length + " bytes of " + root;

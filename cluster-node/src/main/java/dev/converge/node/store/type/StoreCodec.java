@@ -191,7 +191,7 @@ public final class StoreCodec {
     return Element.of(new BigDecimal(unscaled, (int) scale));
   }
 
-  /** What stands at a dot. */
+  /** The encoding of the value at a dot. */
   static final class Contents {
     private Contents() {}
 
@@ -241,7 +241,7 @@ public final class StoreCodec {
       };
     }
 
-    /** One object for each name of a type: it stands in every value. */
+    /** Interns a type name, which occurs in every value. */
     static String shared(String text) {
       if (text.equals(dev.converge.crdt.Variant.MARKS)) {
         return dev.converge.crdt.Variant.MARKS;

@@ -5,9 +5,9 @@ import dev.converge.crdt.binary.BinaryWriter;
 import java.util.function.Function;
 
 /**
- * How a message and a bucket of the store begin: with the form that they are in. From form 3 on a
- * second byte says the least form that a reader has to know; what it does not know stands at the
- * end. So a later version can add something without losing the nodes that are not upgraded yet.
+ * The version header of store messages and buckets. From form 3 on a second byte says the least
+ * form that a reader has to know; what it does not know stands at the end. So a later version can
+ * add something without losing the nodes that are not upgraded yet.
  *
  * <p>Which nodes read this is known: all that read form 2 of the peers' protocol ({@link
  * dev.converge.pekko.wire.Forms}) do. Those of the first release read form 2 here and nothing else.

@@ -4,9 +4,9 @@ import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import java.util.function.Supplier;
 
-/** In what an operation on a text counts: the field {@code units}. */
+/** The units in which a text operation counts: the field {@code units}. */
 public enum TextUnits {
-  /** As the text itself does, and Python, Go and Rust. */
+  /** Code points, as in the text itself and in Python, Go and Rust. */
   CODEPOINTS {
     @Override
     public int position(Supplier<String> text, int index) {
@@ -14,7 +14,7 @@ public enum TextUnits {
     }
   },
 
-  /** As JavaScript, Java and C# do. O(length). */
+  /** UTF-16 code units, as in JavaScript, Java and C#. O(length). */
   UTF16 {
     @Override
     public int position(Supplier<String> content, int index) {
@@ -31,7 +31,7 @@ public enum TextUnits {
     }
   };
 
-  /** The place in code points of {@code index} in {@code text}. */
+  /** Returns the place in code points of {@code index} in {@code text}. */
   public abstract int position(Supplier<String> text, int index);
 
   public static TextUnits of(Fields fields) {

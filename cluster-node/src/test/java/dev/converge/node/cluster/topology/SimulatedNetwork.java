@@ -50,7 +50,7 @@ final class SimulatedNetwork {
     }
   }
 
-  /** All links work, all nodes run, except perhaps one that is dead for good. */
+  /** Heals all links and restarts all nodes, except perhaps one that stays dead. */
   void heal(boolean allRun) {
     remotingCut.clear();
     httpCut.clear();
@@ -65,7 +65,7 @@ final class SimulatedNetwork {
     note("healed" + (allRun ? "" : ", one stays dead"));
   }
 
-  /** One cluster of all running nodes, all of one id, all knowing each other. */
+  /** Returns whether all running nodes form one cluster with one id, and know each other. */
   boolean isOne() {
     List<SimulatedNode> running = nodes.stream().filter(n -> n.running).toList();
     Set<UUID> ids =

@@ -62,7 +62,7 @@ final class SimulatedNode {
     }
   }
 
-  /** A join arrives: a first one only removes the seat of an earlier system, as Pekko does. */
+  /** Handles a join; as in Pekko, the first attempt only removes an earlier system's seat. */
   boolean admits(SimulatedNode joiner) {
     if (!isMember()) {
       return false;

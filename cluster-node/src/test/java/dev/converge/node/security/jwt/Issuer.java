@@ -30,13 +30,13 @@ public final class Issuer implements AutoCloseable {
   private final HttpServer server;
   private final AtomicInteger made = new AtomicInteger();
 
-  /** How often it was asked for its keys. */
+  /** The number of requests for the issuer's keys. */
   final AtomicInteger asked = new AtomicInteger();
 
   volatile boolean isDown;
   private volatile ECKey key;
 
-  /** With a first key. */
+  /** Starts an issuer with a first key. */
   public Issuer() throws IOException, JOSEException {
     this.key = newKey();
     this.server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -66,7 +66,7 @@ public final class Issuer implements AutoCloseable {
     return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
   }
 
-  /** What a node is told of it. */
+  /** Returns a node's settings for this issuer. */
   public JwtConfig config() {
     return new JwtConfig(
         url(),
@@ -77,12 +77,12 @@ public final class Issuer implements AutoCloseable {
         "converge_types");
   }
 
-  /** From now on there is another key, and the one before is gone. */
+  /** Replaces the key, discarding the old one. */
   void rotate() throws JOSEException {
     key = newKey();
   }
 
-  /** What a good token says, for a writer. */
+  /** Returns the claims of a valid token for a writer. */
   JWTClaimsSet.Builder claims() {
     return new JWTClaimsSet.Builder()
         .issuer(url().toString())
@@ -100,7 +100,7 @@ public final class Issuer implements AutoCloseable {
     return token.serialize();
   }
 
-  /** A token for somebody with a role. */
+  /** Returns a token for somebody with a role. */
   public String token(String subject, String role) throws JOSEException {
     return sign(
         claims().subject(subject).claim("realm_access", Map.of("roles", List.of(role))).build());

@@ -83,7 +83,7 @@ public final class RandomStates {
             new Writer(new ReplicaId("n2", 8), clock));
   }
 
-  /** One write, removal or exchange. */
+  /** Performs one write, removal or exchange. */
   void step() {
     int i = random.nextInt(3);
     LocalBucket replica = replicas.get(i);
@@ -127,7 +127,7 @@ public final class RandomStates {
     return BucketCodec.decode(BucketCodec.encode(state));
   }
 
-  /** Everybody hears from everybody. */
+  /** Exchanges state between all replicas. */
   void settle() {
     for (LocalBucket a : replicas) {
       for (LocalBucket b : replicas) {

@@ -45,10 +45,10 @@ final class StoreSimulation {
   private final List<Flight> flights = new ArrayList<>();
   private final Set<String> cuts = new HashSet<>();
 
-  /** By key: the increments that a node said were done. */
+  /** The acknowledged increments by key. */
   final Map<String, Set<Integer>> acknowledged = new HashMap<>();
 
-  /** By key: those that may be in it. */
+  /** The attempted increments by key, any of which may count. */
   final Map<String, Set<Integer>> made = new HashMap<>();
 
   private int increments;
@@ -58,7 +58,7 @@ final class StoreSimulation {
 
   private record Flight(String from, String to, StoreMessage message, long at) {}
 
-  /** What is on a node's disk. */
+  /** The contents of a node's disk. */
   private static final class Disk {
     final Map<Integer, dev.converge.crdt.ORMap<String, dev.converge.crdt.Variant>> buckets =
         new HashMap<>();
@@ -244,10 +244,10 @@ final class StoreSimulation {
     }
   }
 
-  /** So many kinds of {@link #trouble} there are. */
+  /** The number of kinds of {@link #trouble}. */
   static final int TROUBLES = 6;
 
-  /** A kill, a start, a cut, its end, or time that passes. */
+  /** Injects a kill, a start, a cut, a heal, or a delay. */
   void trouble(int kind, SimulatedNode node, boolean withKills) {
     switch (kind) {
       case 0 -> {
@@ -271,7 +271,7 @@ final class StoreSimulation {
     return nodes.get(random.nextInt(nodes.size()));
   }
 
-  /** From {@code a} to {@code b} nothing comes through, or everything again. */
+  /** Cuts or heals the direction from {@code a} to {@code b}. */
   void cut(SimulatedNode a, SimulatedNode b, boolean isCut) {
     if (isCut) {
       cuts.add(a.name + ">" + b.name);
@@ -284,7 +284,7 @@ final class StoreSimulation {
     cuts.clear();
   }
 
-  /** Time passes; messages arrive, clocks tick, writes are told of and saved. */
+  /** Advances time: messages arrive, clocks tick, and writes are pushed and saved. */
   void pass(long millis) {
     for (long end = now + millis; now < end; ) {
       now += 1 + random.nextInt(10);
@@ -309,7 +309,7 @@ final class StoreSimulation {
     return nodes.stream().filter(n -> n.name.equals(name)).findFirst().orElseThrow();
   }
 
-  /** Whether all nodes have the same, and have seen the same. */
+  /** Returns whether all nodes have the same, and have seen the same. */
   boolean isSettled() {
     for (int i = 0; i < Buckets.COUNT; i++) {
       var first = nodes.get(0).store.bucket(i).state();
@@ -322,7 +322,7 @@ final class StoreSimulation {
     return true;
   }
 
-  /** Everybody up and connected until all is the same; fails after a minute of their time. */
+  /** Starts and connects all nodes and runs until they converge; fails after a simulated minute. */
   void settle() {
     healAll();
     nodes.stream().filter(node -> !node.isUp()).forEach(SimulatedNode::start);
@@ -342,7 +342,7 @@ final class StoreSimulation {
     throw new AssertionError("not the same after a minute: " + difference());
   }
 
-  /** Whether each context has at most a number for each node, and nothing beyond. */
+  /** Returns whether each context has at most a number for each node, and nothing beyond. */
   boolean contextsAreOneRow() {
     for (SimulatedNode node : nodes) {
       for (int i = 0; i < Buckets.COUNT; i++) {
@@ -372,7 +372,7 @@ final class StoreSimulation {
     return "nothing";
   }
 
-  /** Which increments are in a sum; fails if one is in it twice. */
+  /** Decodes the increments in a sum; fails if one occurs twice. */
   static Set<Integer> increments(BigInteger sum) {
     Set<Integer> counted = new HashSet<>();
     for (int number = 0; number * 2 < sum.bitLength(); number++) {
