@@ -45,14 +45,14 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
     super(causal);
   }
 
-  /** The value that nobody has written. */
+  /** Returns the initial, unwritten variant. */
   public static Variant empty() {
     return TYPE.empty();
   }
 
   /**
-   * The type of variants in a map, and what restores one from its parts. It checks the marks; the
-   * values under the names of types are for {@link CausalType#check} of those types.
+   * Returns the type of variants in a map, which also restores one from its parts. It checks the
+   * marks; the values under the names of types are for {@link CausalType#check} of those types.
    */
   public static CausalType<Variant> type() {
     return TYPE;
@@ -93,7 +93,8 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
   }
 
   /**
-   * The delta that changes the value of {@code type}, and marks the type as chosen if it is not.
+   * Returns the delta that changes the value of {@code type}, and marks the type as chosen if it is
+   * not.
    *
    * @param mutation given the value, or the empty one, returns the delta of the change
    */
@@ -110,14 +111,14 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
     return mark.merge(with(Causal.nested(marked.causal, type.name(), delta.causal())));
   }
 
-  /** The delta that marks {@code type} as chosen: an empty value of that type. */
+  /** Returns the delta that marks {@code type} as chosen: an empty value of that type. */
   public Variant mark(ReplicaId replica, CausalType<?> type) {
     Shapes.require(!type.name().equals(MARKS), () -> "no type can be named " + MARKS);
     DotStore mark = DotFun.of(causal.next(replica), type.name());
     return with(Causal.delta(DotMap.of(MARKS, mark), List.of()));
   }
 
-  /** The delta that removes the value of {@code type}, as far as it is seen here. */
+  /** Returns the delta that removes the value of {@code type}, as far as it is seen here. */
   public Variant remove(CausalType<?> type) {
     List<Dot> dots = new ArrayList<>();
     marks()
@@ -134,14 +135,18 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
     return with(Causal.delta(DotMap.none(), dots));
   }
 
-  /** The value of {@code type}, shown or shadowed; empty if that type has not been chosen. */
+  /**
+   * Returns the value of {@code type}, shown or shadowed; empty if that type has not been chosen.
+   */
   public <V extends CausalCrdt<V>> Optional<V> get(CausalType<V> type) {
     return isMarked(type.name()) || store().containsKey(type.name())
         ? Optional.of(type.at(causal, type.name()))
         : Optional.empty();
   }
 
-  /** Whether that type has been chosen once, and no other. O(1), where {@link #types} sorts. */
+  /**
+   * Returns whether that type has been chosen once, and no other. O(1), where {@link #types} sorts.
+   */
   public boolean isOnly(CausalType<?> type) {
     DotStore marks = store().get(MARKS);
     return marks != null
@@ -150,12 +155,12 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
         && store().keyCount() == (store().containsKey(type.name()) ? 2 : 1);
   }
 
-  /** The name of the type that all replicas show; empty if there is none. */
+  /** Returns the name of the type that all replicas show; empty if there is none. */
   public Optional<String> shown() {
     return types().stream().findFirst();
   }
 
-  /** The names of the chosen types: first the one shown, then the shadowed ones. */
+  /** Returns the names of the chosen types: first the one shown, then the shadowed ones. */
   public List<String> types() {
     TreeMap<String, Dot> creation = new TreeMap<>();
     marks().forEach((dot, name) -> creation.merge(name, dot, Variant::smaller));
@@ -178,7 +183,7 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
     return a.compareTo(b) <= 0 ? a : b;
   }
 
-  /** {@code type=store} of each type, the shown one first. */
+  /** Formats each type as {@code type=store}, the shown one first. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();

@@ -34,7 +34,7 @@ final class GoldenValues {
     return new HybridTimestamp(1_763_712_000_000L + n, n);
   }
 
-  /** Each change made to the result of those before. */
+  /** Applies the changes one after another. */
   @SafeVarargs
   private static <S extends Crdt<S>> S after(S start, UnaryOperator<S>... changes) {
     S state = start;
@@ -44,7 +44,7 @@ final class GoldenValues {
     return state;
   }
 
-  /** What two make of one value apart, the second of whom loses a delta on the way. */
+  /** Combines two replicas' concurrent changes to a value; the second loses a delta in transit. */
   private static <S extends Crdt<S>> S concurrent(
       S start, BiFunction<S, ReplicaId, S> first, BiFunction<S, ReplicaId, S> second) {
     S here = start.merge(first.apply(start, A));
@@ -52,7 +52,10 @@ final class GoldenValues {
     return here.merge(second.apply(lost, B));
   }
 
-  /** With a hole: an element that waits for it, and a deletion of one that has not come. */
+  /**
+   * Returns a text with a hole: an element that waits for it, and a deletion of one that has not
+   * come.
+   */
   private static Text text() {
     Text start =
         after(Text.empty(), t -> t.insert(A, 0, "Hello \uD83C\uDF70 world"), t -> t.delete(5, 2));

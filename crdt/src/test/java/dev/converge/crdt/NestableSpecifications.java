@@ -17,23 +17,23 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What types show that can live in a map: over the operations in a scope, of which some have been
- * taken away with the key.
+ * Specifications of the types that can be nested in a map, over the operations in a scope, some of
+ * which were removed with the key.
  */
 final class NestableSpecifications {
   private NestableSpecifications() {}
 
-  /** What a type shows. */
+  /** The specification of one type. */
   interface Nestable<T> {
-    /** What is there, if anything is: of the operations in {@code scope}, without the removed. */
+    /** Returns the value, if any, of the operations in {@code scope} that were not removed. */
     Optional<T> show(View<Op> view, Predicate<Op> scope, Predicate<Op> removes);
 
-    /** As a specification of the type on its own, which shows {@code nothing} at first. */
+    /** Returns the specification of the type on its own, which shows {@code nothing} at first. */
     default Function<View<Op>, Object> alone(T nothing) {
       return view -> show(view, op -> true, is(Kind.CLEAR)).orElse(nothing);
     }
 
-    /** As a specification of the type in a map in a map. */
+    /** Returns the specification of the type in a map in a map. */
     default Function<View<Op>, Map<String, Map<String, T>>> inTwoMaps() {
       return view ->
           byKey(
@@ -58,7 +58,7 @@ final class NestableSpecifications {
     return view.events(writes).anyMatch(write -> !view.isFollowedBy(write, removes));
   }
 
-  /** Somebody switched it on, and nobody off without having been followed by an "on". */
+  /** Returns whether there is an "on", and every "off" was followed by an "on". */
   private static boolean isOn(
       View<Op> view, Predicate<Op> on, Predicate<Op> off, Predicate<Op> removes) {
     return isWritten(view, on, off.or(removes)) && !isWritten(view, off, on.or(removes));

@@ -7,9 +7,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** To a common state, a and b do something each at the same time; then all show this. */
+/** Concurrent changes by a and b to a common state, and the result that all replicas show. */
 record Situation(String type, String before, String a, String b, String shows, boolean holds) {
-  /** As a row of a table. */
+  /** Formats as a row of a table. */
   String line() {
     return Stream.of("`" + type + "`", before, a, b, shows)
         .collect(Collectors.joining(" | ", "| ", " |"));
@@ -23,7 +23,7 @@ record Situation(String type, String before, String a, String b, String shows, b
   /** A type, and what is shown of its values. */
   record Of<S extends Crdt<S>>(String type, S empty, Function<S, ?> value) {
     /**
-     * One situation.
+     * Builds one situation.
      *
      * @param before the deltas of the common past, one after the other
      */

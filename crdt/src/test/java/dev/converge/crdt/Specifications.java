@@ -23,7 +23,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** What each type should show, said over the visible operations and their happened-before. */
+/**
+ * The expected value of each type, defined over the visible operations and their happened-before
+ * relation.
+ */
 final class Specifications {
   private Specifications() {}
 
@@ -45,19 +48,19 @@ final class Specifications {
 
   private static final Predicate<Op> CHANGE = is(Kind.INCREMENT).or(is(Kind.DECREMENT));
 
-  /** The sum of what all have added and taken away. */
+  /** Returns the sum of what all have added and taken away. */
   static BigInteger sum(View<Op> view) {
     return view.events(CHANGE)
         .map(e -> signed(e.operation()))
         .reduce(BigInteger.ZERO, BigInteger::add);
   }
 
-  /** The elements that were ever added. */
+  /** Returns the elements that were ever added. */
   static Set<String> everAdded(View<Op> view) {
     return view.events(is(Kind.ADD)).map(e -> e.operation().element()).collect(Collectors.toSet());
   }
 
-  /** The elements with an add that no removal has seen: add wins. */
+  /** Returns the elements with an add that no removal has seen: add wins. */
   static Set<String> added(View<Op> view, Predicate<Op> scope, Predicate<Op> removesAll) {
     return view.events(scope.and(is(Kind.ADD)))
         .filter(
@@ -74,7 +77,7 @@ final class Specifications {
     return added(view, op -> true, is(Kind.CLEAR));
   }
 
-  /** The last of {@code writes}, by (time, replica), of those that no removal has seen. */
+  /** Returns the last of {@code writes}, by (time, replica), of those that no removal has seen. */
   static Optional<Event<Op>> lastWrite(View<Op> view, Predicate<Op> writes, Predicate<Op> removes) {
     return view.events(writes)
         .filter(write -> !view.isFollowedBy(write, removes))
@@ -93,9 +96,9 @@ final class Specifications {
   }
 
   /**
-   * For each writer, the sum of its changes since the last removal it had seen when it made them; a
-   * removal takes away all of that sum or, if it has missed the writer's last change, nothing.
-   * Empty if no writer has a sum.
+   * Computes, for each writer, the sum of its changes since the last removal it had seen when it
+   * made them; a removal takes away all of that sum or, if it has missed the writer's last change,
+   * nothing. Empty if no writer has a sum.
    */
   static Optional<BigInteger> counted(View<Op> view, Predicate<Op> scope, Predicate<Op> removes) {
     BigInteger total = null;
@@ -120,7 +123,7 @@ final class Specifications {
   }
 
   /**
-   * The rights of each replica: what it added and was given, less what it took and gave. A
+   * Returns the rights of each replica: what it added and was given, less what it took and gave. A
    * decrement or transfer counts if its origin, by what it had seen, had the rights to it.
    */
   static SortedMap<ReplicaId, BigInteger> rights(View<Op> view) {
@@ -154,7 +157,7 @@ final class Specifications {
     return balances;
   }
 
-  /** For each key that was ever touched, what is under it, if anything. */
+  /** Returns the value, if any, of each key that was ever touched. */
   static <V> Map<String, V> byKey(
       View<Op> view, Function<Op, String> key, Function<String, Optional<V>> under) {
     Map<String, V> result = new HashMap<>();
@@ -201,7 +204,10 @@ final class Specifications {
                 .filter(map -> !map.isEmpty()));
   }
 
-  /** Key, then type, then value; a type is there if its mark or something of its value is. */
+  /**
+   * Returns a map by key, then type, then value; a type is there if its mark or something of its
+   * value is.
+   */
   static Map<String, Map<String, Object>> mapOfVariants(View<Op> view) {
     Predicate<Op> set = is(Kind.ADD).or(is(Kind.REMOVE));
     return byKey(
@@ -226,7 +232,10 @@ final class Specifications {
         });
   }
 
-  /** An update makes a mark if it sees none alive; a mark is alive until a removal has seen it. */
+  /**
+   * Returns whether a mark is alive: an update makes one if it sees none alive, and it lives until
+   * a removal has seen it.
+   */
   private static boolean isMarked(View<Op> view, Predicate<Op> updates, Predicate<Op> removes) {
     List<Event<Op>> marks = new ArrayList<>();
     view.events(updates)

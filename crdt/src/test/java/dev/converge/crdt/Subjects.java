@@ -21,7 +21,9 @@ final class Subjects {
       return kind == k;
     }
 
-    /** A key of a map in a map, which has nothing to do with the other parts but the number. */
+    /**
+     * Returns a key of a map in a map, which has nothing to do with the other parts but the number.
+     */
     String inner() {
       return by.testBit(0) ? "p" : "q";
     }
@@ -234,7 +236,7 @@ final class Subjects {
         Subjects::changeLwwMap);
   }
 
-  /** The key is the operation's element, what is written its number. */
+  /** Applies an operation, using its element as the key and its number as the value. */
   static LWWMap<String, String> changeLwwMap(LWWMap<String, String> s, Event<Op> e) {
     Op op = e.operation();
     return switch (op.kind()) {
@@ -244,7 +246,9 @@ final class Subjects {
     };
   }
 
-  /** What is refused for want of rights changes nothing. */
+  /**
+   * Returns the bounded counter subject; an operation refused for lack of rights changes nothing.
+   */
   static Subject<BoundedCounter, Op> boundedCounter() {
     return new Subject<>(
         "BoundedCounter",
@@ -264,7 +268,7 @@ final class Subjects {
         });
   }
 
-  /** Who is given rights by a transfer: one of the other two, by the element. */
+  /** Returns a transfer's receiver: one of the other two replicas, chosen by the element. */
   static ReplicaId receiver(Event<Op> e) {
     int next = e.operation().element().equals("a") ? 1 : 2;
     return History.REPLICAS.get((e.origin() + next) % History.REPLICAS.size());
@@ -314,7 +318,7 @@ final class Subjects {
         Kind.REMOVE_KEY);
   }
 
-  /** The outer key is the operation's key, the inner one its element. */
+  /** Returns a subject in which the outer key is the operation's key, the inner one its element. */
   static Subject<ORMap<String, ORMap<String, CausalPNCounter>>, Op> mapOfMaps() {
     return mapOf(
         "ORMap of CausalPNCounter",

@@ -51,7 +51,7 @@ public final class AnyCodec implements ElementCodec<Object> {
   }
 
   /**
-   * Knows one type more.
+   * Returns a codec that knows one more type.
    *
    * @param number 16 to 127; it never changes and is never given to another type
    * @param type the exact class of the values

@@ -47,22 +47,21 @@ public final class BinaryReader {
     }
   }
 
-  /** The limits. */
   public DecodingLimits limits() {
     return limits;
   }
 
-  /** Where the next byte is read, from the start of the array. */
+  /** Returns the offset of the next byte from the start of the array. */
   public int position() {
     return position;
   }
 
-  /** How many bytes are left. */
+  /** Returns the number of bytes left. */
   public int remaining() {
     return end - position;
   }
 
-  /** What to throw if what was read makes no sense: says what, and where. */
+  /** Creates an exception for malformed input at the current position. */
   public DecodingException malformed(String what) {
     return new DecodingException(what, position);
   }
@@ -81,7 +80,7 @@ public final class BinaryReader {
     }
   }
 
-  /** Comes one level up. */
+  /** Leaves a nesting level. */
   public void leave() {
     depth--;
   }
@@ -92,13 +91,13 @@ public final class BinaryReader {
     }
   }
 
-  /** One byte, 0 to 255. */
+  /** Reads one byte, 0 to 255. */
   public int readByte() {
     require(1);
     return bytes[position++] & 0xFF;
   }
 
-  /** One byte that is 1 or 0. */
+  /** Reads one byte that is 1 or 0. */
   public boolean readBoolean() {
     int value = readByte();
     if (value > 1) {
@@ -107,7 +106,7 @@ public final class BinaryReader {
     return value == 1;
   }
 
-  /** A whole number of 64 bits without sign: those from 2<sup>63</sup> on come out negative. */
+  /** Reads an unsigned 64-bit integer; values from 2<sup>63</sup> on come out negative. */
   public long readVarint() {
     // Nearly all are below 128.
     if (position < end && bytes[position] >= 0) {
@@ -131,7 +130,7 @@ public final class BinaryReader {
     throw malformed("a number of more than 64 bits");
   }
 
-  /** A whole number, 0 to 2<sup>63</sup>−1. */
+  /** Reads a whole number, 0 to 2<sup>63</sup>−1. */
   public long readNatural() {
     long value = readVarint();
     if (value < 0) {
@@ -140,7 +139,7 @@ public final class BinaryReader {
     return value;
   }
 
-  /** A whole number, 0 to {@code max}. */
+  /** Reads a whole number, 0 to {@code max}. */
   public int readInt(int max) {
     long value = readVarint();
     if (value < 0 || value > max) {
@@ -151,7 +150,7 @@ public final class BinaryReader {
   }
 
   /**
-   * How many of something follow: no more than the limits allow, and than the bytes left can hold.
+   * Reads an item count, and checks it against the limits and the remaining bytes.
    *
    * @param bytesEach the fewest bytes that one of them takes, at least 1
    */
@@ -174,7 +173,7 @@ public final class BinaryReader {
     return (int) count;
   }
 
-  /** A whole number with sign. */
+  /** Reads a signed integer. */
   public long readZigZag() {
     long value = readVarint();
     return (value >>> 1) ^ -(value & 1);
@@ -195,7 +194,7 @@ public final class BinaryReader {
     return readRaw(checkLength(Integer.toUnsignedLong(readFixed32())));
   }
 
-  /** Eight bytes, highest first. */
+  /** Reads eight bytes, highest first. */
   public long readLong() {
     require(8);
     long value = 0;
@@ -205,7 +204,7 @@ public final class BinaryReader {
     return value;
   }
 
-  /** A number of 64 bits, in which NaN has one spelling. */
+  /** Reads a 64-bit floating-point number; NaN has only one valid encoding. */
   public double readDouble() {
     long bits = readLong();
     double value = Double.longBitsToDouble(bits);
@@ -215,7 +214,7 @@ public final class BinaryReader {
     return value;
   }
 
-  /** {@code length} bytes, copied. */
+  /** Reads {@code length} bytes, copied. */
   public byte[] readRaw(int length) {
     require(length);
     byte[] raw = Arrays.copyOfRange(bytes, position, position + length);
@@ -223,14 +222,16 @@ public final class BinaryReader {
     return raw;
   }
 
-  /** {@code length} bytes, to {@code target} from {@code at}. */
+  /** Reads {@code length} bytes into {@code target} at offset {@code at}. */
   void readInto(byte[] target, int at, int length) {
     require(length);
     System.arraycopy(bytes, position, target, at, length);
     position += length;
   }
 
-  /** As {@link #readInto}, for few bytes; returns a negative number unless all are ASCII. */
+  /**
+   * Reads like {@link #readInto}, for few bytes; returns a negative number unless all are ASCII.
+   */
   int readShort(byte[] target, int at, int length) {
     require(length);
     int all = 0;
@@ -252,7 +253,10 @@ public final class BinaryReader {
     return slice;
   }
 
-  /** The length of a string or byte array, which is left and within the limit. */
+  /**
+   * Reads the length of a string or byte array, and checks it against the limit and the remaining
+   * bytes.
+   */
   private int readLength() {
     return checkLength(readVarint());
   }
@@ -270,12 +274,12 @@ public final class BinaryReader {
     return (int) length;
   }
 
-  /** Bytes with their length before them, copied. */
+  /** Reads a length-prefixed byte array into a copy. */
   public byte[] readBytes() {
     return readRaw(readLength());
   }
 
-  /** A whole number of any size. */
+  /** Reads a whole number of any size. */
   public BigInteger readBigInteger() {
     byte[] magnitude = readBytes();
     if (magnitude.length == 0) {
@@ -288,7 +292,7 @@ public final class BinaryReader {
     return value;
   }
 
-  /** A string with its length before it. */
+  /** Reads a length-prefixed string. */
   public String readString() {
     return readUtf8(readLength());
   }
@@ -306,7 +310,7 @@ public final class BinaryReader {
     }
   }
 
-  /** A string of so many bytes. */
+  /** Reads a string of {@code length} bytes. */
   String readUtf8(int length) {
     require(length);
     int from = position;
@@ -315,7 +319,7 @@ public final class BinaryReader {
   }
 
   /**
-   * Numbers written by {@link BinaryWriter#writeRuns}.
+   * Reads numbers written by {@link BinaryWriter#writeRuns}.
    *
    * @param count how many; the caller has bounded it, because a run of any length takes two bytes
    */
@@ -323,7 +327,9 @@ public final class BinaryReader {
     return Runs.read(this, count).spread(count);
   }
 
-  /** Numbers written by {@link BinaryWriter#writeSteps}; the caller has bounded their count. */
+  /**
+   * Reads numbers written by {@link BinaryWriter#writeSteps}; the caller has bounded their count.
+   */
   public long[] readSteps(int count) {
     long[] numbers = readRuns(count);
     for (int i = 1; i < count; i++) {

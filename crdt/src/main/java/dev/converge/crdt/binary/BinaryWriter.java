@@ -12,13 +12,13 @@ public final class BinaryWriter {
   private byte[] buffer;
   private int size;
 
-  /** No bytes yet. */
+  /** Creates an empty writer. */
   public BinaryWriter() {
     this(64);
   }
 
   /**
-   * No bytes yet.
+   * Creates an empty writer.
    *
    * @param capacity how many are expected; it grows beyond
    */
@@ -26,7 +26,7 @@ public final class BinaryWriter {
     this.buffer = new byte[Math.max(16, capacity)];
   }
 
-  /** How many bytes have been written. */
+  /** Returns the number of bytes written. */
   public int size() {
     return size;
   }
@@ -36,12 +36,12 @@ public final class BinaryWriter {
     size = length;
   }
 
-  /** A copy of what has been written. */
+  /** Returns a copy of what has been written. */
   public byte[] toByteArray() {
     return Arrays.copyOf(buffer, size);
   }
 
-  /** The array behind this writer, of which the first {@link #size} bytes count. */
+  /** Returns the backing array, of which the first {@link #size} bytes are valid. */
   byte[] buffer() {
     return buffer;
   }
@@ -54,19 +54,19 @@ public final class BinaryWriter {
     }
   }
 
-  /** One byte: the lowest eight bits. */
+  /** Writes one byte: the lowest eight bits. */
   public BinaryWriter writeByte(int value) {
     ensure(1);
     buffer[size++] = (byte) value;
     return this;
   }
 
-  /** One byte, 1 or 0. */
+  /** Writes one byte, 1 or 0. */
   public BinaryWriter writeBoolean(boolean value) {
     return writeByte(value ? 1 : 0);
   }
 
-  /** A whole number without sign, 7 bits a byte, lowest first: 1 to 10 bytes. */
+  /** Writes an unsigned integer, 7 bits a byte, lowest first: 1 to 10 bytes. */
   public BinaryWriter writeVarint(long value) {
     ensure(10);
     long rest = value;
@@ -78,7 +78,7 @@ public final class BinaryWriter {
     return this;
   }
 
-  /** A whole number with sign, small ones in few bytes: 0, -1, 1, -2 ... become 0, 1, 2, 3 ... */
+  /** Writes a signed integer, small ones in few bytes: 0, -1, 1, -2 ... become 0, 1, 2, 3 ... */
   public BinaryWriter writeZigZag(long value) {
     return writeVarint((value << 1) ^ (value >> 63));
   }
@@ -98,7 +98,7 @@ public final class BinaryWriter {
     return writeFixed32(bytes.length).writeRaw(bytes, 0, bytes.length);
   }
 
-  /** Eight bytes, highest first. */
+  /** Writes eight bytes, highest first. */
   public BinaryWriter writeLong(long value) {
     ensure(8);
     for (int shift = 56; shift >= 0; shift -= 8) {
@@ -107,12 +107,12 @@ public final class BinaryWriter {
     return this;
   }
 
-  /** Eight bytes: the bits of the number, every NaN as the one canonical NaN. */
+  /** Writes eight bytes: the bits of the number, every NaN as the one canonical NaN. */
   public BinaryWriter writeDouble(double value) {
     return writeLong(Double.doubleToLongBits(value));
   }
 
-  /** These bytes, without their length. */
+  /** Writes bytes without a length prefix. */
   public BinaryWriter writeRaw(byte[] bytes, int from, int length) {
     ensure(length);
     System.arraycopy(bytes, from, buffer, size, length);
@@ -120,24 +120,27 @@ public final class BinaryWriter {
     return this;
   }
 
-  /** What another writer has written, without its length. */
+  /** Writes another writer's bytes without a length prefix. */
   public BinaryWriter writeRaw(BinaryWriter other) {
     return writeRaw(other.buffer, 0, other.size);
   }
 
-  /** The length, and the bytes. */
+  /** Writes the length, and the bytes. */
   public BinaryWriter writeBytes(byte[] bytes) {
     writeVarint(bytes.length);
     return writeRaw(bytes, 0, bytes.length);
   }
 
-  /** A whole number of any size: length, and the shortest two's complement, highest byte first. */
+  /**
+   * Writes a whole number of any size: length, and the shortest two's complement, highest byte
+   * first.
+   */
   public BinaryWriter writeBigInteger(BigInteger value) {
     return writeBytes(value.toByteArray());
   }
 
   /**
-   * The length in bytes, and UTF-8. A surrogate without its partner, which UTF-8 cannot say, is
+   * Writes the length in bytes, and UTF-8. An unpaired surrogate, which UTF-8 cannot represent, is
    * written in three bytes like any other character of its range, so that no text is lost.
    */
   public BinaryWriter writeString(String text) {
@@ -180,7 +183,7 @@ public final class BinaryWriter {
     return this;
   }
 
-  /** The characters if all are ASCII; if not, nothing is written, and false. */
+  /** Writes the characters if all are ASCII; otherwise writes nothing and returns false. */
   private boolean writeAscii(String text, int from, int to) {
     ensure(to - from);
     byte[] target = buffer;
@@ -196,7 +199,7 @@ public final class BinaryWriter {
     return true;
   }
 
-  /** UTF-8 as {@link #writeString} has it, without its length. */
+  /** Writes UTF-8 like {@link #writeString}, without the length prefix. */
   BinaryWriter writeUtf8(String text, int from, int to) {
     if (!writeAscii(text, from, to)) {
       ensure(Math.multiplyExact(3, to - from));
@@ -206,8 +209,8 @@ public final class BinaryWriter {
   }
 
   /**
-   * Numbers as runs of equal ones: pairs (zig-zag number, length of the run) until all are said;
-   * their count is not. A run is as long as it can be.
+   * Writes numbers as runs of equal ones: pairs (zig-zag number, length of the run) that cover them
+   * all; their count is not written. A run is as long as it can be.
    */
   public BinaryWriter writeRuns(long[] numbers, int count) {
     int i = 0;
@@ -224,8 +227,8 @@ public final class BinaryWriter {
   }
 
   /**
-   * Numbers as runs in which each differs from the one before by the same step: 1, 2, 3, ... is one
-   * run. As {@link #writeRuns} of the steps; the first one's step is from 0.
+   * Writes numbers as runs in which each differs from the one before by the same step: 1, 2, 3, ...
+   * is one run. As {@link #writeRuns} of the steps; the first one's step is from 0.
    */
   public BinaryWriter writeSteps(long[] numbers, int count) {
     long[] steps = new long[count];

@@ -66,18 +66,21 @@ public final class Codecs {
     return ElementCodecs.UUID_CODEC;
   }
 
-  /** Bytes. */
+  /** Returns the codec for bytes. */
   public static ElementCodec<Bytes> bytes() {
     return ElementCodecs.BYTES;
   }
 
-  /** Values of any of these types, each with the number of its type; knows more by {@code with}. */
+  /**
+   * Returns the codec for values of any of these types, each with the number of its type; knows
+   * more by {@code with}.
+   */
   public static AnyCodec any() {
     return AnyCodec.BUILT_IN;
   }
 
   /**
-   * Values of a class of your own, written as those of another.
+   * Returns the codec for values of a class of your own, written as those of another.
    *
    * @param name the type in the words of the format; it never changes
    * @param base how they are written

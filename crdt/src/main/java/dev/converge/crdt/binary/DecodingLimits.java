@@ -1,7 +1,7 @@
 package dev.converge.crdt.binary;
 
 /**
- * How much of a reader's memory and stack a stranger's bytes may take.
+ * Limits on the memory and stack that decoding untrusted bytes may use.
  *
  * <p>Memory is bounded by more than these: a count is believed only as far as there are bytes left
  * that could hold so many, so a small input makes a small value whatever it claims. Immutable and
@@ -23,7 +23,7 @@ public record DecodingLimits(int maxBytes, int maxDepth, int maxElements, int ma
       new DecodingLimits(Integer.MAX_VALUE, DEFAULT.maxDepth, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
   /**
-   * Checks the parts.
+   * Checks that all limits are positive.
    *
    * @throws IllegalArgumentException if a limit is not positive
    */
@@ -41,22 +41,22 @@ public record DecodingLimits(int maxBytes, int maxDepth, int maxElements, int ma
     }
   }
 
-  /** With another {@link #maxBytes}. */
+  /** Returns a copy with another {@link #maxBytes}. */
   public DecodingLimits withMaxBytes(int bytes) {
     return new DecodingLimits(bytes, maxDepth, maxElements, maxStringBytes);
   }
 
-  /** With another {@link #maxDepth}. */
+  /** Returns a copy with another {@link #maxDepth}. */
   public DecodingLimits withMaxDepth(int depth) {
     return new DecodingLimits(maxBytes, depth, maxElements, maxStringBytes);
   }
 
-  /** With another {@link #maxElements}. */
+  /** Returns a copy with another {@link #maxElements}. */
   public DecodingLimits withMaxElements(int elements) {
     return new DecodingLimits(maxBytes, maxDepth, elements, maxStringBytes);
   }
 
-  /** With another {@link #maxStringBytes}. */
+  /** Returns a copy with another {@link #maxStringBytes}. */
   public DecodingLimits withMaxStringBytes(int bytes) {
     return new DecodingLimits(maxBytes, maxDepth, maxElements, bytes);
   }

@@ -127,7 +127,7 @@ final class ElementCodecs {
     }
   }
 
-  /** Values of a class of the caller's, as those of another. */
+  /** Returns the codec for values of a class of the caller's, as those of another. */
   static <A, B> ElementCodec<B> as(
       String name, ElementCodec<A> base, Function<B, A> to, Function<A, B> from) {
     return new ElementCodec<>() {
@@ -167,7 +167,10 @@ final class ElementCodecs {
     };
   }
 
-  /** Values with the times at which they were written: all times, then all values. */
+  /**
+   * Returns the codec for values with the times at which they were written: all times, then all
+   * values.
+   */
   static <T> ElementCodec<Timestamped<T>> timestamped(ElementCodec<T> value) {
     return new ElementCodec<>() {
       @Override

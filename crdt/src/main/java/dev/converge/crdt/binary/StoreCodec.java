@@ -20,12 +20,12 @@ import java.util.List;
 public abstract class StoreCodec<S extends DotStore> {
   StoreCodec() {}
 
-  /** Dots, and nothing about them. */
+  /** Returns the codec for dots without values. */
   public static StoreCodec<DotSet> dots() {
     return DotSetCodec.INSTANCE;
   }
 
-  /** Dots, each with a value. */
+  /** Returns the codec for dots, each with a value. */
   public static <V> StoreCodec<DotFun<V>> values(ElementCodec<V> value) {
     return new DotFunCodec<>(value);
   }

@@ -11,7 +11,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is alive and what has been seen: a store of dots and a causal context that has all of them.
+ * A causal state: a store of live dots and a causal context that contains all of them.
  *
  * <p>The state of every observed-remove type, and its deltas too. A delta that writes has a new dot
  * in both parts; a delta that removes has the removed dots in its context only. Immutable and
@@ -48,12 +48,14 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
     this.outcome = outcome;
   }
 
-  /** A value from its parts, which fit. */
+  /** Creates a value from parts known to be consistent. */
   static <S extends DotStore> Causal<S> made(S store, CausalContext context) {
     return new Causal<>(store, context);
   }
 
-  /** A delta from its parts, which fit, by which {@code base} comes to be {@code state}. */
+  /**
+   * Creates a delta that turns {@code base} into {@code state}, from parts known to be consistent.
+   */
   static <S extends DotStore> Causal<S> made(
       S store, CausalContext context, Causal<S> base, Causal<S> state) {
     return new Causal<>(store, context, new Outcome<>(base, state));
@@ -63,15 +65,15 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
     return outcome;
   }
 
-  /** Nothing alive, nothing seen. */
+  /** Returns the value with an empty store and an empty context. */
   @SuppressWarnings("unchecked") // empty() keeps the shape.
   public static <S extends DotStore> Causal<S> empty(S shape) {
     return new Causal<>((S) shape.empty(), CausalContext.empty());
   }
 
   /**
-   * A value from its parts. O(r · log n) if {@code store} is a map of which the context's vector
-   * has seen all, else O(dots of the store · log r).
+   * Creates a value from its parts. O(r · log n) if {@code store} is a map of which the context's
+   * vector has seen all, else O(dots of the store · log r).
    *
    * @throws IllegalArgumentException if a dot of the store is not in the context
    */
@@ -89,7 +91,7 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
     }
   }
 
-  /** A delta: {@code store}, having seen its dots and {@code replaced}. */
+  /** Creates a delta of {@code store}, whose context is its dots and {@code replaced}. */
   public static <S extends DotStore> Causal<S> delta(S store, Collection<Dot> replaced) {
     if (store.isEmpty() && replaced instanceof List<Dot> one && one.size() == 1) {
       return new Causal<>(store, CausalContext.ofDots(one.get(0)));
@@ -99,7 +101,10 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
     return new Causal<>(store, context[0]);
   }
 
-  /** A delta: {@code store}, whose only dot is {@code dot}, having seen it and {@code replaced}. */
+  /**
+   * Creates a delta of {@code store}, whose only dot is {@code dot}; its context is that dot and
+   * {@code replaced}.
+   */
   public static <S extends DotStore> Causal<S> delta(S store, Dot dot, Collection<Dot> replaced) {
     return new Causal<>(store, contextOf(store, dot, replaced));
   }
@@ -121,23 +126,23 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
     return context.with(dot);
   }
 
-  /** What is alive. */
+  /** Returns the store of live dots. */
   public S store() {
     return store;
   }
 
-  /** What has been seen. */
+  /** Returns the dots seen. */
   public CausalContext context() {
     return context;
   }
 
-  /** The dot that {@code replica} would mint next. */
+  /** Returns the dot that {@code replica} would mint next. */
   public Dot next(ReplicaId replica) {
     return context.next(replica);
   }
 
   /**
-   * The causal join.
+   * Returns the causal join.
    *
    * @throws IllegalArgumentException if the stores have different shapes
    * @throws DotConflictException if a dot is found that has different contents on both sides; found
@@ -159,7 +164,10 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
     return joined == store && seen == context ? this : new Causal<>(joined, seen);
   }
 
-  /** The delta that removes all that is alive: the dots seen, and nothing in the store. O(n). */
+  /**
+   * Returns the delta that removes all that is alive: the dots seen, and nothing in the store.
+   * O(n).
+   */
   public Causal<S> removal() {
     List<Dot> dots = new ArrayList<>(store.size());
     store.forEachDot(dots::add);
@@ -186,8 +194,7 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
   }
 
   /**
-   * What {@code map} has under {@code key}, as a value that has seen all that the map has. O(log
-   * n).
+   * Returns the value of {@code map} under {@code key}, with the map's causal context. O(log n).
    *
    * @param shape any store of the shape that is there, or would be there
    * @throws IllegalArgumentException if the store there has another shape
@@ -204,7 +211,7 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
   }
 
   /**
-   * The delta of a map whose value at {@code key} changes by {@code delta}.
+   * Returns the delta of a map whose value at {@code key} changes by {@code delta}.
    *
    * <p>A map has one context for all its keys, so a context too wide would remove what stands under
    * other keys. Whatever {@code delta} has seen is therefore cut down to the dots under this key
@@ -217,8 +224,8 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
   }
 
   /**
-   * The delta that writes {@code store} under {@code key} of {@code map}, in place of all that is
-   * there. O(log n), and O(dots there).
+   * Returns the delta that writes {@code store} under {@code key} of {@code map}, in place of all
+   * that is there. O(log n), and O(dots there).
    *
    * <p>Where that is easy, the delta brings along what {@code map} comes to by it, so that to merge
    * it with that very object costs O(1). It lets go of it with that merge; until then it keeps
@@ -234,8 +241,8 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
   }
 
   /**
-   * The delta that writes {@code store} under {@code key} of {@code map}, in place of some of what
-   * is there. O(log n), and O(replaced).
+   * Returns the delta that writes {@code store} under {@code key} of {@code map}, in place of some
+   * of what is there. O(log n), and O(replaced).
    *
    * @param dot the only one in {@code store}
    * @param replaced the dots that it replaces
@@ -248,8 +255,9 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
   }
 
   /**
-   * The delta that removes what is under {@code key} of {@code map}; an empty one if nothing is.
-   * O(log n), and O(dots there). It brings along what the map comes to, as that of a write.
+   * Returns the delta that removes what is under {@code key} of {@code map}; an empty one if
+   * nothing is. O(log n), and O(dots there). Like the delta of a write, it carries the resulting
+   * map.
    */
   public static <K, T extends DotStore> Causal<DotMap<K, T>> remove(
       Causal<DotMap<K, T>> map, K key) {
@@ -268,7 +276,7 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
     return Objects.hash(store, context);
   }
 
-  /** {@code store @ context}. */
+  /** Formats as {@code store @ context}. */
   @Override
   public String toString() {
     return store + " @ " + context;

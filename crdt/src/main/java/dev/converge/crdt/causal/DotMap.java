@@ -47,12 +47,12 @@ public final class DotMap<K, S extends DotStore> extends DotStore
   final PersistentMap<K, S> stores;
 
   /**
-   * For each dot in {@link #stores}, its key; null if and only if there are {@link #FEW} dots.
-   * Replaced by the same without a lag; threads that race for it do the same work twice.
+   * The key of each dot in {@link #stores}; null if and only if there are at most {@link #FEW}
+   * dots. Lazily replaced by its settled form; racing threads only repeat the work.
    */
   private @Nullable DotIndex<K> index;
 
-  /** How many dots. */
+  /** The number of dots. */
   private final int size;
 
   DotMap(PersistentMap<K, S> stores, @Nullable DotIndex<K> index, int size) {
@@ -61,13 +61,15 @@ public final class DotMap<K, S extends DotStore> extends DotStore
     this.size = size;
   }
 
-  /** No keys. */
+  /** Returns the empty map. */
   @SuppressWarnings("unchecked") // It holds neither a key nor a store.
   public static <K, S extends DotStore> DotMap<K, S> none() {
     return (DotMap<K, S>) EMPTY;
   }
 
-  /** One key; none if {@code store} is empty. O(dots of the store). */
+  /**
+   * Returns a map with one key, or the empty map if {@code store} is empty. O(dots of the store).
+   */
   public static <K, S extends DotStore> DotMap<K, S> of(K key, S store) {
     int size = store.size();
     if (size > FEW) {
@@ -77,7 +79,7 @@ public final class DotMap<K, S extends DotStore> extends DotStore
   }
 
   /**
-   * These keys; those with an empty store are left out. O(dots).
+   * Returns a map of the given entries, omitting empty stores. O(dots).
    *
    * @throws IllegalArgumentException if a dot stands under two keys
    */
@@ -88,8 +90,8 @@ public final class DotMap<K, S extends DotStore> extends DotStore
   }
 
   /**
-   * These keys, each with the store at its place. O(dots), with the least garbage where each store
-   * has one dot and they are in order.
+   * Returns a map of each key to the store at the same index. O(dots), with the least garbage where
+   * each store has one dot and they are in order.
    *
    * @param keys none of them twice
    * @param stores as many, none of them empty
@@ -144,7 +146,7 @@ public final class DotMap<K, S extends DotStore> extends DotStore
     return map.size() == keys.size() ? of(map, null, dots.size()) : null;
   }
 
-  /** What collects the keys of a large map: O(dots), with little garbage. */
+  /** Returns a builder for a large map: O(dots), with little garbage. */
   public static <K, S extends DotStore> Builder<K, S> builder() {
     return new Builder<>();
   }
@@ -171,7 +173,7 @@ public final class DotMap<K, S extends DotStore> extends DotStore
     }
 
     /**
-     * The map of the keys put. O(dots).
+     * Returns the map of the keys put. O(dots).
      *
      * @throws IllegalArgumentException if a key came twice, or a dot stands under two keys
      * @throws IllegalStateException if it was built before
@@ -187,12 +189,12 @@ public final class DotMap<K, S extends DotStore> extends DotStore
     }
   }
 
-  /** The store of {@code key}; null if there is none. O(log n). */
+  /** Returns the store of {@code key}; null if there is none. O(log n). */
   public @Nullable S get(K key) {
     return stores.get(key);
   }
 
-  /** The key under which {@code dot} is alive; null if it is not. O(log n). */
+  /** Returns the key under which {@code dot} is alive; null if it is not. O(log n). */
   public @Nullable K keyOf(Dot dot) {
     DotIndex<K> present = index;
     if (present == null) {
@@ -209,13 +211,13 @@ public final class DotMap<K, S extends DotStore> extends DotStore
     return key != null && isUnder(key, dot) ? key : index().inTrees(dot);
   }
 
-  /** Whether {@code dot} is alive under {@code key}. */
+  /** Returns whether {@code dot} is alive under {@code key}. */
   boolean isUnder(K key, Dot dot) {
     S store = stores.get(key);
     return store != null && store.contains(dot);
   }
 
-  /** The index without a lag. */
+  /** Returns the index without a lag. */
   private DotIndex<K> index() {
     DotIndex<K> present = index;
     if (present == null) {
@@ -235,7 +237,7 @@ public final class DotMap<K, S extends DotStore> extends DotStore
     return builder.build();
   }
 
-  /** The index with room for one more change; null if there is none. */
+  /** Returns the index with room for one more change; null if there is none. */
   @Nullable DotIndex<K> indexToChange() {
     return index != null && index.lag() >= mostLag(size) ? index() : index;
   }
@@ -244,17 +246,17 @@ public final class DotMap<K, S extends DotStore> extends DotStore
     return Math.min(MOST_LAG, 16 + size / 512);
   }
 
-  /** Whether a dot under {@code key} is alive. O(log n). */
+  /** Returns whether a dot under {@code key} is alive. O(log n). */
   public boolean containsKey(K key) {
     return stores.containsKey(key);
   }
 
-  /** How many keys. O(1). */
+  /** Returns the number of keys. O(1). */
   public int keyCount() {
     return stores.size();
   }
 
-  /** The keys with their stores, none of them empty, in no order. */
+  /** Returns the keys with their stores, none of them empty, in unspecified order. */
   @Override
   public Iterator<Map.Entry<K, S>> iterator() {
     return stores.iterator();
@@ -317,7 +319,10 @@ public final class DotMap<K, S extends DotStore> extends DotStore
     return DotMap.class;
   }
 
-  /** A map of these parts; {@code index} may be null if it is to have none, or none is there. */
+  /**
+   * Creates a map of these parts; {@code index} may be null if it is to have none, or none is
+   * there.
+   */
   static <K, S extends DotStore> DotMap<K, S> of(
       PersistentMap<K, S> stores, @Nullable DotIndex<K> index, int size) {
     if (size > FEW) {
@@ -327,7 +332,7 @@ public final class DotMap<K, S extends DotStore> extends DotStore
   }
 
   /**
-   * With other stores under {@code key}.
+   * Returns a copy in which the store under {@code key} has changed.
    *
    * @param key the very object by which they hold it, if something is there and nothing was
    * @param added the dot that is new there, null if there is none
@@ -406,7 +411,7 @@ public final class DotMap<K, S extends DotStore> extends DotStore
     return stores.hashCode();
   }
 
-  /** <code>{key=store}</code>. */
+  /** Formats as <code>{key=store}</code>. */
   @Override
   public String toString() {
     return stores.toString();

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class MapJoin<K, S extends DotStore> {
   private final DotMap<K, S> mine;
 
-  /** What this side has seen. */
+  /** The causal context of this side. */
   private final CausalContext context;
 
   private final DotMap<K, S> theirs;
@@ -74,7 +74,7 @@ final class MapJoin<K, S extends DotStore> {
 
   // The three that most writes come to. Each gives null if the write is not of its kind.
 
-  /** A key that was not there, under it {@code dot} alone, which has not been seen. */
+  /** Handles a new key whose only dot is the unseen {@code dot}. */
   private @Nullable DotMap<K, S> withNewKey(Dot dot) {
     K key = theirs.size() == 1 ? theirs.stores.onlyKey() : null;
     S store = key == null ? null : theirs.stores.get(key);
@@ -89,7 +89,7 @@ final class MapJoin<K, S extends DotStore> {
     return DotMap.of(grown, index == null ? null : index.add(dot, key), mine.size() + 1);
   }
 
-  /** The removal of a key under which {@code dot} is the only one. */
+  /** Handles the removal of a key under which {@code dot} is the only one. */
   private @Nullable DotMap<K, S> withoutOnly(Dot dot) {
     K key = mine.keyOf(dot);
     // Where there are as many dots as keys, each key has one.
@@ -143,8 +143,8 @@ final class MapJoin<K, S extends DotStore> {
   }
 
   /**
-   * Whether this side has seen none of the dots, nor any that the other has: then the join is the
-   * union, and nothing is to be looked for.
+   * Returns whether this side has seen none of the dots, nor any that the other has: then the join
+   * is the union, and nothing is to be looked for.
    */
   private boolean isNoneSeen(Collection<Dot> relevant) {
     for (Dot dot : relevant) {
@@ -175,7 +175,7 @@ final class MapJoin<K, S extends DotStore> {
     return own != null ? own : their;
   }
 
-  /** The key, if all of the dots are under one: no need to sort them then. */
+  /** Returns the key, if all of the dots are under one: no need to sort them then. */
   private @Nullable K onlyKey(Collection<Dot> dots) {
     K written = theirs.stores.onlyKey();
     K only = null;
@@ -189,7 +189,7 @@ final class MapJoin<K, S extends DotStore> {
     return only;
   }
 
-  /** The dots that are under a key on either side, by key. */
+  /** Returns the dots that are under a key on either side, by key. */
   private Map<K, List<Dot>> byKey(Collection<Dot> dots) {
     Map<K, List<Dot>> byKey = new LinkedHashMap<>();
     for (Dot dot : dots) {
@@ -201,7 +201,7 @@ final class MapJoin<K, S extends DotStore> {
     return byKey;
   }
 
-  /** What the changes come to. */
+  /** The accumulated result of the changes. */
   private final class Change {
     private PersistentMap<K, S> stores = mine.stores;
     private @Nullable DotIndex<K> index = mine.indexToChange();
@@ -220,7 +220,7 @@ final class MapJoin<K, S extends DotStore> {
       }
     }
 
-    /** A store of which no dot has been seen. */
+    /** Adds a store of which no dot has been seen. */
     @SuppressWarnings("unchecked") // apply keeps the shape.
     void add(K key, S store) {
       PersistentMap<K, S> grown = stores.putIfAbsent(key, store);
@@ -254,7 +254,7 @@ final class MapJoin<K, S extends DotStore> {
       size += joined.size() - was.size();
     }
 
-    /** The store of {@code key} has changed, for {@code dot} perhaps. */
+    /** Updates the index for {@code dot}, if the change to the store of {@code key} affected it. */
     void dot(Dot dot, K key, S was, S joined, boolean isSeen) {
       if (index == null) {
         return;

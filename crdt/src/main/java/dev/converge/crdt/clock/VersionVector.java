@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class VersionVector implements Crdt<VersionVector> {
   private static final VersionVector EMPTY = new VersionVector(new ReplicaId[0], new long[0]);
 
-  /** In order, no two equal. */
+  /** The replicas, sorted and distinct. */
   private final ReplicaId[] replicas;
 
   /** Never holds 0. */
@@ -39,13 +39,13 @@ public final class VersionVector implements Crdt<VersionVector> {
     this.sequences = sequences;
   }
 
-  /** Nothing seen. */
+  /** Returns the empty vector. */
   public static VersionVector empty() {
     return EMPTY;
   }
 
   /**
-   * A vector with these entries; zeros are left out.
+   * Returns a vector with these entries; zeros are left out.
    *
    * @throws IllegalArgumentException if an entry is negative
    */
@@ -88,24 +88,24 @@ public final class VersionVector implements Crdt<VersionVector> {
     return Arrays.binarySearch(replicas, replica);
   }
 
-  /** The dot if just one has been seen. */
+  /** Returns the dot if just one has been seen. */
   @Nullable Dot only() {
     return replicas.length == 1 && sequences[0] == 1 ? new Dot(replicas[0], 1) : null;
   }
 
-  /** The highest contiguous sequence number seen of {@code replica}, 0 if none. */
+  /** Returns the highest contiguous sequence number seen of {@code replica}, 0 if none. */
   public long get(ReplicaId replica) {
     int i = indexOf(replica);
     return i < 0 ? 0 : sequences[i];
   }
 
-  /** Whether {@code dot} has been seen. */
+  /** Returns whether {@code dot} has been seen. */
   public boolean contains(Dot dot) {
     return dot.sequence() <= get(dot.replica());
   }
 
   /**
-   * The dot that {@code replica} would mint next.
+   * Returns the dot that {@code replica} would mint next.
    *
    * @throws ArithmeticException if there is none, after 2<sup>63</sup>−1 dots
    */
@@ -113,7 +113,7 @@ public final class VersionVector implements Crdt<VersionVector> {
     return new Dot(replica, Math.addExact(get(replica), 1));
   }
 
-  /** This vector with {@code replica} at least at {@code sequence}. */
+  /** Returns this vector with {@code replica} at least at {@code sequence}. */
   public VersionVector with(ReplicaId replica, long sequence) {
     int i = indexOf(replica);
     if (sequence <= (i < 0 ? 0 : sequences[i])) {
@@ -136,7 +136,7 @@ public final class VersionVector implements Crdt<VersionVector> {
     return new VersionVector(ids, copy);
   }
 
-  /** The least vector that has seen all that either has. */
+  /** Returns the least vector that has seen all that either has. */
   @Override
   public VersionVector merge(VersionVector other) {
     if (covers(other)) {
@@ -152,7 +152,7 @@ public final class VersionVector implements Crdt<VersionVector> {
     return merged;
   }
 
-  /** The greatest vector that both have seen. */
+  /** Returns the greatest vector that both have seen. */
   public VersionVector meet(VersionVector other) {
     if (other.covers(this)) {
       return this;
@@ -167,7 +167,7 @@ public final class VersionVector implements Crdt<VersionVector> {
     return ofSorted(least);
   }
 
-  /** Whether this has seen all that {@code other} has. */
+  /** Returns whether this has seen all that {@code other} has. */
   public boolean covers(VersionVector other) {
     if (this == other) {
       return true;
@@ -180,7 +180,7 @@ public final class VersionVector implements Crdt<VersionVector> {
     return true;
   }
 
-  /** How this stands to {@code other}. */
+  /** Returns the causal relation to {@code other}. */
   public Causality compare(VersionVector other) {
     boolean covers = covers(other);
     boolean covered = other.covers(this);
@@ -190,12 +190,12 @@ public final class VersionVector implements Crdt<VersionVector> {
     return covered ? Causality.BEFORE : Causality.CONCURRENT;
   }
 
-  /** Whether nothing has been seen. */
+  /** Returns whether nothing has been seen. */
   public boolean isEmpty() {
     return replicas.length == 0;
   }
 
-  /** What {@link #forEach} calls for each replica. */
+  /** The callback of {@link #forEach}. */
   @FunctionalInterface
   public interface EntryConsumer {
     /** Takes one replica and its sequence number, which is above 0. */
@@ -221,7 +221,7 @@ public final class VersionVector implements Crdt<VersionVector> {
     return dots;
   }
 
-  /** The entries by replica, none of them 0. Unmodifiable; made anew at each call. */
+  /** Returns the entries by replica, none of them 0. Unmodifiable; rebuilt on each call. */
   public SortedMap<ReplicaId, Long> entries() {
     TreeMap<ReplicaId, Long> entries = new TreeMap<>();
     forEach(entries::put);
@@ -240,7 +240,7 @@ public final class VersionVector implements Crdt<VersionVector> {
     return 31 * Arrays.hashCode(replicas) + Arrays.hashCode(sequences);
   }
 
-  /** {@code {node-1=3, node-2=1}}. */
+  /** Formats as {@code {node-1=3, node-2=1}}. */
   @Override
   public String toString() {
     return entries().toString();

@@ -10,7 +10,7 @@ abstract class Contents {
   /** Content is an {@code Object[]} that nobody changes. */
   static final Contents LIST = new OfList();
 
-  /** Elements {@code from} to {@code to} of a content with {@code length} elements. */
+  /** Returns the elements {@code from} to {@code to} of a content with {@code length} elements. */
   abstract Object slice(Object content, int length, int from, int to);
 
   abstract Object join(Object first, Object second);

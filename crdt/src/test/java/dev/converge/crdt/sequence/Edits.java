@@ -27,7 +27,10 @@ public final class Edits {
     }
   }
 
-  /** Few places, near both ends, so that edits meet; what is inserted may be long or an emoji. */
+  /**
+   * Generates an edit at one of few places near both ends, so that edits collide; insertions may be
+   * long or emoji.
+   */
   private static Edit random(Rng rng) {
     int at = rng.oneIn(3) ? 0 : rng.oneIn(2) ? -1 : rng.below(8);
     int delete = rng.oneIn(3) ? 1 + rng.below(3) : 0;
@@ -39,12 +42,15 @@ public final class Edits {
     return new Edit(at, delete, insert.toString());
   }
 
-  /** Text, by sessions. */
+  /** Returns a text subject that edits through sessions. */
   public static Subject<Text, Edit> text() {
     return new Subject<>("Text", Text.empty(), Edits::random, Edits::change);
   }
 
-  /** Single letters among the first, so that many are put between the same two. */
+  /**
+   * Returns a subject that inserts single letters near the start, so that many land between the
+   * same two.
+   */
   static Subject<Text, Edit> crowdedText() {
     return new Subject<>(
         "Text, crowded",
@@ -62,7 +68,7 @@ public final class Edits {
     return session.takeDelta();
   }
 
-  /** With plain mutators: an edit that deletes does not insert. */
+  /** Returns a list subject with plain mutators: an edit that deletes does not insert. */
   public static Subject<RGA<String>, Edit> list() {
     return new Subject<>("RGA", RGA.empty(), Edits::random, Edits::change);
   }

@@ -28,12 +28,12 @@ final class FugueMaxSpecification implements Function<View<Edit>, String> {
   private final boolean isMax;
 
   /**
-   * By operation, what it did, if what it had seen did the same as now: it may be worked out once.
+   * A cache of each operation's effect, valid while the operations that it had seen keep theirs.
    */
   private final IdentityHashMap<Event<Edit>, Known> known = new IdentityHashMap<>();
 
   /**
-   * A specification for one suite.
+   * Creates a specification for one suite.
    *
    * @param deletesAndInserts whether an edit that deletes also inserts
    */
@@ -41,7 +41,10 @@ final class FugueMaxSpecification implements Function<View<Edit>, String> {
     this(deletesAndInserts, true);
   }
 
-  /** With plain Fugue if it is not the max: right children by id alone. */
+  /**
+   * Creates the specification; unless {@code isMax}, that of plain Fugue, which orders right
+   * children by id alone.
+   */
   FugueMaxSpecification(boolean deletesAndInserts, boolean isMax) {
     this.deletesAndInserts = deletesAndInserts;
     this.isMax = isMax;
@@ -79,7 +82,7 @@ final class FugueMaxSpecification implements Function<View<Edit>, String> {
     }
   }
 
-  /** What an operation did, by ids: what it put where, and what it deleted. */
+  /** A part of an operation's effect, which lists insertions and deletions by id. */
   private record Insertion(Dot id, String letter, @Nullable Dot left, @Nullable Dot right) {}
 
   private record Effect(List<Insertion> insertions, Set<Dot> deletions) {}
@@ -111,7 +114,10 @@ final class FugueMaxSpecification implements Function<View<Edit>, String> {
       return id == null ? root : Objects.requireNonNull(items.get(id));
     }
 
-    /** Paper, algorithm 1: right child of the left origin if that has none, else left child. */
+    /**
+     * Follows the paper's algorithm 1: right child of the left origin if that has none, else left
+     * child.
+     */
     void insert(Insertion insertion) {
       Item leftOrigin = item(insertion.left);
       Item rightOrigin = insertion.right == null ? null : item(insertion.right);
@@ -144,7 +150,7 @@ final class FugueMaxSpecification implements Function<View<Edit>, String> {
     }
   }
 
-  /** What a text or list should show. */
+  /** Returns the expected content of a text or list. */
   @Override
   public String apply(View<Edit> view) {
     if (known.size() > 10_000) {

@@ -29,12 +29,13 @@ public final class Replay {
     }
   }
 
-  /** What came of a concurrent trace: the writers' texts, and the delta of each transaction. */
+  /** The result of a concurrent trace: the writers' texts, and the delta of each transaction. */
   public record Concurrent(List<Text> replicas, List<Text> deltas) {}
 
   /**
-   * Each agent is a replica, which merges what a transaction had seen before it edits. Agents see
-   * more and more; a transaction that had seen less than its agent before it would be refused.
+   * Replays a trace in which each agent is a replica, which merges what a transaction had seen
+   * before it edits. Agents see more and more; a transaction that had seen less than its agent
+   * before it would be refused.
    */
   public static Concurrent concurrently(Trace trace) {
     int agents = trace.agents();

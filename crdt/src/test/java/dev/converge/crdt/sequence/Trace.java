@@ -55,22 +55,22 @@ public final class Trace {
     }
   }
 
-  /** What stood there before. */
+  /** Returns the initial text. */
   public String startContent() {
     return startContent;
   }
 
-  /** What stood there in the end. */
+  /** Returns the final text. */
   public String endContent() {
     return endContent;
   }
 
-  /** How many writers. */
+  /** Returns the number of writers. */
   public int agents() {
     return agents;
   }
 
-  /** In an order that extends causality. */
+  /** Returns the transactions in an order that extends causality. */
   public List<Transaction> transactions() {
     return transactions;
   }

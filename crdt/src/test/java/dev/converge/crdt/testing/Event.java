@@ -13,7 +13,7 @@ import dev.converge.crdt.clock.ReplicaId;
  * @param <O> the operations of the type
  */
 public record Event<O>(int id, int origin, HybridTimestamp time, O operation) {
-  /** Who made it. */
+  /** Returns the event's author. */
   public ReplicaId replica() {
     return History.REPLICAS.get(origin);
   }

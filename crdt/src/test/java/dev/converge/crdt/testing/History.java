@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** What happens on three replicas: operations, whole states that are pulled, and single deltas. */
+/** A history of three replicas: operations, whole states that are pulled, and single deltas. */
 public final class History {
   /** The replicas. The third is a second life of the first's name. */
   public static final List<ReplicaId> REPLICAS =
@@ -48,7 +48,7 @@ public final class History {
     }
   }
 
-  /** A random history of {@code operations}. */
+  /** Returns a random history of {@code operations}. */
   public static <O> List<Step<O>> random(Rng rng, Function<Rng, O> operations) {
     int length = rng.isWide() ? 10 + rng.below(40) : 2 + rng.below(14);
     int[] made = new int[REPLICAS.size()];

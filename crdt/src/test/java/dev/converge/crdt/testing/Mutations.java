@@ -13,7 +13,10 @@ public final class Mutations {
 
   private Mutations() {}
 
-  /** A damaged copy of one of {@code corpus}; now and then parts of two, or nothing but noise. */
+  /**
+   * Returns a damaged copy of one of {@code corpus}; now and then parts of two, or nothing but
+   * noise.
+   */
   public static byte[] damaged(Random random, List<byte[]> corpus) {
     byte[] bytes = corpus.get(random.nextInt(corpus.size())).clone();
     for (int times = 1 + random.nextInt(4); times > 0; times--) {
@@ -67,7 +70,10 @@ public final class Mutations {
     return noise;
   }
 
-  /** {@code bytes} with what is from {@code from} to {@code to} replaced by a part of another. */
+  /**
+   * Returns {@code bytes} with what is from {@code from} to {@code to} replaced by a part of
+   * another.
+   */
   private static byte[] splice(
       byte[] bytes, int from, int to, byte[] other, int otherFrom, int otherTo) {
     int length = bytes.length - (to - from) + (otherTo - otherFrom);

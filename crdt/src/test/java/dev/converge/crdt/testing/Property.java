@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a check on many seeded cases; a case is a list of steps, so it can be made smaller. */
 public final class Property {
-  /** How many cases a property has, unless {@code -Dconverge.cases} says otherwise. */
+  /** The number of cases per property, unless {@code -Dconverge.cases} says otherwise. */
   public static final int DEFAULT_CASES = 10_000;
 
   private static final int MAX_ATTEMPTS = 5_000;
@@ -16,12 +16,15 @@ public final class Property {
 
   private Property() {}
 
-  /** {@code -Dconverge.cases}, else {@link #DEFAULT_CASES}. */
+  /** Returns {@code -Dconverge.cases}, else {@link #DEFAULT_CASES}. */
   public static int cases() {
     return Integer.getInteger("converge.cases", DEFAULT_CASES);
   }
 
-  /** {@code -Dconverge.seed}, else a fixed one, so that a build is as good as the one before. */
+  /**
+   * Returns {@code -Dconverge.seed}, else a fixed one, so that a build is as good as the one
+   * before.
+   */
   public static long seed() {
     return Long.getLong("converge.seed", DEFAULT_SEED);
   }
@@ -39,7 +42,7 @@ public final class Property {
     check(name, cases(), generator, check);
   }
 
-  /** As the other, with a number of cases of its own. */
+  /** Checks the given number of cases. */
   public static <T> void check(
       String name, int cases, Function<Rng, List<T>> generator, Consumer<List<T>> check) {
     long seed = seed();

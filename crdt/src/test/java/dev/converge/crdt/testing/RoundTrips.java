@@ -25,7 +25,7 @@ public final class RoundTrips {
         steps -> new Run<>(subject, encode, decode).check(steps));
   }
 
-  /** All states and deltas of a history. */
+  /** Returns all states and deltas of a history. */
   public static <S extends Crdt<S>, O> List<S> values(
       Subject<S, O> subject, List<History.Step<O>> steps) {
     List<S> states = new ArrayList<>();

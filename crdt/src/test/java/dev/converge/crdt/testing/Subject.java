@@ -19,7 +19,7 @@ public record Subject<S extends Crdt<S>, O>(
   /** Makes deltas. */
   @FunctionalInterface
   public interface Mutator<S, O> {
-    /** The delta of {@code event} on {@code state}. */
+    /** Returns the delta of {@code event} on {@code state}. */
     S delta(S state, Event<O> event);
   }
 

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public final class View<O> {
   private final List<Event<O>> visible;
 
-  /** By event, the ids of the events that its origin had seen when it made it. */
+  /** The ids of the events in each event's causal past. */
   private final Map<Integer, BitSet> pasts;
 
   View(List<Event<O>> visible, Map<Integer, BitSet> pasts) {
@@ -24,28 +24,28 @@ public final class View<O> {
     this.pasts = pasts;
   }
 
-  /** The visible operations, those of one replica in their order. */
+  /** Returns the visible operations, those of one replica in their order. */
   public List<Event<O>> events() {
     return visible;
   }
 
-  /** The visible operations for which {@code filter} holds. */
+  /** Returns the visible operations for which {@code filter} holds. */
   public Stream<Event<O>> events(Predicate<O> filter) {
     return visible.stream().filter(e -> filter.test(e.operation()));
   }
 
-  /** Whether {@code later}'s origin had seen {@code earlier}: happened-before. */
+  /** Returns whether {@code later}'s origin had seen {@code earlier}: happened-before. */
   public boolean before(Event<O> earlier, Event<O> later) {
     BitSet past = pasts.get(later.id());
     return past != null && past.get(earlier.id());
   }
 
-  /** Whether a visible operation for which {@code filter} holds had seen {@code event}. */
+  /** Returns whether a visible operation for which {@code filter} holds had seen {@code event}. */
   public boolean isFollowedBy(Event<O> event, Predicate<O> filter) {
     return visible.stream().anyMatch(e -> filter.test(e.operation()) && before(event, e));
   }
 
-  /** What {@code event}'s origin had seen when it made it. */
+  /** Returns the causal past of {@code event}. */
   public View<O> seenBy(Event<O> event) {
     List<Event<O>> past = new ArrayList<>();
     visible.stream().filter(e -> before(e, event)).forEach(past::add);
