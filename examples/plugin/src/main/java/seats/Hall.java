@@ -18,7 +18,7 @@ import java.util.TreeMap;
  */
 public final class Hall extends ReplicatedEntity<SeatEvent, SeatEvent, Hall.State> {
   /**
-   * Who has which seat.
+   * The holder of each seat.
    *
    * @param seats persons by seat
    */
@@ -52,7 +52,9 @@ public final class Hall extends ReplicatedEntity<SeatEvent, SeatEvent, Hall.Stat
         : Effect.refuse(command.person() + " does not have seat " + command.seat());
   }
 
-  /** A function of its arguments alone: the same at every node, and run again for late events. */
+  /**
+   * Applies an event. It must be pure: it gives the same result at every node, and runs again for late events.
+   */
   @Override
   public State onEvent(State state, SeatEvent event, EventContext context) {
     SortedMap<String, String> seats = new TreeMap<>(state.seats());
@@ -64,7 +66,9 @@ public final class Hall extends ReplicatedEntity<SeatEvent, SeatEvent, Hall.Stat
     return new State(seats);
   }
 
-  /** Bookings of one seat exclude each other; to give one back is never in the way. */
+  /**
+   * Makes bookings of one seat exclude each other; a release never conflicts.
+   */
   @Override
   public ConflictResolver<State, SeatEvent> conflicts() {
     return Resolvers.among(SeatEvent.Booked.class, Resolvers.firstWriterWins(SeatEvent::seat));

@@ -32,7 +32,7 @@ public final class HallType implements HostedType<SeatEvent, SeatEvent, Hall.Sta
   }
 
   /**
-   * So that a node's descriptions have them; their fields are those that {@link #command} reads.
+   * Lists the commands for the node's API descriptions; their fields are those that {@link #command} reads.
    */
   @Override
   public List<String> commands() {

@@ -23,7 +23,7 @@ public final class ClusterOption {
   private List<URI> urls = new ArrayList<>();
 
   /**
-   * The cluster to use; close it.
+   * Returns the cluster to use; close it.
    *
    * @param out where to say which one it is
    * @throws StartupException if there is none and none can be started

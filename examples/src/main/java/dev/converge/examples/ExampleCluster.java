@@ -145,7 +145,7 @@ public final class ExampleCluster implements AutoCloseable {
     }
   }
 
-  /** The nodes, in order. */
+  /** Returns the nodes, in order. */
   public List<NodeClient> nodes() {
     return nodes;
   }

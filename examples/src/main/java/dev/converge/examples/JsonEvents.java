@@ -16,7 +16,6 @@ public final class JsonEvents<E> extends EventAdapter<E, String> {
 
   private final Class<E> type;
 
-  /** For events of that class. */
   public JsonEvents(Class<E> type) {
     this.type = type;
   }
@@ -40,7 +39,7 @@ public final class JsonEvents<E> extends EventAdapter<E, String> {
     return EventSeq.single(read(text));
   }
 
-  /** What {@link #toJournal} has written. */
+  /** Parses the output of {@link #toJournal}. */
   public E read(String text) {
     try {
       return JSON.readValue(text, type);

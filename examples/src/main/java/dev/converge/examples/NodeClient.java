@@ -36,13 +36,15 @@ public final class NodeClient {
   private final URI url;
   private final HttpClient http;
 
-  /** For the node at {@code url}; clients of several nodes share one {@code http}. */
+  /**
+   * Creates a client for the node at {@code url}; clients of several nodes share one {@code http}.
+   */
   public NodeClient(URI url, HttpClient http) {
     this.url = url;
     this.http = http;
   }
 
-  /** A client as the examples use it. */
+  /** Returns a client as the examples use it. */
   public static HttpClient newHttpClient() {
     return HttpClient.newBuilder()
         .version(HttpClient.Version.HTTP_1_1)
@@ -50,17 +52,17 @@ public final class NodeClient {
         .build();
   }
 
-  /** Where the node is. */
+  /** Returns the node's URL. */
   public URI url() {
     return url;
   }
 
-  /** The answer to GET. */
+  /** Returns the answer to GET. */
   public CompletableFuture<JsonNode> get(String path) {
     return call(request(path).GET().build());
   }
 
-  /** The answer to POST of {@code body} as JSON. */
+  /** Returns the answer to POST of {@code body} as JSON. */
   public CompletableFuture<JsonNode> post(String path, Map<String, ?> body) {
     try {
       return call(
@@ -73,12 +75,12 @@ public final class NodeClient {
     }
   }
 
-  /** The answer to DELETE, most often nothing. */
+  /** Returns the answer to DELETE, most often nothing. */
   public CompletableFuture<JsonNode> delete(String path) {
     return call(request(path).DELETE().build());
   }
 
-  /** A text as one segment of a path. */
+  /** Returns a text as one segment of a path. */
   public static String segment(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }

@@ -12,7 +12,7 @@ public final class NodeException extends RuntimeException {
     this.status = status;
   }
 
-  /** The status of HTTP. */
+  /** Returns the status of HTTP. */
   public int status() {
     return status;
   }

@@ -47,7 +47,7 @@ public final class NodesInJvm implements AutoCloseable {
   }
 
   /**
-   * As above, with types from jars in a folder.
+   * Starts nodes that also load types from the jars in a folder.
    *
    * @throws StartupException if one cannot start; nothing is left running then
    */
@@ -95,7 +95,7 @@ public final class NodesInJvm implements AutoCloseable {
         .toList();
   }
 
-  /** The nodes, in order. */
+  /** Returns the nodes, in order. */
   public List<ConvergeNode> nodes() {
     return nodes;
   }
@@ -112,7 +112,7 @@ public final class NodesInJvm implements AutoCloseable {
     return node;
   }
 
-  /** Their HTTP APIs, in the same order. */
+  /** Returns clients for the nodes' HTTP APIs, in node order. */
   public List<NodeClient> clients() {
     return clients;
   }

@@ -46,7 +46,7 @@ public final class EdgeNotes implements ExampleMain {
     }
   }
 
-  /** A phone whose first address is that node's; the others follow in a ring. */
+  /** Returns a phone whose first address is that node's; the others follow in a ring. */
   private static EdgeClient phone(String owner, List<NodeClient> nodes, int first) {
     String[] gateways = new String[nodes.size()];
     for (int i = 0; i < gateways.length; i++) {

@@ -17,15 +17,14 @@ import java.util.zip.GZIPInputStream;
  * @param codes the stock codes on it, in order; a code that stands there twice was bought twice
  */
 public record Basket(int line, List<String> codes) {
-  /** How many baskets the data holds. */
+  /** The number of baskets in the data. */
   public static final int ALL = 25_900;
 
-  /** Copies the list. */
   public Basket {
     codes = List.copyOf(codes);
   }
 
-  /** The first {@code count} baskets of the data. */
+  /** Returns the first {@code count} baskets of the data. */
   public static List<Basket> read(int count) {
     List<Basket> baskets = new ArrayList<>();
     try (InputStream file = Basket.class.getResourceAsStream("baskets.csv.gz")) {

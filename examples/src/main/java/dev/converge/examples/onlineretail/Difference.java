@@ -8,7 +8,7 @@ import java.util.TreeSet;
 
 /** One item of one cart that one node does not hold as expected; 0 stands for absent. */
 record Difference(String cart, String node, String item, int expected, int actual) {
-  /** All differences between two carts. */
+  /** Returns all differences between two carts. */
   static List<Difference> between(
       String cart, String node, Map<String, Integer> expected, Map<String, Integer> actual) {
     Set<String> items = new TreeSet<>(expected.keySet());

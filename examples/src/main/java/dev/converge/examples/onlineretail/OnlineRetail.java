@@ -63,7 +63,7 @@ public final class OnlineRetail implements ExampleMain {
     }
   }
 
-  /** The first run whose first and last carts are unused. */
+  /** Returns the first run whose first and last carts are unused. */
   private static int firstFreeRun(Shop shop, List<Basket> baskets) {
     for (int run = 1; ; run++) {
       ReplayPlan plan = new ReplayPlan(shop.nodes(), run);

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** One replay: write all, wait for convergence, compare all, report. Used once. */
 final class Replay {
-  /** Whose arrival everywhere is timed: the carts written last. */
+  /** The number of last-written carts whose arrival at all nodes is timed. */
   private static final int LAST = 100;
 
   private static final int SHOWN = 10;
@@ -43,7 +43,7 @@ final class Replay {
     this.terminal = terminal;
   }
 
-  /** Whether all nodes hold what they must. */
+  /** Runs the replay and returns whether all nodes hold the expected carts. */
   boolean run() throws InterruptedException {
     List<List<Write>> writes = baskets.stream().map(plan::writes).toList();
     long commands =

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Which commands go to which node, and what every node must hold in the end. Pure.
+ * The assignment of commands to nodes, and the expected final state. Pure.
  *
  * @param nodes how many nodes there are
  * @param run which replay into the same cluster this is, from 1: each has carts of its own
@@ -19,18 +19,18 @@ record ReplayPlan(int nodes, int run) {
   /** An item and how often it is added by one command. */
   record Add(String item, int quantity) {}
 
-  /** What one node is told about one cart, in order. */
+  /** The commands for one cart at one node, in order. */
   record Write(String cart, int node, List<Add> adds) {}
 
-  /** The id of a basket's cart. */
+  /** Returns the id of a basket's cart. */
   String cart(Basket basket) {
     return "invoice-" + basket.line() + (run == 1 ? "" : "-run-" + run);
   }
 
   /**
-   * The writes of a basket: one, at the nodes in turn; for every tenth two for two nodes, which are
-   * to be done at the same time: the odd positions of the line at one, the even at the other, so
-   * that items on both sides must sum.
+   * Returns the writes of a basket: one, at the nodes in turn; for every tenth two for two nodes,
+   * which are to be done at the same time: the odd positions of the line at one, the even at the
+   * other, so that items on both sides must sum.
    */
   List<Write> writes(Basket basket) {
     int home = (basket.line() - 1) % nodes;
@@ -50,7 +50,7 @@ record ReplayPlan(int nodes, int run) {
     return writes;
   }
 
-  /** One command for each code, in the order of their first occurrence. */
+  /** Returns one command for each code, in the order of their first occurrence. */
   private static List<Add> adds(List<String> codes) {
     Map<String, Integer> quantities = new LinkedHashMap<>();
     codes.forEach(code -> quantities.merge(code, 1, Integer::sum));
@@ -58,8 +58,8 @@ record ReplayPlan(int nodes, int run) {
   }
 
   /**
-   * What the cart must hold, from the invoice itself and not by way of {@link #writes}: how often
-   * each code stands on it.
+   * Returns what the cart must hold, from the invoice itself and not by way of {@link #writes}: how
+   * often each code stands on it.
    */
   static Map<String, Integer> expected(Basket basket) {
     Map<String, Integer> expected = new TreeMap<>();

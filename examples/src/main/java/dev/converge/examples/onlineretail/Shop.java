@@ -38,7 +38,7 @@ final class Shop {
             Map.of("command", "add", "item", add.item(), "quantity", add.quantity()));
   }
 
-  /** How a cart at a node differs from what it must hold. */
+  /** Returns how a cart at a node differs from what it must hold. */
   CompletableFuture<List<Difference>> differences(
       int node, String cart, Map<String, Integer> expected) {
     NodeClient client = nodes.get(node);
@@ -56,7 +56,7 @@ final class Shop {
     return items;
   }
 
-  /** Whether no node knows of any event of the cart. */
+  /** Returns whether no node knows of any event of the cart. */
   boolean isUnused(String cart) {
     return nodes.stream().allMatch(node -> node.get(path(cart)).join().path("version").isEmpty());
   }

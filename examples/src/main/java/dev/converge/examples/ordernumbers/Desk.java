@@ -19,7 +19,7 @@ import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 import org.jspecify.annotations.Nullable;
 
-/** What runs at each node: a way to hand in orders, and an ear for their numbers. Thread-safe. */
+/** Each node's front end, which submits orders and listens for their numbers. Thread-safe. */
 final class Desk {
   private final ConvergeNode node;
   private final Set<String> heard = new ConcurrentSkipListSet<>();
@@ -36,7 +36,7 @@ final class Desk {
     return desk;
   }
 
-  /** Once for each actor system: another one takes its place where the node was cut off. */
+  /** Starts the actors, once per actor system; the system is replaced if the node was cut off. */
   private void open(ActorSystem<Void> system) {
     ActorRef<Topic.Command<String>> incoming =
         system.systemActorOf(Topic.create(String.class, "orders"), "orders", Props.empty());
@@ -53,7 +53,7 @@ final class Desk {
     ClusterSingleton.get(system).init(SingletonActor.of(clerk(incoming, numbers), "clerk"));
   }
 
-  /** There is one in the whole cluster; if its node ends, another node starts it anew. */
+  /** Returns the cluster singleton's behavior; if its node ends, another node restarts it. */
   private Behavior<String> clerk(
       ActorRef<Topic.Command<String>> incoming, ActorRef<Topic.Command<String>> numbers) {
     return Behaviors.setup(
@@ -93,7 +93,7 @@ final class Desk {
     }
   }
 
-  /** What was heard here. */
+  /** Returns the announcements received here. */
   Set<String> heard() {
     return Set.copyOf(heard);
   }

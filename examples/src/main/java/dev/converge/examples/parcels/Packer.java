@@ -38,7 +38,7 @@ final class Packer extends EventSourcedBehavior<Packer.Command, Parcels, Parcels
   private final ActorContext<Command> context;
   private final FinalFeed feed;
 
-  /** What it is told. */
+  /** A message to the packer. */
   sealed interface Command {}
 
   /** Asks for the parcels. */

@@ -56,7 +56,7 @@ public final class PekkoCluster implements ExampleMain {
     return seen.equals(List.of(3, 3, 3)) ? 0 : 1;
   }
 
-  /** The settings of a member; all but those of {@code converge} are there already. */
+  /** Starts a member; all its settings but those of {@code converge} are an existing cluster's. */
   private static ActorSystem<Void> member(int number, int port, Path data) {
     String settings =
         """

@@ -38,7 +38,7 @@ final class CartTables implements AutoCloseable {
           "CREATE VIEW IF NOT EXISTS item_total AS SELECT item, SUM(quantity) AS quantity,"
               + " COUNT(*) AS carts FROM cart_item GROUP BY item");
 
-  /** Told of each statement before it runs, and of the commit; what it throws is thrown. */
+  /** A callback before each statement and the commit; its exceptions propagate. */
   interface Watch {
     void before(String statement);
   }
@@ -89,7 +89,7 @@ final class CartTables implements AutoCloseable {
     connection.commit();
   }
 
-  /** Up to where in the feed the tables are. */
+  /** Returns the feed position that the tables have reached. */
   String cursor() throws SQLException {
     return String.valueOf(run("SELECT feed_cursor FROM place").get(0).get(0));
   }
@@ -158,7 +158,9 @@ final class CartTables implements AutoCloseable {
     }
   }
 
-  /** A set quantity takes the place of what its author had seen, and of other set quantities. */
+  /**
+   * Sets a quantity, replacing the contributions that its author had seen and other set quantities.
+   */
   private void set(JsonNode event, String item, BigDecimal quantity) throws SQLException {
     String cart = event.path("id").asText();
     forgetSeen("contribution", "cart = ? AND item = ?", event, cart, item);
@@ -203,7 +205,7 @@ final class CartTables implements AutoCloseable {
     }
   }
 
-  /** Rows of a query; whoever reads may ask what no entity could answer. */
+  /** Runs a query, which may ask what no single entity could answer. */
   List<List<Object>> run(String sql, Object... values) throws SQLException {
     try (PreparedStatement statement = prepared(sql, values)) {
       List<List<Object>> rows = new ArrayList<>();

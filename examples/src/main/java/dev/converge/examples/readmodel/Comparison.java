@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Whether the tables say of carts what a node says. */
+/** A comparison of the carts in the tables with those at a node. */
 final class Comparison {
   private Comparison() {}
 
-  /** A line for each cart of which they do not; events counted, too. */
+  /** Returns a line for each cart that differs, in event counts too. */
   static List<String> differences(CartTables tables, NodeClient node, Collection<String> carts)
       throws SQLException {
     List<String> differences = new ArrayList<>();

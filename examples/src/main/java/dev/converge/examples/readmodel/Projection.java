@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionException;
  * node, so when one does not answer the next is asked. Not thread-safe.
  */
 final class Projection {
-  /** How many events one transaction takes in. */
+  /** The number of events per transaction. */
   static final int PAGE = 200;
 
   private static final int GONE = 410;
@@ -28,7 +28,7 @@ final class Projection {
     this.pageSize = pageSize;
   }
 
-  /** Where the feed ends now: what is final after this call comes behind that cursor. */
+  /** Returns where the feed ends now: what is final after this call comes behind that cursor. */
   static String end(NodeClient node) {
     return page(node, "end", 1).path("next").asText();
   }

@@ -16,7 +16,7 @@ final class Sales {
   private final List<NodeClient> nodes;
   private final String prefix;
 
-  /** The carts' ids begin with {@code prefix}. */
+  /** Creates sales whose cart ids begin with {@code prefix}. */
   Sales(List<NodeClient> nodes, String prefix) {
     this.nodes = List.copyOf(nodes);
     this.prefix = prefix;

@@ -20,7 +20,7 @@ final class SharedSet {
     this.name = node.get("/v1/cluster").join().path("self").asText();
   }
 
-  /** The node's name. */
+  /** Returns the node's name. */
   String name() {
     return name;
   }
@@ -37,7 +37,9 @@ final class SharedSet {
     node.post(path, Map.of("type", "orset", "op", operation, "element", element)).join();
   }
 
-  /** The elements, sorted as the node sorts them; none while the node does not know the key. */
+  /**
+   * Returns the elements, sorted as the node sorts them; none while the node does not know the key.
+   */
   List<String> elements() {
     List<String> elements = new ArrayList<>();
     for (JsonNode element : read().path("value")) {

@@ -20,7 +20,7 @@ final class OldCart
     extends EventSourcedBehavior<OldCart.Take, OldCart.Event, SortedMap<String, Integer>> {
   private static final JsonEvents<Event> JSON = new JsonEvents<>(Event.class);
 
-  /** What happens to a cart. */
+  /** An event of a cart. */
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "event")
   @JsonSubTypes({
     @JsonSubTypes.Type(value = Added.class, name = "added"),

@@ -53,7 +53,7 @@ final class OldShop implements AutoCloseable {
                 .withFallback(ConfigFactory.load()));
   }
 
-  /** By the script that comes with the journal. */
+  /** Creates the tables with the script that ships with the journal. */
   private static void createTables(String url) throws SQLException, IOException {
     try (InputStream script = OldShop.class.getResourceAsStream("/schema/h2/h2-create-schema.sql");
         Connection connection = DriverManager.getConnection(url, USER, "");

@@ -35,7 +35,7 @@ public final class DistributedDataExample {
     run(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
   }
 
-  /** Whether both see what was written. */
+  /** Runs the example and returns whether both systems see the writes. */
   static boolean run(PrintWriter out) throws InterruptedException {
     List<ActorSystem> systems = List.of(system(), system());
     try {
@@ -68,7 +68,7 @@ public final class DistributedDataExample {
         "online", ConfigFactory.parseString(settings).withFallback(ConfigFactory.load()));
   }
 
-  /** What a mutator gives is a delta; the Replicator sends it to the others. */
+  /** Applies a mutator, whose delta the Replicator sends to the others. */
   private static void update(ActorSystem system, UnaryOperator<ORSet<String>> mutator) {
     Replicator.Update<ReplicatedValue<ORSet<String>>> update =
         new Replicator.Update<>(
