@@ -13,7 +13,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
  * <pre>junit.jupiter.testclass.order.default = dev.converge.multinode.GroupsTogether</pre>
  */
 public final class GroupsTogether implements ClassOrderer {
-  /** Made by JUnit. */
+  /** Called by JUnit. */
   public GroupsTogether() {}
 
   @Override

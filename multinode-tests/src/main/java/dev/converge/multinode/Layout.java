@@ -68,7 +68,7 @@ public record Layout(
         : Path.of(Files.exists(Path.of("pom.xml")) ? "target" : "build", "multinode");
   }
 
-  /** Nodes of a class, with defaults for the rest. */
+  /** Returns a layout with nodes of a class, with defaults for the rest. */
   public static Layout of(
       String name, List<String> nodes, Class<? extends TestNode> node, Path output) {
     return new Layout(

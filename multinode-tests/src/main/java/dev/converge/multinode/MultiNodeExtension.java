@@ -56,7 +56,7 @@ final class MultiNodeExtension
     }
   }
 
-  /** JUnit made it; there is nothing to tell it. */
+  /** Called by JUnit. */
   MultiNodeExtension() {}
 
   private static Running running(ExtensionContext context) {

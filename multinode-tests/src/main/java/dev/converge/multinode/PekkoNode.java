@@ -13,7 +13,7 @@ public final class PekkoNode implements TestNode {
 
   private @Nullable ActorSystem system;
 
-  /** Made by the harness. */
+  /** Called by the harness. */
   public PekkoNode() {}
 
   @Override

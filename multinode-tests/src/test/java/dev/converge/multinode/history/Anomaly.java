@@ -11,15 +11,15 @@ public record Anomaly(Kind kind, String what) {
   public enum Kind {
     /** Acknowledged, and gone. */
     LOST,
-    /** There twice. */
+    /** An element appears twice. */
     DOUBLED,
-    /** There, and nobody added it, or its author was refused. */
+    /** An element appears that was never added, or whose addition was refused. */
     INVENTED,
     /** A session no longer sees what it saw, or what it wrote. */
     SESSION,
     /** A majority read does not see a majority-acknowledged write before it. */
     MAJORITY,
-    /** What was final has another order or decision elsewhere, or later. */
+    /** Final events have another order or decision elsewhere, or later. */
     FINAL_CHANGED,
     /** Replicas differ at the end. */
     DIFFERENT,

@@ -35,7 +35,7 @@ public final class Checker {
   }
 
   /**
-   * The broken promises.
+   * Returns the broken promises.
    *
    * @param operations in the order in which they began
    * @param nodes all of whom must have been read at the end
@@ -68,7 +68,7 @@ public final class Checker {
             operation.from() / 1e6);
   }
 
-  /** Nothing is there twice, and nothing that nobody has added. */
+  /** Checks that no answer has a duplicate or an element that was never added. */
   private void eachAnswer() {
     for (Operation answer : operations) {
       if (answer.action() != Action.HISTORY && answer.outcome() == Outcome.OK) {
@@ -86,7 +86,7 @@ public final class Checker {
     }
   }
 
-  /** What a session has seen or written, it sees from then on, where it asks for that. */
+  /** Checks that session-level requests see all that the session has seen or written. */
   private void sessions() {
     Map<String, Set<String>> known = new HashMap<>();
     for (Operation operation : operations) {
@@ -142,7 +142,10 @@ public final class Checker {
     }
   }
 
-  /** Of all that was seen of a key's final events, the shorter is the beginning of the longer. */
+  /**
+   * Checks that, of any two observations of a key's final events, the shorter is a prefix of the
+   * longer.
+   */
   private void finality() {
     Map<String, Operation> longest = new HashMap<>();
     List<Operation> reads =

@@ -1,7 +1,7 @@
 package dev.converge.multinode.history;
 
 /**
- * Something that went wrong on purpose.
+ * An injected fault.
  *
  * @param kind such as {@code kill}
  * @param target such as {@code node-1}

@@ -29,12 +29,11 @@ public record Operation(
     long to,
     Outcome outcome,
     List<String> seen) {
-  /** Copies. */
   public Operation {
     seen = List.copyOf(seen);
   }
 
-  /** What an operation is for. */
+  /** The kind of an operation. */
   public enum Action {
     /** Adds an element. */
     ADD,
@@ -50,25 +49,27 @@ public record Operation(
 
   /** The consistency that was asked for. */
   public enum Level {
-    /** What the one node has. */
+    /** The answering node's local state. */
     LOCAL,
-    /** What the session has seen, at least. */
+    /** A state that includes all that the session has seen. */
     SESSION,
     /** A majority of the nodes. */
     MAJORITY
   }
 
-  /** What is known of it. */
+  /** The known outcome of an operation. */
   public enum Outcome {
-    /** It was done, and acknowledged. */
+    /** The operation was done, and acknowledged. */
     OK,
-    /** It was refused. */
+    /** The operation was refused. */
     REFUSED,
-    /** Nobody knows. */
+    /** The outcome is unknown. */
     UNKNOWN
   }
 
-  /** Whether the key is one of the store, which the workload asks without a session's token. */
+  /**
+   * Returns whether the key is one of the store, which the workload asks without a session's token.
+   */
   public boolean isOfStore() {
     return key.startsWith("data/");
   }

@@ -28,7 +28,7 @@ final class Client {
 
   record Answer(Outcome outcome, int status, JsonNode body) {}
 
-  /** With the session's token, which the answer renews. */
+  /** Sends a request with the session's token, which the answer renews. */
   Answer inSession(String url, @Nullable Object body) {
     return send(url, body, true);
   }

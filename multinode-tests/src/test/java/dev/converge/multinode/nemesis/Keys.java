@@ -41,7 +41,7 @@ enum Keys {
     return this == NOTE || this == PROFILE || this == CONTRACT;
   }
 
-  /** Below the address of a node. */
+  /** Returns a key's URL path. */
   static String path(String key) {
     return of(key) == DATA ? "/v1/" + key : "/v1/entities/" + key;
   }
@@ -77,7 +77,10 @@ enum Keys {
         : Map.of("command", "remove", "item", element);
   }
 
-  /** The elements in the answer to a read or a write; of documents only a history shows them. */
+  /**
+   * Returns the elements in the answer to a read or a write; of documents only a history shows
+   * them.
+   */
   List<String> elements(JsonNode answer) {
     List<String> elements = new ArrayList<>();
     if (this == DATA) {
@@ -92,7 +95,7 @@ enum Keys {
     return elements;
   }
 
-  /** What the events of a document's history have written. */
+  /** Returns the elements written by the events of a document's history. */
   static List<String> written(JsonNode history) {
     List<String> elements = new ArrayList<>();
     for (JsonNode event : history.path("events")) {
@@ -104,7 +107,7 @@ enum Keys {
     return elements;
   }
 
-  /** The final events of a history, each with its decision. */
+  /** Returns the final events of a history, each with its decision. */
   static List<String> finalEvents(JsonNode history) {
     List<String> events = new ArrayList<>();
     for (JsonNode event : history.path("events")) {

@@ -68,9 +68,7 @@ final class Nemesis {
     }
   }
 
-  /**
-   * Each kind once, in random order, then each once more: so that also a short run has them all.
-   */
+  /** Draws fault kinds from a shuffled deck, so that even a short run has them all. */
   private int nextKind() {
     if (deck.isEmpty()) {
       for (int kind = 0; kind < (databases == null ? KINDS - 1 : KINDS); kind++) {

@@ -20,7 +20,7 @@ final class NemesisRun {
   private NemesisRun() {}
 
   /**
-   * What came of it.
+   * The result of a run.
    *
    * @param file where the history is
    */
@@ -53,7 +53,7 @@ final class NemesisRun {
     return new Result(seed, file, history, Checker.check(history.operations(), group.names()));
   }
 
-  /** If replicas do not come to the same in time, the last reads show it. */
+  /** Waits for the replicas to converge; if they do not in time, the last reads show it. */
   private static void awaitQuiet(MultiNode group, Workload workload) {
     try {
       Set<String> keys = workload.keys();

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What happened in some runs, on one page of Markdown. Pure. */
+/** A one-page Markdown summary of several runs. Pure. */
 final class Report {
   private static final int MOST_ANOMALIES = 20;
 

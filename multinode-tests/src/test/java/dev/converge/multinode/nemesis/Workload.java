@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * What clients do: sessions, each a thread, that go from node to node, add elements that nobody
+ * The client workload: sessions, each a thread, that go from node to node, add elements that nobody
  * else adds, remove some, and read at every level. Keys change with time, so that none grows
  * without bound.
  */
@@ -65,7 +65,7 @@ final class Workload {
     }
   }
 
-  /** All keys that anybody has written to, or tried to. */
+  /** Returns all keys that anybody has written to, or tried to. */
   Set<String> keys() {
     return new TreeSet<>(keys);
   }
@@ -100,7 +100,7 @@ final class Workload {
     }
   }
 
-  /** Of the keys that are written to now; nodes may have those of another seed. */
+  /** Returns the id of the keys currently written to; nodes may also have those of another seed. */
   private String id() {
     return "seed-" + seed + "-" + recorder.now() / EPOCH_MICROS;
   }
@@ -141,9 +141,9 @@ final class Workload {
   }
 
   /**
-   * To entities with the session's token, unless it is a local one: that is a session of its own.
-   * The answer of a document does not say which elements are in it, so nothing is concluded from
-   * it.
+   * Adds an element. Entity writes carry the session's token, except local ones, which are sessions
+   * of their own. The answer of a document does not say which elements are in it, so nothing is
+   * concluded from it.
    */
   private void add(
       Client client, int session, String node, String key, String element, Level level) {
@@ -186,7 +186,7 @@ final class Workload {
 
   // ---- the end ----
 
-  /** What a node has of a key. */
+  /** A node's final state of a key. */
   record Last(String digest, List<String> elements) {}
 
   /**

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What a node answers, without what a later version may word in another way; a long text is its
- * length and hash.
+ * A node's answers, without what a later version may word in another way; a long text is its length
+ * and hash.
  */
 final class Answers {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -54,7 +54,10 @@ final class Answers {
         : value;
   }
 
-  /** What of {@code expected} is not in {@code actual}, by its place; new fields are welcome. */
+  /**
+   * Returns the parts of {@code expected} that {@code actual} lacks, by path; new fields are
+   * allowed.
+   */
   static Map<String, String> missing(JsonNode expected, JsonNode actual) {
     Map<String, String> missing = new TreeMap<>();
     compare("", expected, actual, missing);

@@ -132,7 +132,9 @@ final class FixtureWriter {
     }
   }
 
-  /** Enough events for checkpoints; they leave the journal of node 1 before the others come. */
+  /**
+   * Writes enough events for checkpoints; they leave the journal of node 1 before the others come.
+   */
   private void old() throws Exception {
     for (int i = 0; i < 120; i++) {
       int node = 1 + i % 3;

@@ -58,7 +58,7 @@ final class Members {
 
   private final List<NodeConfig> configs = new ArrayList<>();
 
-  /** On free ports, with a folder for each under {@code folder}. */
+  /** Configures the nodes on free ports, with a folder for each under {@code folder}. */
   Members(Path folder) {
     int port = FreePorts.row(2 * NAMES.size(), new Random());
     List<Peer> all = new ArrayList<>();
@@ -92,12 +92,12 @@ final class Members {
     return new DocumentTypeConfig(resolver, OnDeleteUpdate.UPDATE_WINS, OnCreateCreate.MERGE);
   }
 
-  /** Of a node, from 1. */
+  /** Returns the configuration of a node, counted from 1. */
   NodeConfig config(int node) {
     return configs.get(node - 1);
   }
 
-  /** A database of PostgreSQL, given by a node's settings. */
+  /** Returns a database of PostgreSQL, given by a node's settings. */
   static DatabaseConfig postgresql(String settings) {
     Config said = ConfigFactory.parseString(settings).getConfig("converge.database");
     return new DatabaseConfig(
@@ -108,7 +108,7 @@ final class Members {
         Durability.PROCESS);
   }
 
-  /** From now on the node has its data in this database. */
+  /** Switches a node to this database. */
   void use(int node, DatabaseConfig database) {
     NodeConfig old = config(node);
     configs.set(
@@ -140,7 +140,7 @@ final class Members {
     return new JsonHttp("http://" + config(node).http());
   }
 
-  /** A request that counts once, however often and at whichever node it is sent. */
+  /** Sends a request that counts once, however often and at whichever node it is sent. */
   JsonNode addOnce(int node) throws Exception {
     return new ObjectMapper()
         .readTree(
@@ -151,7 +151,7 @@ final class Members {
                     .POST(BodyPublishers.ofString("{\"command\":\"increment\",\"by\":5}"))));
   }
 
-  /** What a node answers, as it is. */
+  /** Returns a node's raw response. */
   byte[] bytes(int node, String path) throws Exception {
     return send(HttpRequest.newBuilder(uri(node, path)));
   }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What is kept of a former release: its jars, and what it has written. */
+/** A former release's preserved jars and data. */
 final class Release {
   /** The last one, by its commit. */
   static final Release LAST = new Release("3b84951");
@@ -29,12 +29,12 @@ final class Release {
     this.lib = lib;
   }
 
-  /** A version of which nothing is kept, but whose jars are in a folder. */
+  /** Returns a version of which nothing is kept, but whose jars are in a folder. */
   static Release in(Path lib) {
     return new Release(lib.toString(), lib);
   }
 
-  /** One of its files. */
+  /** Returns one of the release's files. */
   Path file(String path) {
     try {
       return Path.of(Release.class.getResource("/release/" + name + "/" + path).toURI());
@@ -43,7 +43,7 @@ final class Release {
     }
   }
 
-  /** Its own jars: crdt, engine, pekko, client and cluster-node. */
+  /** Returns the release's own jars: crdt, engine, pekko, client and cluster-node. */
   List<Path> jars() {
     try (Stream<Path> files = Files.list(lib == null ? file("lib") : lib)) {
       return files.sorted().toList();

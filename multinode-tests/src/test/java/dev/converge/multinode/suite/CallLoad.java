@@ -21,7 +21,7 @@ final class CallLoad {
   private static final int CALLS_A_SESSION = 50;
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /** In the place of an operation's number: however often it counts. */
+  /** A stand-in for the number of an operation that may count any number of times. */
   static final int UNCOUNTED = -1;
 
   /** A key that changes all the time. */
@@ -33,7 +33,7 @@ final class CallLoad {
   final AtomicInteger succeeded = new AtomicInteger();
   final AtomicInteger unknown = new AtomicInteger();
 
-  /** What failed and did not say that the outcome is unknown. */
+  /** Failures that did not report an unknown outcome. */
   final Queue<Throwable> others = new ConcurrentLinkedQueue<>();
 
   private final ConvergeClient client;

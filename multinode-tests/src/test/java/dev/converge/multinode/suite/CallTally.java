@@ -28,7 +28,7 @@ final class CallTally {
     this.name = name;
   }
 
-  /** The next operation's number. */
+  /** Returns the next operation's number. */
   int next() {
     return count.getAndIncrement();
   }
@@ -37,7 +37,7 @@ final class CallTally {
     return name + "-" + operation / DIGITS;
   }
 
-  /** What the operation adds to its counter. */
+  /** Returns the amount that the operation adds to its counter. */
   long amount(int operation) {
     return BigInteger.valueOf(BASE).pow(operation % DIGITS).longValueExact();
   }
@@ -60,7 +60,7 @@ final class CallTally {
     }
   }
 
-  /** The keys of all counters. */
+  /** Returns the keys of all counters. */
   List<String> keys() {
     List<String> keys = new ArrayList<>();
     for (int operation = 0; operation < count.get(); operation += DIGITS) {
@@ -69,7 +69,7 @@ final class CallTally {
     return keys;
   }
 
-  /** What is wrong with the value of a counter: lost, or counted too often. */
+  /** Returns the lost or overcounted operations in a counter's value. */
   List<String> problems(String key, JsonNode value) {
     int first = Integer.parseInt(key.substring(name.length() + 1)) * DIGITS;
     BigInteger rest = value.bigIntegerValue();

@@ -88,7 +88,7 @@ public final class ConvergeTestNode implements TestNode {
     return text.toString();
   }
 
-  /** Without braces around all. */
+  /** Renders a configuration without the outer braces. */
   private static String lines(Config config) {
     return config.isEmpty()
         ? ""
@@ -116,7 +116,7 @@ public final class ConvergeTestNode implements TestNode {
     return true;
   }
 
-  /** What runs here. */
+  /** Returns the running node. */
   ConvergeNode running() {
     RestartingNode running = node;
     if (running == null) {

@@ -33,10 +33,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * How soon a command at one of three nodes, each a process of its own, is seen at all: 200 commands
- * a second on 100 entities. First within the nodes, by their actors' own interface; then over HTTP,
- * where every tenth entity is followed at all nodes by Server-Sent Events, so what is measured ends
- * when a client of the last node has the new state.
+ * A report on how soon a command at one of three nodes, each a process of its own, is seen at all:
+ * 200 commands a second on 100 entities. First within the nodes, by their actors' own interface;
+ * then over HTTP, where every tenth entity is followed at all nodes by Server-Sent Events, so what
+ * is measured ends when a client of the last node has the new state.
  *
  * <p>Arguments: seconds (30), commands a second (200), entities (100). The nodes' JVMs have the
  * harness's flags, the first compiler alone: the second one, in three new JVMs at once, takes most
@@ -55,7 +55,7 @@ public final class ConvergenceReport {
   private final ConcurrentLinkedQueue<Long> toAll = new ConcurrentLinkedQueue<>();
   private final AtomicInteger failures = new AtomicInteger();
 
-  /** By number, when the command was sent, and at how many nodes it has been seen. */
+  /** Each command's send time and the number of nodes that have seen it, by number. */
   private final Map<Integer, Sent> open = new ConcurrentHashMap<>();
 
   private record Sent(long nanos, AtomicInteger seen) {}

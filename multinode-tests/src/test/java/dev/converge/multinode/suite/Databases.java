@@ -42,7 +42,7 @@ public final class Databases implements AutoCloseable {
     return databases;
   }
 
-  /** Each takes seconds, and little of the machine. */
+  /** Runs the actions in parallel, since each takes seconds but few resources. */
   private static void atOnce(Collection<String> nodes, Consumer<String> action) {
     ExecutorService threads = Executors.newFixedThreadPool(nodes.size());
     try {
@@ -76,7 +76,7 @@ public final class Databases implements AutoCloseable {
     running.put(node, server);
   }
 
-  /** What a node's configuration says of its database. */
+  /** Returns a node's database settings. */
   public String config(String node) {
     return "converge.database { kind = postgresql, user = postgres, password = \"\", url ="
         + " \"jdbc:postgresql://localhost:"

@@ -27,7 +27,7 @@ final class Http {
   }
 
   /**
-   * What came back.
+   * A response.
    *
    * @param body missing if it has none, or no JSON
    */
@@ -50,7 +50,7 @@ final class Http {
   }
 
   /**
-   * A POST.
+   * Sends a POST.
    *
    * @param body JSON, in which ' stands for "
    */

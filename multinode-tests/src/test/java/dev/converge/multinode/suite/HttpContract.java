@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the tests of the HTTP contract share: three nodes in processes of their own. */
+/** The base of the HTTP contract tests: three nodes in processes of their own. */
 abstract class HttpContract extends Scenario {
   final Http one = new Http(cluster.node(1));
   final Http two = new Http(cluster.node(2));

@@ -24,12 +24,12 @@ public final class JsonHttp {
 
   private final String base;
 
-  /** A client of the node at this address, such as {@code http://127.0.0.1:8551}. */
+  /** Creates a client of the node at this address, such as {@code http://127.0.0.1:8551}. */
   public JsonHttp(String base) {
     this.base = base;
   }
 
-  /** What all paths begin with. */
+  /** Returns the base URL. */
   String base() {
     return base;
   }
@@ -42,7 +42,7 @@ public final class JsonHttp {
    */
   public record Answer(int status, JsonNode body) {
     /**
-     * This answer, if it is a success.
+     * Returns this answer, if it is a success.
      *
      * @return this
      * @throws IllegalStateException if its status is not 2xx
@@ -56,7 +56,7 @@ public final class JsonHttp {
   }
 
   /**
-   * GET.
+   * Sends a GET.
    *
    * @param path beginning with a slash
    * @return the answer
@@ -67,7 +67,7 @@ public final class JsonHttp {
   }
 
   /**
-   * POST.
+   * Sends a POST.
    *
    * @param path beginning with a slash
    * @param body anything Jackson can write
@@ -79,7 +79,7 @@ public final class JsonHttp {
   }
 
   /**
-   * POST of a text that need not be JSON, though it is called so.
+   * Sends a POST of a text that need not be JSON, though it is called so.
    *
    * @param path beginning with a slash
    * @param body the text
@@ -94,7 +94,7 @@ public final class JsonHttp {
   }
 
   /**
-   * DELETE.
+   * Sends a DELETE.
    *
    * @param path beginning with a slash
    * @return the answer

@@ -28,7 +28,7 @@ final class KillLoad {
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean stopped;
 
-  /** As heavy as it takes to keep commits under way at any moment. */
+  /** Creates a load heavy enough to keep commits in progress at all times. */
   KillLoad(TestCluster cluster, String name, int enough) {
     this(cluster, name, HEAVY, enough);
   }
@@ -91,12 +91,15 @@ final class KillLoad {
     }
   }
 
-  /** How many commands were acknowledged. */
+  /** Returns how many commands were acknowledged. */
   long acknowledged() {
     return acknowledged.values().stream().mapToLong(Set::size).sum();
   }
 
-  /** What is wrong with what a node shows of the commands that these nodes have acknowledged. */
+  /**
+   * Checks a node's state against the commands that the given nodes acknowledged, and returns the
+   * problems.
+   */
   List<String> problems(int node, Set<String> byNodes) {
     List<String> problems = new ArrayList<>();
     for (String cart : new TreeSet<>(sent.keySet())) {
@@ -122,7 +125,7 @@ final class KillLoad {
     return problems;
   }
 
-  /** Whether all nodes show the same. */
+  /** Returns whether all nodes show the same. */
   boolean isEverywhereTheSame() {
     for (String cart : sent.keySet()) {
       JsonNode first = state(1, cart);

@@ -27,7 +27,7 @@ final class Kills {
     this.nodes = nodes;
   }
 
-  /** The only node: nobody can give back what it has lost. */
+  /** Kills a lone node, which has no peer to return lost data. */
   void ofOneAlone() throws InterruptedException {
     for (int kill = 1; kill <= KILLS; kill++) {
       KillLoad load = new KillLoad(cluster, "alone-" + kill, 1 + random.nextInt(400));
@@ -38,7 +38,7 @@ final class Kills {
     report();
   }
 
-  /** One of all, at each kill another: all have what each has acknowledged. */
+  /** Kills the nodes in turn, and checks that all have everything acknowledged. */
   void ofOneOfAll() throws InterruptedException {
     int size = cluster.nodes().size();
     Set<String> names = new TreeSet<>(cluster.group().names());

@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  * on Linux is the same clock in all processes of a machine.
  */
 final class LoadInNode {
-  /** What runs in this JVM; started by one task, asked by the next. */
+  /** The load in this JVM; one task starts it and the next queries it. */
   private static @Nullable LoadInNode present;
 
   private static final CounterType COUNTER = new CounterType();
 
   /**
-   * What came of it at one node.
+   * The result at one node.
    *
    * @param sent by event, when its command was given
    * @param answered by event, when its answer came
@@ -79,7 +79,7 @@ final class LoadInNode {
     new Thread(() -> load.run(first, commands, rate), "load").start();
   }
 
-  /** What came of it; null if it is not done yet. */
+  /** Returns the result; null if the load is still running. */
   static @Nullable Result result() throws InterruptedException {
     LoadInNode load = present;
     return load != null && load.done.await(0, TimeUnit.SECONDS)

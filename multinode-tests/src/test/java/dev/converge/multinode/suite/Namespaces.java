@@ -54,12 +54,12 @@ final class Namespaces implements AutoCloseable {
     run(inside(1, "nft", "list", "tables"));
   }
 
-  /** Where the others reach a node. */
+  /** Returns the address at which the others reach a node. */
   static String address(int node) {
     return "10.231.7." + node;
   }
 
-  /** A command as it runs where that node is. */
+  /** Wraps a command to run in a node's namespace. */
   List<String> inside(int node, String... command) {
     List<String> all = new ArrayList<>(List.of("ip", "netns", "exec", prefix + node));
     all.addAll(List.of(command));
@@ -83,7 +83,7 @@ final class Namespaces implements AutoCloseable {
     run(List.of(command));
   }
 
-  /** What a command prints. */
+  /** Runs a command and returns its output. */
   static String run(List<String> command) throws IOException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     process.getOutputStream().close();

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What scenarios say and ask, over HTTP only. */
+/** The scenarios' commands and queries, over HTTP only. */
 final class Nodes {
-  /** In seconds, on a busy machine with two cores; usually a few are enough. */
+  /** The time limit in seconds, on a busy machine with two cores; usually a few are enough. */
   private static final int LIMIT = 60;
 
   private final TestCluster cluster;
@@ -71,7 +71,7 @@ final class Nodes {
         () -> Arrays.stream(nodes).allMatch(node -> counted(node, id) == value));
   }
 
-  /** The two groups no longer hear each other; nodes within a group do. */
+  /** Cuts the links between one node and the given others, which still hear each other. */
   void cut(int node, int... others) {
     for (int other : others) {
       cluster.group().cut("node-" + node, "node-" + other);
@@ -133,7 +133,10 @@ final class Nodes {
     return cluster(node).path("clusterId").asText();
   }
 
-  /** All in one cluster, each seeing each as a reachable member that is at least weakly up. */
+  /**
+   * Returns whether the nodes form one cluster, each seeing all as reachable and at least weakly
+   * up.
+   */
   private boolean areOneCluster(int... nodes) {
     Set<String> names = new TreeSet<>();
     Set<String> ids = new LinkedHashSet<>();

@@ -24,7 +24,9 @@ abstract class Scenario {
     this(group, group.names().size());
   }
 
-  /** With so many nodes, from the first, that are in one cluster at the beginning of each test. */
+  /**
+   * Creates a scenario whose first {@code size} nodes form one cluster at the start of each test.
+   */
   Scenario(MultiNode group, int size) {
     this.group = group;
     this.cluster = new TestCluster(group);
@@ -103,7 +105,7 @@ abstract class Scenario {
     return cluster.node(node).http().post("/v1/data/" + key, operation).expectSuccess().body();
   }
 
-  /** For code that runs at a node: a client of that very node. */
+  /** Returns a client of the node on which the calling code runs. */
   static JsonHttp own(NodeContext node) {
     return new JsonHttp("http://127.0.0.1:" + node.servicePort(node.name()));
   }

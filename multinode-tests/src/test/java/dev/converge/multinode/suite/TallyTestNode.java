@@ -20,7 +20,7 @@ public final class TallyTestNode implements TestNode {
     return dataFolder.resolveSibling(name + ".tally");
   }
 
-  /** The version that the node runs at its next start; 1 where nothing is said. */
+  /** Sets the version that the node runs at its next start; 1 where nothing is said. */
   static void install(MultiNode group, String name, int version) throws IOException {
     Files.writeString(file(group.dataFolder(name), name), Integer.toString(version));
   }

@@ -41,7 +41,7 @@ final class TestCluster {
     return Duration.ofNanos(System.nanoTime() - start);
   }
 
-  /** What the nodes have printed last, for failures. */
+  /** Returns the nodes' latest output, for failure messages. */
   String output() {
     return group.output(OUTPUT_LINES);
   }

@@ -9,8 +9,7 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
- * What each of three nodes does to a type, ten rounds of it, all at the same time, and what must
- * come of it.
+ * Ten rounds of concurrent operations by three nodes on one type, and the expected result.
  *
  * @param type of the store, or of entities
  * @param operations of a node, from 1, in a round, from 0
@@ -25,7 +24,7 @@ record TypeScript(
   /** 1 + 2 + 3, in each round. */
   private static final int SUM = 6 * ROUNDS;
 
-  /** Every type of the store that the contract names. */
+  /** Returns every type of the store that the contract names. */
   static List<TypeScript> store() {
     List<TypeScript> all = new ArrayList<>();
     all.add(of("gcounter", (n, r) -> op("increment", "by", n), v -> v.asInt() == SUM));
@@ -75,7 +74,9 @@ record TypeScript(
     return all;
   }
 
-  /** Every ready-made type of entities, and one declared document type for each resolver. */
+  /**
+   * Returns every ready-made type of entities, and one declared document type for each resolver.
+   */
   static List<TypeScript> entities() {
     List<TypeScript> all = new ArrayList<>();
     all.add(of("counter", (n, r) -> command("increment", "by", n), s -> is(s, "/value", SUM)));
@@ -122,7 +123,7 @@ record TypeScript(
     return map;
   }
 
-  /** The operations of a round as bodies of requests to the store. */
+  /** Returns the operations of a round as bodies of requests to the store. */
   List<Map<String, ?>> bodies(int node, int round) {
     List<Map<String, ?>> bodies = new ArrayList<>();
     for (Map<String, ?> operation : operations.apply(node, round)) {
