@@ -36,7 +36,7 @@ public class CausalBuffer<E> {
   private final Map<Dot, List<ReplicatedEvent<E>>> watchers = new HashMap<>();
 
   /**
-   * An empty buffer.
+   * Creates an empty buffer.
    *
    * @param capacity how many events may wait, not negative
    * @param vector what has been delivered already
@@ -113,7 +113,7 @@ public class CausalBuffer<E> {
     watchers.computeIfAbsent(missing, dot -> new ArrayList<>()).add(event);
   }
 
-  /** A dot that must be delivered before {@code event}, or null if none is missing. */
+  /** Returns a dot that must be delivered before {@code event}, or null if none is missing. */
   @Nullable Dot firstMissing(ReplicatedEvent<E> event) {
     Dot dot = event.dot();
     if (vector.get(dot.replica()) < dot.sequence() - 1) {
@@ -122,7 +122,7 @@ public class CausalBuffer<E> {
     return firstMissingCause(event);
   }
 
-  /** A dot of the context that must be delivered before {@code event}, or null. */
+  /** Returns a dot of the context that must be delivered before {@code event}, or null. */
   @Nullable Dot firstMissingCause(ReplicatedEvent<E> event) {
     if (!vector.covers(event.context().vector())) {
       return event.context().vector().lastDots().stream()
@@ -139,8 +139,8 @@ public class CausalBuffer<E> {
   }
 
   /**
-   * An event that {@code event} must follow and whose time is not earlier, or null. As a replica's
-   * times grow with its sequence numbers, only the last dots of the context need a look.
+   * Returns an event that {@code event} must follow and whose time is not earlier, or null. As a
+   * replica's times grow with its sequence numbers, only the last dots of the context need a look.
    */
   private @Nullable ReplicatedEvent<E> causeNotBefore(
       ReplicatedEvent<E> event, Map<Dot, ReplicatedEvent<E>> fresh) {
@@ -159,27 +159,29 @@ public class CausalBuffer<E> {
     return null;
   }
 
-  /** All that has been delivered. */
+  /** Returns the vector of delivered events. */
   public final VersionVector vector() {
     return vector;
   }
 
-  /** How many events wait. */
+  /** Returns the number of waiting events. */
   public final int size() {
     return waiting.size();
   }
 
-  /** What the authors of the events that wait had seen. */
+  /** Returns the causal contexts of the waiting events. */
   public final List<CausalContext> contexts() {
     return waiting.values().stream().map(ReplicatedEvent::context).toList();
   }
 
-  /** The dots of the events that wait, sorted. */
+  /** Returns the dots of the events that wait, sorted. */
   public final List<Dot> waiting() {
     return List.copyOf(waiting.keySet());
   }
 
-  /** What must come before everything here can be delivered: what to ask for. Sorted. */
+  /**
+   * Returns the missing dot ranges to request so that all waiting events can be delivered. Sorted.
+   */
   public final List<DotRange> gaps() {
     TreeMap<ReplicaId, Long> needed = new TreeMap<>();
     for (ReplicatedEvent<E> event : waiting.values()) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class Resolvers {
   private Resolvers() {}
 
-  /** No two events are ever in conflict: every event applies. */
+  /** Returns a resolver that sees no conflicts and applies every event. */
   public static <S, E> ConflictResolver<S, E> none() {
     return Keyed.of(
         "none",
@@ -37,8 +37,9 @@ public final class Resolvers {
   }
 
   /**
-   * Of concurrent writes to one thing, the last in the total order stands. For handlers in which a
-   * write overwrites what was there: as events are folded in that order, the later one applies.
+   * Returns a resolver that keeps the last, in the total order, of concurrent writes to one key.
+   * For handlers in which a write overwrites what was there: as events are folded in that order,
+   * the later one applies.
    *
    * @param key names the one thing that an event writes
    */
@@ -54,8 +55,8 @@ public final class Resolvers {
   }
 
   /**
-   * Of concurrent writes to one thing, the first in the total order stands and the others are
-   * discarded: seats, names, anything that can be given away once.
+   * Returns a resolver that keeps the first, in the total order, of concurrent writes to one key
+   * and discards the others. It suits seats, names and anything else that can be given away once.
    *
    * @param key names the one thing that an event claims
    */
@@ -107,10 +108,10 @@ public final class Resolvers {
   }
 
   /**
-   * Merge by intent: the list edits of both sides are combined, and entries are known by their ids,
-   * so one that both sides put in is there once. An entry that one side changed while the other
-   * removed it stays, with the change. For handlers that do {@link ListEdit#apply}. Costs O(rivals
-   * that touch the same entries), for removals alone.
+   * Returns a resolver that merges by intent: it combines the list edits of both sides and
+   * identifies entries by id, so an entry that both added appears once. An entry that one side
+   * changed while the other removed it stays, with the change. For handlers that do {@link
+   * ListEdit#apply}. Costs O(rivals that touch the same entries), for removals alone.
    *
    * @param list names the list, if an entity has several
    * @param edits what an event does to the list; none: it does not touch it
@@ -124,7 +125,7 @@ public final class Resolvers {
   }
 
   /**
-   * Of a concurrent addition and removal of one element, the addition stands.
+   * Returns a resolver in which an addition beats a concurrent removal of the same element.
    *
    * @param element names what is added or removed
    * @param removes whether an event is a removal; all others are additions
@@ -135,7 +136,7 @@ public final class Resolvers {
   }
 
   /**
-   * Of a concurrent addition and removal of one element, the removal stands.
+   * Returns a resolver in which a removal beats a concurrent addition of the same element.
    *
    * @param element names what is added or removed
    * @param removes whether an event is a removal; all others are additions
@@ -183,8 +184,9 @@ public final class Resolvers {
   }
 
   /**
-   * Of concurrent writes to one thing, the one with the highest priority stands, whichever came
-   * first; of equal ones the last in the total order. Costs a factor of the number of priorities.
+   * Returns a resolver that keeps the highest-priority one of concurrent writes to one key,
+   * whichever came first; ties go to the last in the total order. Costs a factor of the number of
+   * priorities.
    *
    * @param key names the one thing that an event writes
    * @param priority how much an event's write counts: few different numbers
@@ -214,8 +216,8 @@ public final class Resolvers {
   }
 
   /**
-   * A function decides. It must be pure, and is asked again whenever the state before an event has
-   * changed.
+   * Returns a resolver that delegates to a function. The function must be pure, and is called again
+   * whenever the state before an event has changed.
    *
    * @param keys names what an event touches
    * @param judge what becomes of an event
@@ -226,7 +228,8 @@ public final class Resolvers {
   }
 
   /**
-   * A person decides about every conflict. Say by {@link #decidedBy} which events are decisions.
+   * Returns a resolver that escalates every conflict to a person. Use {@link #decidedBy} to say
+   * which events are decisions.
    *
    * @param keys names what an event touches
    * @param applied whether the later event takes effect until then, or is held back
@@ -251,7 +254,7 @@ public final class Resolvers {
   }
 
   /**
-   * {@code resolver}, and persons' decisions on what it escalates.
+   * Extends {@code resolver} with human decisions on the conflicts that it escalates.
    *
    * @param decision what an event says that is such a decision; see {@link
    *     ConflictResolver#resolution}
@@ -262,7 +265,7 @@ public final class Resolvers {
   }
 
   /**
-   * Several resolvers, each about its own keys: the first that does not merely apply the event
+   * Chains resolvers, each with its own keys: the first that does not merely apply the event
    * decides. If all apply it, their reasons are joined.
    *
    * @throws IllegalArgumentException if there is none, or they do not agree about {@link

@@ -61,7 +61,7 @@ public final class EventFields {
   }
 
   /**
-   * Fields that were read. The arrays are the caller's no longer.
+   * Wraps decoded fields, taking ownership of the arrays.
    *
    * @throws IllegalArgumentException if a number is below 1, or a known value has a wrong length
    */

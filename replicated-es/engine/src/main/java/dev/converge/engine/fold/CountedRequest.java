@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record CountedRequest(
     OriginId id, Dot dot, HybridTimestamp time, @Nullable Long commandHash) {
-  /** One whose command is not known. */
+  /** Creates a request whose command is unknown. */
   public CountedRequest(OriginId id, Dot dot, HybridTimestamp time) {
     this(id, dot, time, null);
   }

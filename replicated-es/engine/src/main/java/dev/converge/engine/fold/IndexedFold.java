@@ -324,9 +324,9 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Events {@code from} to {@code from + limit} in the order of the fold, with what became of them.
-   * Those that were released are not in memory: a page starts behind them at the earliest, as
-   * {@link HistoryPage#from} says.
+   * Returns the events {@code from} to {@code from + limit} in the order of the fold, with what
+   * became of them. Those that were released are not in memory: a page starts behind them at the
+   * earliest, as {@link HistoryPage#from} says.
    *
    * @param from a position, from 0; beyond the end the page is empty
    * @param limit how many at most, from 1
@@ -408,8 +408,8 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Events at or before {@code time} are final: none to come can be ordered before them, so what
-   * became of them stays. An earlier time than before changes nothing. Costs O(log n), and what is
+   * Marks events at or before {@code time} as final: no future event can precede them, so their
+   * outcomes are fixed. An earlier time than before changes nothing. Costs O(log n), and what is
    * newly final.
    *
    * @return the events that have become final by this, with their outcome, in the order of the fold

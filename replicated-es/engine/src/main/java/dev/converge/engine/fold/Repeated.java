@@ -31,7 +31,7 @@ final class Repeated {
   private boolean changed;
 
   /**
-   * Nothing is repeated.
+   * Creates an empty instance.
    *
    * @param matters whether it makes a difference what authors had seen. If not, it stays empty
    */

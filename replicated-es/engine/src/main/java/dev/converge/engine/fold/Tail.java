@@ -59,7 +59,7 @@ final class Tail<S, E> {
   }
 
   /**
-   * Events that repeat others came, or are here: looks what others had seen by them.
+   * Updates the contexts of entries that have seen events through their duplicates.
    *
    * @param from the first new entry: nothing differs before it
    */

@@ -177,7 +177,7 @@ public final class FinalFrontier {
     }
   }
 
-  /** Events at or before this time are final. */
+  /** Returns the time at or before which events are final. */
   public HybridTimestamp time() {
     return time;
   }

@@ -34,7 +34,10 @@ public record Change(
     return new Change(new Admission(joiner, sponsor), Sets.of(List.of(old)), false);
   }
 
-  /** Replicas leave for good. Name all that cannot be reached: those who are left must agree. */
+  /**
+   * Returns a change that retires replicas permanently. Name all that cannot be reached: those who
+   * are left must agree.
+   */
   public static Change retire(Collection<ReplicaId> replicas) {
     return new Change(null, Sets.of(replicas), false);
   }

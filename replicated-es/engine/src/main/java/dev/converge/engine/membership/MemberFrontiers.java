@@ -237,7 +237,7 @@ public final class MemberFrontiers {
     return all;
   }
 
-  /** Events at or before this time are final. */
+  /** Returns the time at or before which events are final. */
   public HybridTimestamp finalTime() {
     return finals.time();
   }

@@ -310,7 +310,10 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
     held.restore(older, rows);
   }
 
-  /** Events that were admitted although they may have met more than was there. See the alarm. */
+  /**
+   * Returns the events that were admitted although they may have met more than was there. See the
+   * alarm.
+   */
   public List<Dot> ignorant() {
     return held.ignorant();
   }

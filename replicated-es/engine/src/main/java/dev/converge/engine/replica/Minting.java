@@ -24,7 +24,7 @@ final class Minting<S, E> {
   private final CausalBuffer<E> buffer;
   private final InFlight<E> inFlight;
 
-  /** What own events count as seen. */
+  /** The vector that local events count as seen. */
   private VersionVector ownFloor = VersionVector.empty();
 
   Minting(

@@ -23,7 +23,7 @@ public final class BatchApplier<E> {
   private final SyncLimits<E> limits;
 
   /**
-   * An applier in front of a buffer.
+   * Creates an applier in front of a buffer.
    *
    * @param limits larger batches are refused
    */
@@ -73,7 +73,7 @@ public final class BatchApplier<E> {
     return new AdmitResult<>(toPersist, List.copyOf(waiting), duplicates, refused, null);
   }
 
-  /** What is wrong with a batch as a whole: it is refused, whatever its events are. */
+  /** Returns the faults for which a batch is refused as a whole. */
   public List<Refusal<E>> faultsOfWhole(List<ReplicatedEvent<E>> batch) {
     List<Refusal<E>> refused = new ArrayList<>();
     long bytes = 0;

@@ -118,13 +118,13 @@ public final class ReplicatedEntityTestKit<S, E, C> {
     return this;
   }
 
-  /** Messages pass between the two again. Nothing is delivered by that alone. */
+  /** Restores the link between two replicas. Nothing is delivered by that alone. */
   public ReplicatedEntityTestKit<S, E, C> heal(String one, String other) {
     cut.remove(link(one, other));
     return this;
   }
 
-  /** Messages pass between all again. Nothing is delivered by that alone. */
+  /** Restores all links. Nothing is delivered by that alone. */
   public ReplicatedEntityTestKit<S, E, C> healAll() {
     cut.clear();
     return this;

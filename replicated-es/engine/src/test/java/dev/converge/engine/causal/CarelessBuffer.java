@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Broken on purpose: looks at the order of each replica, not at what an event depends on. */
 public final class CarelessBuffer<E> extends CausalBuffer<E> {
-  /** An empty buffer. */
+  /** Creates an empty buffer. */
   public CarelessBuffer(int capacity, Function<Dot, @Nullable ReplicatedEvent<E>> delivered) {
     super(capacity, VersionVector.empty(), delivered);
   }

@@ -26,7 +26,7 @@ final class Members {
     }
   }
 
-  /** A node takes an input; then everything that follows from it happens. */
+  /** Gives a node an input and runs all its consequences. */
   List<MembershipEffect> run(ReplicaId at, MembershipInput input) {
     List<MembershipEffect> own = step(at, input);
     while (!network.isEmpty()) {

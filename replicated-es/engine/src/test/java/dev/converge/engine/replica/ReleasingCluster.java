@@ -44,7 +44,7 @@ final class ReleasingCluster<S> {
   private static final int STEPS = 120;
   private static final int DEVICE_WRITES = 6;
 
-  /** What happened in all runs. */
+  /** Counts over all runs. */
   static final class Counts {
     long released;
     long restores;
@@ -119,7 +119,7 @@ final class ReleasingCluster<S> {
     muchLater();
   }
 
-  /** When all is below the floor, a device with an old disk sends its writes again, everywhere. */
+  /** Has a device with an old disk resend its writes everywhere, once all is below the floor. */
   private void muchLater() {
     spread();
     for (Node node : nodes) {
@@ -185,7 +185,7 @@ final class ReleasingCluster<S> {
                       replica.mint(note, note.bytes(), clock.last(), 1, origin, fields, context))));
     }
 
-    /** A device sends one of its writes, be it again and long after it has counted. */
+    /** Sends one of a device's writes, possibly again and long after it counted. */
     private void device(int run, int number, Note note, CausalContext context) {
       OriginId write = new OriginId("~phone." + run + "." + number);
       if (replica.find(write).isEmpty()) {
@@ -218,7 +218,7 @@ final class ReleasingCluster<S> {
       return random.nextInt(4) == 0 ? Set.of() : Set.of(KEYS[random.nextInt(KEYS.length)]);
     }
 
-    /** What a client had seen that read before, here or elsewhere. */
+    /** Returns the context of a client that read earlier, here or elsewhere. */
     private CausalContext older() {
       VersionVector[] seen = {VersionVector.empty()};
       replica
@@ -239,7 +239,7 @@ final class ReleasingCluster<S> {
       }
     }
 
-    /** From the newest checkpoint that serves; the oldest always does. */
+    /** Restores from the newest checkpoint that serves; the oldest always does. */
     private void restore(TailNeeded needed) {
       counts.restores++;
       for (int i = stored.size() - 1; i >= 0; i--) {
@@ -337,7 +337,7 @@ final class ReleasingCluster<S> {
       ownFloor = ownFloor.merge(floor[0]);
     }
 
-    /** From the newest checkpoint, or an older one where that is too new. */
+    /** Restarts from the newest checkpoint, or an older one where that is too new. */
     void restart() {
       counts.restarts++;
       for (int i = stored.size() - 1; i >= 0; i--) {

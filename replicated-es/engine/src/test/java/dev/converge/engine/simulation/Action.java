@@ -1,11 +1,10 @@
 package dev.converge.engine.simulation;
 
 /**
- * Something that the outside does to a world, at a time. Whatever it chooses, it chooses by its
- * salt, so that a history in which others are left out does the same here.
+ * An external action on a world at a given time. Its random choices come from its salt, so they
+ * stay the same when other actions are left out.
  */
 record Action(long time, Kind kind, long salt) implements Comparable<Action> {
-  /** What there is. */
   enum Kind {
     COMMAND,
     DECIDE,

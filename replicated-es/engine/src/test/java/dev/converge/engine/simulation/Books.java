@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What the invariants know of the past, written down by themselves: they trust nobody's memory. */
+/** The invariants' own record of the past, independent of any node's memory. */
 final class Books {
   private record Place(ReplicaId origin, long lsn) {}
 
@@ -28,7 +28,7 @@ final class Books {
   private final Map<ReplicaId, ReplicaId> cameBack = new HashMap<>();
   private final List<EpochChange> changes = new ArrayList<>();
 
-  /** No dot, and no place in a log, stands for two contents, on any disk. */
+  /** Checks that no dot, and no place in a log, stands for two contents, on any disk. */
   void stored(Row row) {
     Row before = rows.putIfAbsent(new Place(row.origin(), row.lsn()), row);
     Invariants.require(
@@ -42,7 +42,7 @@ final class Books {
     }
   }
 
-  /** A client was told that this counts. */
+  /** Records an event acknowledged to a client. */
   void acknowledged(int entity, ReplicatedEvent<Note> event) {
     Row row = byDot.get(new EntityDot(entity, event.dot()));
     Invariants.require(row != null, () -> event.dot() + " was acknowledged before it was stored");
@@ -51,7 +51,7 @@ final class Books {
     }
   }
 
-  /** A client was told that its request counts as this event. */
+  /** Records that a request was acknowledged as this event. */
   void acknowledged(int entity, Dot dot) {
     Row row = byDot.get(new EntityDot(entity, dot));
     if (row != null) {
@@ -67,7 +67,10 @@ final class Books {
     return byDot.size();
   }
 
-  /** What was only there may be gone, also what its incarnation had brought back. */
+  /**
+   * Records a lost disk: rows held only there may be gone, including those that its incarnation had
+   * recovered.
+   */
   void diskLost(Disk disk) {
     diskLost.add(disk.id);
   }
@@ -76,7 +79,7 @@ final class Books {
     cameBack.put(old, now);
   }
 
-  /** One set of replicas for each epoch. */
+  /** Checks that there is one set of replicas for each epoch. */
   void began(EpochChange change) {
     int index = (int) change.epoch() - 1;
     if (index == changes.size()) {
@@ -101,8 +104,8 @@ final class Books {
   }
 
   /**
-   * Whether this is one of the documented losses: the disk on which it was acknowledged, or on
-   * which its replica came back, was lost before those who decided on the next set had it.
+   * Returns whether this is one of the documented losses: the disk on which it was acknowledged, or
+   * on which its replica came back, was lost before those who decided on the next set had it.
    */
   boolean isExcused(Row row) {
     EpochChange retirement = retirementOf(row.origin());
@@ -117,7 +120,7 @@ final class Books {
     return false;
   }
 
-  /** The request behind an event, under which it may have come back. */
+  /** Returns the request behind an event, under which it may have come back. */
   static OriginId nameOf(Row row) {
     if (row.event() == null) {
       throw new AssertionError("not an event: " + row);

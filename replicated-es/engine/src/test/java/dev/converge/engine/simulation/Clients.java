@@ -40,7 +40,7 @@ final class Clients {
     }
   }
 
-  /** A client comes with a command. */
+  /** Issues a random client command. */
   void command(SplittableRandom random) {
     int entity = random.nextInt(seen.size());
     Note note = Note.on(KEYS[random.nextInt(KEYS.length)], "v" + ++requests);
@@ -54,7 +54,7 @@ final class Clients {
     submit(request, random, 1);
   }
 
-  /** A person decides a conflict, as one replica shows it. */
+  /** Decides a conflict as a person would, from one replica's view. */
   void decide(SplittableRandom random) {
     Shell shell = anyShell(random);
     if (shell == null || !shell.acceptsWrites()) {
@@ -125,7 +125,10 @@ final class Clients {
     return false;
   }
 
-  /** What was read elsewhere, as far as it is here, and some of what is here, with holes. */
+  /**
+   * Returns a context with holes: the locally held part of a read elsewhere, plus some local
+   * events.
+   */
   private CausalContext staleContext(
       VersionVector read, EntityReplica<List<String>, Note> replica, SplittableRandom random) {
     VersionVector held = replica.vector();
@@ -148,7 +151,7 @@ final class Clients {
     world.books().acknowledged(entity, event);
   }
 
-  /** Whether nobody waits for an answer. */
+  /** Returns whether nobody waits for an answer. */
   boolean isIdle() {
     return open == 0;
   }

@@ -3,7 +3,10 @@ package dev.converge.engine.simulation;
 import dev.converge.engine.membership.MembershipMessage;
 import java.util.Map;
 
-/** What a run had in it. A simulation that never retires a replica proves nothing about it. */
+/**
+ * The situations that a run covered. A simulation that never retires a replica proves nothing about
+ * it.
+ */
 enum Coverage {
   EVENTS,
   ACKNOWLEDGED,
@@ -79,7 +82,7 @@ enum Coverage {
           Map.entry(Message.Snapshot.class, SNAPSHOT),
           Map.entry(Message.TooLate.class, TOO_LATE));
 
-  /** The kind of a message. */
+  /** Returns the kind of a message. */
   static Coverage of(Message message) {
     Object body = message instanceof Message.About about ? about.message() : message;
     Coverage kind = MESSAGES_BY_CLASS.get(body.getClass());

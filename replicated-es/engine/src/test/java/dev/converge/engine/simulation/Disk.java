@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What survives the end of a process: one replica's database. */
+/** One incarnation's database, which survives the end of a process. */
 final class Disk {
   final ReplicaId id;
   private final Map<ReplicaId, List<Row>> logs = new TreeMap<>();
@@ -44,11 +44,11 @@ final class Disk {
   final List<Row> attic = new ArrayList<>();
 
   /**
-   * What the sets are based on that retired those incarnations: others may not have all of it yet.
+   * The base rows of the epochs that retired former incarnations; others may not have them all yet.
    */
   final List<Row> former = new ArrayList<>();
 
-  /** What those incarnations knew to be decided: perhaps nobody else does. */
+  /** The decided changes known to former incarnations, and perhaps to no other replica. */
   final List<EpochChange> formerChanges = new ArrayList<>();
 
   Disk(ReplicaId id, ReplicaSet first, boolean isMember) {
@@ -69,7 +69,7 @@ final class Disk {
     latest = latest.max(row.time());
   }
 
-  /** The row in a place, if it is there. */
+  /** Returns the row in a place, if it is there. */
   @Nullable Row row(ReplicaId origin, long lsn) {
     List<Row> log = log(origin);
     return lsn <= log.size() ? log.get((int) lsn - 1) : null;
@@ -79,17 +79,17 @@ final class Disk {
     return logs.getOrDefault(origin, List.of());
   }
 
-  /** All rows in the order in which they were stored. */
+  /** Returns all rows in the order in which they were stored. */
   List<Row> arrivals() {
     return arrivals;
   }
 
-  /** {origin → LSN}: what is stored. */
+  /** Returns the stored positions: {origin → LSN}. */
   VersionVector held() {
     return held;
   }
 
-  /** If this replica is retired: what is here of what that was based on. */
+  /** Returns the local rows in the base of this replica's retirement, if it is retired. */
   List<Row> base() {
     for (EpochChange change : membership.changes()) {
       if (change.retired().contains(id)) {
@@ -101,7 +101,7 @@ final class Disk {
     return List.of();
   }
 
-  /** {replica → dots} of one entity, as far as they are among these positions. */
+  /** Returns {replica → dots} of one entity, as far as they are among these positions. */
   VersionVector dotsAt(VersionVector positions, int entity) {
     VersionVector dots = VersionVector.empty();
     for (Map.Entry<ReplicaId, List<Row>> log : logs.entrySet()) {
@@ -117,7 +117,7 @@ final class Disk {
     return dots;
   }
 
-  /** The events of one entity, in the order in which they were stored. */
+  /** Returns the events of one entity, in the order in which they were stored. */
   List<ReplicatedEvent<Note>> events(int entity) {
     List<ReplicatedEvent<Note>> events = new ArrayList<>();
     for (Row row : arrivals) {
@@ -132,12 +132,12 @@ final class Disk {
     return log(id).size();
   }
 
-  /** The latest time that a clock has to stay ahead of. */
+  /** Returns the latest time that a clock has to stay ahead of. */
   HybridTimestamp latestTime() {
     return latest.max(promise.time());
   }
 
-  /** The record that lets a replica in, if it has come. */
+  /** Returns the record that lets a replica in, if it has come. */
   @Nullable JoinRecord joinOf(ReplicaId joiner) {
     for (Row row : arrivals) {
       JoinRecord join = row.join();

@@ -81,12 +81,12 @@ final class Entities {
     return all;
   }
 
-  /** How many events of an entity are final here. */
+  /** Returns how many events of an entity are final here. */
   int finals(int index) {
     return finals[index];
   }
 
-  /** An own event; what left memory comes back if the event is ignorant of it. */
+  /** Mints a local event, reloading released events if its context lacks them. */
   ReplicatedEvent<Note> mint(
       int index,
       Note note,
@@ -129,7 +129,7 @@ final class Entities {
     world.invariants().applied(shell, index, before, event);
   }
 
-  /** The frontiers may have moved. */
+  /** Applies any movement of the frontiers. */
   void advance(HybridTimestamp nowFinal, VersionVector nowStable) {
     if (nowFinal.equals(finalTime) && nowStable.equals(stable)) {
       return;

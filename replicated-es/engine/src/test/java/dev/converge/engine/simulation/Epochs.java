@@ -21,9 +21,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 
-/** Which replicas count, whether this one may write, and what is final: drives those machines. */
+/** The driver of the state machines for membership, write permission and finality. */
 final class Epochs {
-  /** After so long a proposal makes room for another: somebody that it needs may be gone. */
+  /**
+   * The time after which a proposal yields to another, since a member that it needs may be gone.
+   */
   private static final int PATIENCE = 300;
 
   private final Shell shell;
@@ -126,7 +128,7 @@ final class Epochs {
     }
   }
 
-  /** One step of the real machine, and what it asks for. */
+  /** Steps the real state machine and carries out its effects. */
   private void take(MembershipInput input) {
     Step<Membership, MembershipEffect> step = membership.step(input);
     membership = step.state();
@@ -182,7 +184,7 @@ final class Epochs {
     }
   }
 
-  /** {@link Mutation#JOIN_WITHOUT_RECORD}: counted from what is final here and now. */
+  /** Implements {@link Mutation#JOIN_WITHOUT_RECORD}: counted from what is final here and now. */
   JoinRecord unrecorded(EpochChange change) {
     return new JoinRecord(change, frontiers.finalTime(), frontiers.stable());
   }
@@ -220,7 +222,7 @@ final class Epochs {
     }
   }
 
-  /** Something was stored, or promised. */
+  /** Handles a stored row or a promise. */
   void stored() {
     VersionVector held = disk.held();
     if (held.get(disk.id) > life.held().get(disk.id)) {
@@ -232,7 +234,7 @@ final class Epochs {
     shell.advance();
   }
 
-  /** {@link Mutation#FENCE_IGNORED}: what is stored, without what should not be. */
+  /** Implements {@link Mutation#FENCE_IGNORED}: what is stored, without what should not be. */
   private VersionVector told() {
     VersionVector[] told = {membership.durable().held()};
     disk.held()
@@ -245,7 +247,7 @@ final class Epochs {
     return told[0];
   }
 
-  /** Whether a row may be stored. */
+  /** Returns whether a row may be stored. */
   boolean mayStore(ReplicaId origin, long lsn) {
     return frontiers.isKnown(origin)
         && !origin.equals(disk.id)
@@ -254,7 +256,7 @@ final class Epochs {
                 && membership.fenced().contains(origin)));
   }
 
-  /** Whether a row will never be stored here. */
+  /** Returns whether a row will never be stored here. */
   boolean isBehindCutOff(ReplicaId origin, long lsn) {
     EpochChange retirement = membership.retirementOf(origin);
     return retirement != null && lsn > retirement.cutOff(origin);
@@ -262,7 +264,7 @@ final class Epochs {
 
   // What others say
 
-  /** Whoever is behind is told what was decided. */
+  /** Brings whichever side is behind up to date on decided changes. */
   void meet(ReplicaId from, long there) {
     long here = set().epoch();
     if (there < here) {
@@ -301,7 +303,7 @@ final class Epochs {
   }
 
   /**
-   * An operator, or a sponsor, wants a change.
+   * Proposes a change for an operator or a sponsor.
    *
    * @return whether it is under way
    */
@@ -327,7 +329,7 @@ final class Epochs {
     return shell.isOver() || membership.isCoordinating();
   }
 
-  /** The join record and a snapshot have come, and are stored. */
+  /** Signals that the join record and a snapshot have come, and are stored. */
   void joined(JoinRecord record) {
     live(new LifeInput.Joined(record));
   }

@@ -31,7 +31,7 @@ final class Failure {
   }
 
   /**
-   * What to say of it.
+   * Shrinks a failing run and builds its report.
    *
    * @param leftOut what did not happen already
    */

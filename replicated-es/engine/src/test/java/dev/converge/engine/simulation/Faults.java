@@ -100,14 +100,14 @@ final class Faults {
     }
   }
 
-  /** Nobody has set it yet: mostly behind. */
+  /** Returns the offset of a new machine's unset clock, which is mostly behind. */
   private static int newMachinesClock(SplittableRandom random) {
     return random.nextInt(450) - 350;
   }
 
   /**
-   * One failure at a time, as documented: a majority is left, and nothing that an epoch is based on
-   * is on this disk alone.
+   * Returns whether losing this disk is a single failure, as documented: a majority remains, and no
+   * part of an epoch's base is on it alone.
    */
   private boolean mayLose(Node node) {
     Operator operator = world.operator();
@@ -133,7 +133,7 @@ final class Faults {
     return changes.isEmpty() || left.covers(changes.get(changes.size() - 1).base());
   }
 
-  /** A replica that lives, as far as the others know or not, is to leave. */
+  /** Requests the retirement of a living replica, whether or not the others know that it lives. */
   private void retire(SplittableRandom random) {
     List<Node> living = world.operator().living();
     if (living.size() > 2) {
@@ -179,7 +179,7 @@ final class Faults {
     }
   }
 
-  /** The faults are over. */
+  /** Ends the faults. */
   void calm() {
     world.becomeCalm();
     world.nodes().forEach(this::restart);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** How rows and promises get around: pushes, digests, batches, and gap requests of entities. */
+/** The spread of rows and promises: pushes, digests, batches, and gap requests of entities. */
 final class Gossip {
   private final Shell shell;
   private final World world;
@@ -63,9 +63,9 @@ final class Gossip {
   }
 
   /**
-   * The other members, without those that are fenced: these are not told what is stored here. Logs
-   * they get all the same. One that is behind could not take part in the change that lifts the
-   * fence without them.
+   * Returns the other members, without those that are fenced: these are not told what is stored
+   * here. Logs they get all the same. One that is behind could not take part in the change that
+   * lifts the fence without them.
    */
   private List<ReplicaId> peers() {
     List<ReplicaId> peers = members();
@@ -73,7 +73,7 @@ final class Gossip {
     return peers;
   }
 
-  /** Own rows, right after their commit. */
+  /** Pushes local rows right after their commit. */
   void push(List<Row> rows) {
     members().forEach(member -> send(member, new Message.Push(rows)));
   }
@@ -128,7 +128,10 @@ final class Gossip {
     }
   }
 
-  /** Not at every message: what answers itself grows without bound where messages double. */
+  /**
+   * Requests gaps at a limited rate, since self-triggering messages grow without bound under
+   * duplication.
+   */
   private void askForGaps(ReplicaId from) {
     if (world.now() < askAgain) {
       return;
@@ -143,7 +146,7 @@ final class Gossip {
     acknowledge(from);
   }
 
-  /** The rows of a batch; their places in the log are part of the envelope. */
+  /** Returns the rows of a batch; their places in the log are part of the envelope. */
   private List<Row> rows(int entity, List<ReplicatedEvent<Note>> events) {
     Map<Dot, Row> byDot = new HashMap<>();
     for (Row row : disk.arrivals()) {
@@ -162,7 +165,7 @@ final class Gossip {
     return rows;
   }
 
-  /** What has left memory is in the journal. */
+  /** Reads released events from the journal. */
   private List<Row> fromJournal(Message.EntityAsk ask) {
     world.count(Coverage.BATCHES_FROM_JOURNAL);
     return rows(

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** After the faults: is everything well again, and is it what the specification says? */
+/** The checks after the faults: that the cluster recovers, and matches the specification. */
 final class Healing {
   private final World world;
 
@@ -23,7 +23,7 @@ final class Healing {
     this.world = world;
   }
 
-  /** What is not well yet; null if nothing. */
+  /** Describes what is still wrong; null if nothing is. */
   @Nullable String lacks() {
     Operator operator = world.operator();
     if (!world.clients().isIdle() || !operator.isIdle() || operator.isForcing()) {
@@ -96,7 +96,7 @@ final class Healing {
     return null;
   }
 
-  /** Everyone holds everything, and it is what the specification says. */
+  /** Checks that everyone holds everything, and it is what the specification says. */
   void check() {
     List<Set<Dot>> dots = new ArrayList<>();
     for (int i = 0; i < world.settings().entities(); i++) {
@@ -165,7 +165,7 @@ final class Healing {
         () -> shell + " has other open conflicts");
   }
 
-  /** A request that was sent again, elsewhere, or brought back, counts once. */
+  /** Checks that a request that was sent again, elsewhere, or brought back, counts once. */
   private static void actsOnce(List<Folded<Note>> history) {
     Set<String> texts = new HashSet<>();
     for (Folded<Note> folded : history) {

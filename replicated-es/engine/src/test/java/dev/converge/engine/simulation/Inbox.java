@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What others' rows go through on their way into the journal: each log in its order, without gaps,
+ * The ordering stage between received rows and the journal: each log in its order, without gaps,
  * and each event after what it depends on. So what a node says it holds is all that it holds, which
  * a retirement relies on. Bounded: what finds no room comes again.
  */
@@ -28,12 +28,12 @@ final class Inbox {
   private final Disk disk;
   private final Journal journal;
 
-  /** Behind a gap in their log. */
+  /** The rows behind a gap in their log. */
   private final Map<ReplicaId, TreeMap<Long, Row>> ahead = new TreeMap<>();
 
   private int aheadCount;
 
-  /** In the causal buffers of their entities. */
+  /** The rows in the causal buffers of their entities. */
   private final Map<EntityDot, Row> waiting = new HashMap<>();
 
   /** {origin → LSN}: what was handed to the journal. */
@@ -165,7 +165,7 @@ final class Inbox {
     ready.add(row);
   }
 
-  /** Whether rows of these logs are in causal buffers. */
+  /** Returns whether rows of these logs are in causal buffers. */
   boolean isWaitingFor(Collection<ReplicaId> origins) {
     return waiting.values().stream().anyMatch(row -> origins.contains(row.origin()));
   }
@@ -174,7 +174,7 @@ final class Inbox {
     return waiting.isEmpty() && aheadCount == 0;
   }
 
-  /** How many rows are kept that are not stored. */
+  /** Returns how many rows are kept that are not stored. */
   int size() {
     return waiting.size() + aheadCount;
   }

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * What must hold at every step. The cheap ones are looked at whenever something changes that they
+ * The invariants of every step. The cheap ones are looked at whenever something changes that they
  * speak of, the dear ones at every {@link #DEAR}th step and in the end.
  */
 final class Invariants {
@@ -35,7 +35,7 @@ final class Invariants {
   private final Map<Sight, List<String>> states = new HashMap<>();
   private final Map<Sight, List<Outcome>> histories = new HashMap<>();
 
-  /** For each entity, what anybody ever called final, in the order of the fold. */
+  /** The events of each entity that any replica ever called final, in fold order. */
   private final List<List<Outcome>> finals = new ArrayList<>();
 
   /** Retired by force: what they called final need not be so for the others. */
@@ -52,7 +52,7 @@ final class Invariants {
     }
   }
 
-  /** The text is made only if it is needed: it is long, and this runs at every step. */
+  /** Asserts a condition, building the long message lazily since this runs at every step. */
   static void require(boolean holds, Supplier<String> what) {
     if (!holds) {
       throw new AssertionError(what.get());
@@ -73,7 +73,7 @@ final class Invariants {
     }
   }
 
-  /** Causal delivery: everything that an event depends on was applied before it. */
+  /** Checks causal delivery: everything that an event depends on was applied before it. */
   void applied(Shell at, int entity, VersionVector before, ReplicatedEvent<Note> event) {
     CausalContext held = CausalContext.of(before);
     require(
@@ -90,7 +90,9 @@ final class Invariants {
     }
   }
 
-  /** Equal sets of events give equal states, decisions and order: anywhere, at any time. */
+  /**
+   * Checks that equal sets of events give equal states, decisions and order: anywhere, at any time.
+   */
   private void visible(Shell at, int entity) {
     EntityReplica<List<String>, Note> replica = at.entity(entity);
     Sight sight = new Sight(entity, replica.vector());
@@ -126,7 +128,7 @@ final class Invariants {
     }
   }
 
-  /** The last so many: what is before them has left memory somewhere. */
+  /** Returns the last so many: what is before them has left memory somewhere. */
   private static <T> List<T> end(List<T> list, int size) {
     return list.subList(list.size() - size, list.size());
   }
@@ -135,7 +137,7 @@ final class Invariants {
     return new Outcome(folded.dot(), folded.decision(), folded.concurrentWith());
   }
 
-  /** Nothing final changes: not its place, not what was decided, for nobody. */
+  /** Checks that nothing final changes: not its place, not what was decided, for nobody. */
   void becameFinal(Shell at, int entity, int place, Folded<Note> folded) {
     if (forcedOut.contains(at.disk().id)) {
       return;
@@ -153,12 +155,12 @@ final class Invariants {
     }
   }
 
-  /** No dot with two contents. */
+  /** Checks that no dot has two contents. */
   void sameRow(Shell at, Row held, Row came) {
     require(held.sameAs(came), () -> "two contents at " + at + ": " + held + " and " + came);
   }
 
-  /** Nobody has more of a log than its writer. */
+  /** Checks that nobody has more of a log than its writer. */
   void notOwn(Shell at, Row row) {
     require(
         !row.origin().equals(at.disk().id),
@@ -173,7 +175,7 @@ final class Invariants {
     }
   }
 
-  /** With force, what only those who were left out had called final is not so any more. */
+  /** Forgets, after a forced change, the finality that only the excluded replicas had declared. */
   void forced(ReplicaSet set, EpochChange change) {
     forcedOut.addAll(change.retired());
     for (int i = 0; i < finals.size(); i++) {
@@ -189,7 +191,7 @@ final class Invariants {
     }
   }
 
-  /** What may be let go of, every member has. */
+  /** Checks that every member has everything that may be released. */
   void stable(Shell at, VersionVector stable) {
     ReplicaSet set = world.operator().latestSet();
     if (!set.contains(at.disk().id)) {
@@ -204,7 +206,7 @@ final class Invariants {
     }
   }
 
-  /** After a start, what this incarnation acknowledged is here. */
+  /** Checks that after a start, what this incarnation acknowledged is here. */
   void started(Node node, Shell shell) {
     for (Row row : books.acknowledged()) {
       Disk disk = node.disk();
@@ -230,7 +232,7 @@ final class Invariants {
         () -> row + " was acknowledged, and no disk has it");
   }
 
-  /** Memory is bounded. */
+  /** Checks that memory is bounded. */
   private void bounds(Shell shell) {
     Settings settings = world.settings();
     int most =

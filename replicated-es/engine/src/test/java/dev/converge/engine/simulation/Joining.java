@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** How a new incarnation comes in: it asks; a member proposes it; it gets a snapshot. */
+/** The joining of a new incarnation: it asks; a member proposes it; it gets a snapshot. */
 final class Joining {
   private final Shell shell;
   private final World world;
@@ -55,7 +55,7 @@ final class Joining {
     }
   }
 
-  /** A machine asks this member. */
+  /** Handles a join request at this member. */
   void asked(ReplicaId joiner) {
     if (!disk.isMember || !epochs.acceptsWrites() || !epochs.set().contains(disk.id)) {
       return;
@@ -97,7 +97,7 @@ final class Joining {
     return null;
   }
 
-  /** All that a member has. */
+  /** Stores a member's complete snapshot. */
   void snapshotCame(Message.Snapshot snapshot) {
     if (!epochs.isJoining() || !snapshot.record().joiner().equals(disk.id)) {
       return;
@@ -110,7 +110,7 @@ final class Joining {
     shell.restart("joined");
   }
 
-  /** The record will never be written: the sponsor is no more. */
+  /** Abandons a join whose sponsor is gone, so that the record will never be written. */
   void tooLate() {
     if (epochs.isJoining()) {
       world.count(Coverage.JOINS_TOO_LATE);

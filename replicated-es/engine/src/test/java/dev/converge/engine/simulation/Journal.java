@@ -49,7 +49,7 @@ final class Journal {
     run(shell);
   }
 
-  /** A transaction of its own, which does not wait for those that have not begun. */
+  /** Submits a transaction of its own, which does not wait for those that have not begun. */
   void submitNext(Shell shell, Job job) {
     Job first = running ? queue.remove() : null;
     queue.addFirst(job);
@@ -82,7 +82,9 @@ final class Journal {
         });
   }
 
-  /** The process is gone. Of the transaction under way, all or nothing may be stored. */
+  /**
+   * Simulates the end of the process. Of the transaction under way, all or nothing may be stored.
+   */
   void crash(boolean storesOne) {
     Job first = running ? queue.peek() : null;
     if (first != null && storesOne) {
@@ -97,7 +99,7 @@ final class Journal {
     return queue.isEmpty();
   }
 
-  /** Whether rows of these logs are on their way onto the disk. */
+  /** Returns whether rows of these logs are on their way onto the disk. */
   boolean isStoring(Collection<ReplicaId> origins) {
     for (Job job : queue) {
       if (job instanceof Job.Foreign foreign
@@ -108,7 +110,9 @@ final class Journal {
     return false;
   }
 
-  /** Null if it is refused: an own event is not later than the promise. */
+  /**
+   * Commits a job; returns null if a local event is refused for not being later than the promise.
+   */
   private @Nullable List<Row> commit(Job job, HybridTimestamp reading) {
     List<Row> rows = new ArrayList<>();
     if (job instanceof Job.Own own) {

@@ -9,14 +9,14 @@ import dev.converge.engine.membership.MembershipMessage;
 import java.util.List;
 import java.util.Map;
 
-/** What machines say to each other. */
+/** A message between machines. */
 sealed interface Message {
   /** New rows, right after their commit. */
   record Push(List<Row> rows) implements Message {}
 
   /**
-   * What the sender has stored and applied, in its epoch, with the promises it can vouch for:
-   * digest, acknowledgement and promise in one.
+   * The positions that the sender has stored and applied, in its epoch, with the promises it can
+   * vouch for: digest, acknowledgement and promise in one.
    *
    * @param asks whether the sender wants to be told the same
    */

@@ -8,11 +8,11 @@ enum Mutation {
   SKIP_CAUSAL_CHECK,
   /** A late event is applied on top instead of in its place. */
   SKIP_REFOLD,
-  /** What was sent to a member counts as stored there, so it is let go of one step early. */
+  /** Rows sent to a member count as stored there, so they are released one step early. */
   RELEASE_ONE_STEP_EARLY,
   /** The journal commits a write that was queued when the promise was given, and older. */
   PROMISE_BEFORE_COMMIT,
-  /** Who is admitted starts at once, and the others count it when they hear of the decision. */
+  /** An admitted replica starts at once, and the others count it when they hear of the decision. */
   JOIN_WITHOUT_RECORD,
   /** One replica alone decides who is retired. */
   RETIRE_WITHOUT_MAJORITY,
@@ -24,12 +24,12 @@ enum Mutation {
   DROP_RELAY,
   /** Replies and sends before the write is stored. */
   REPLY_BEFORE_STORED,
-  /** What an event is ignorant of, and has left memory, is not read again. */
+  /** Released events that a new event has not seen are not reloaded. */
   TAIL_NOT_READ_AGAIN,
   /** A retired replica drops what lies past its cut-off. */
   NO_CARRY_OVER,
   /** A replica that should take nothing more of a log takes it. */
   FENCE_IGNORED,
-  /** What this node has counts as final, whoever else has it. */
+  /** Rows held by this node count as final, regardless of other nodes. */
   FINAL_WITHOUT_MAJORITY
 }

@@ -29,7 +29,7 @@ final class Network {
   }
 
   /**
-   * Two sides that do not hear each other; or, one way only, one that is not heard.
+   * Partitions the network into two sides, in both directions or only one.
    *
    * @param side a bit for each machine
    */
@@ -44,7 +44,7 @@ final class Network {
     }
   }
 
-  /** One link, one way. */
+  /** Cuts one link, one way. */
   void cut(int from, int to) {
     cut[from][to] = true;
   }
@@ -55,7 +55,7 @@ final class Network {
     }
   }
 
-  /** From now on nothing is lost. */
+  /** Stops losing messages. */
   void calm() {
     heal();
     calm = true;
@@ -65,7 +65,7 @@ final class Network {
     return cut[from][to] || (!calm && cutForGood[from][to]);
   }
 
-  /** How many copies of a message set out. */
+  /** Returns how many copies of a message set out. */
   int copies() {
     if (!calm && random.nextDouble() < loss) {
       return 0;

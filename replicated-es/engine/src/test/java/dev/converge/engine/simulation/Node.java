@@ -40,7 +40,7 @@ final class Node {
     return index;
   }
 
-  /** Whether it is more than a machine that may join some day. */
+  /** Returns whether it is more than a machine that may join some day. */
   boolean isInUse() {
     return everStarted;
   }
@@ -54,7 +54,7 @@ final class Node {
     skew = ahead;
   }
 
-  /** A process begins. Does nothing if one runs, or the machine is gone. */
+  /** Starts a process. Does nothing if one runs, or the machine is gone. */
   void start() {
     if (shell == null && !gone) {
       everStarted = true;
@@ -66,7 +66,7 @@ final class Node {
     }
   }
 
-  /** The process ends, at any point. */
+  /** Ends the process at an arbitrary point. */
   void crash(boolean storesOne) {
     if (shell != null) {
       world.trace().add(world.now(), "crashes", index);
@@ -76,13 +76,13 @@ final class Node {
     }
   }
 
-  /** The process ends because it must, and another begins at once. */
+  /** Ends a process that has to stop, and starts another at once. */
   void restart() {
     crash(false);
     start();
   }
 
-  /** All that was stored here is lost; a process begins with a new incarnation. */
+  /** Loses all stored data and starts a new incarnation. */
   void loseDisk() {
     crash(false);
     world.trace().add(world.now(), "loses its disk", index);
@@ -96,7 +96,7 @@ final class Node {
     }
   }
 
-  /** The machine burns down. */
+  /** Destroys the machine for good. */
   void destroy() {
     crash(false);
     world.trace().add(world.now(), "is gone", index);
@@ -105,7 +105,7 @@ final class Node {
   }
 
   /**
-   * This incarnation is over, and another begins with what nobody else has of its log.
+   * Ends this incarnation and starts another, with the rows of its log that no other replica has.
    *
    * @param after the cut-off
    */
@@ -147,7 +147,7 @@ final class Node {
     return gone;
   }
 
-  /** The process; null while none runs. */
+  /** Returns the process; null while none runs. */
   @Nullable Shell shell() {
     return shell;
   }

@@ -35,7 +35,7 @@ final class Operator {
     world.later(20, this::again);
   }
 
-  /** The set of the latest epoch that anybody knows. */
+  /** Returns the set of the latest epoch that anybody knows. */
   ReplicaSet latestSet() {
     return latest;
   }
@@ -73,7 +73,7 @@ final class Operator {
     return living;
   }
 
-  /** Whether a proposal may be under way somewhere, or has left something behind. */
+  /** Returns whether a proposal may be under way somewhere, or has left something behind. */
   boolean isChanging() {
     for (Node node : living()) {
       Membership.Durable durable = node.disk().membership;
@@ -88,7 +88,7 @@ final class Operator {
     return false;
   }
 
-  /** Whether all who live know the latest epoch. */
+  /** Returns whether all who live know the latest epoch. */
   boolean isKnownToAll() {
     return living().stream()
         .allMatch(node -> node.disk().membership.changes().size() == latest.epoch());
@@ -98,7 +98,7 @@ final class Operator {
     return forcing;
   }
 
-  /** Whether a replica is on the side that goes on. */
+  /** Returns whether a replica is on the side that goes on. */
   boolean staysByForce(ReplicaId replica) {
     return latest.contains(replica)
         && wishes.stream().noneMatch(wish -> wish.force() && wish.retired().contains(replica));
@@ -112,7 +112,7 @@ final class Operator {
     wishes.add(new Wish(new TreeSet<>(replicas), false));
   }
 
-  /** The others are down: those who are left go on without them. */
+  /** Forces the retirement of replicas that are down. */
   void force(Collection<ReplicaId> retired) {
     forcing = true;
     wishes.add(new Wish(new TreeSet<>(retired), true));
@@ -175,12 +175,15 @@ final class Operator {
     }
   }
 
-  /** Who was left out by force, and does not know it, must not decide anything. */
+  /**
+   * Returns whether a replica knows of the forced change; an excluded one that does not must decide
+   * nothing.
+   */
   private boolean knowsOfForce(Shell shell) {
     return shell.epochs().set().epoch() >= forcedEpoch;
   }
 
-  /** Somebody asks a member to be let in. */
+  /** Handles a join request at a member. */
   void joinAsked(Shell at, ReplicaId joiner) {
     if (forcing) {
       return;
@@ -192,7 +195,7 @@ final class Operator {
     propose(at.node(), isMajority ? change : change.forced());
   }
 
-  /** An epoch began, for the first time anywhere. */
+  /** Records that an epoch began, for the first time anywhere. */
   void began(ReplicaSet set, EpochChange change) {
     Set<ReplicaId> dead = dead();
     latest = set;

@@ -25,7 +25,7 @@ final class OriginNames {
     }
   }
 
-  /** Whether an event came back under the name of its request. */
+  /** Returns whether an event came back under the name of its request. */
   boolean contains(Row row) {
     return names.contains(new Name(row.entity(), Books.nameOf(row)));
   }

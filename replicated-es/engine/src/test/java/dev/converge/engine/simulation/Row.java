@@ -28,7 +28,7 @@ record Row(
     return new Row(origin, lsn, join.time(), -1, null, join);
   }
 
-  /** Whether both say the same, by the hash where there is one. */
+  /** Returns whether both say the same, by the hash where there is one. */
   boolean sameAs(Row other) {
     if (event == null || other.event == null) {
       return equals(other);

@@ -63,7 +63,7 @@ final class Runs {
     }
   }
 
-  /** What did not happen in any of them. */
+  /** Returns the situations that no run covered. */
   List<Coverage> missing() {
     List<Coverage> missing = new ArrayList<>();
     for (Coverage what : Coverage.values()) {

@@ -5,9 +5,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** What happens to a world, by its seed. To add a fault: a kind, how often, and what it does. */
+/**
+ * The actions on a world, derived from its seed. To add a fault: a kind, how often, and what it
+ * does.
+ */
 final class Schedule {
-  /** How long the turbulence lasts. */
+  /** The duration of the fault phase. */
   static final int TURBULENT = 400;
 
   private final SplittableRandom random;

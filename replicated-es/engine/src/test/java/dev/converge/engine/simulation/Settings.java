@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * What a world is like, by its seed.
+ * A world's parameters, derived from its seed.
  *
  * @param replicas the configured set
  * @param machines with those that may join

@@ -52,7 +52,7 @@ final class Shell {
     }
   }
 
-  /** The process is over; nothing that it had planned happens. */
+  /** Ends the process and cancels its scheduled work. */
   void end() {
     ended = true;
   }
@@ -81,7 +81,7 @@ final class Shell {
         });
   }
 
-  /** A reading of the clock, later than all that it has seen. */
+  /** Returns a reading of the clock, later than all that it has seen. */
   HybridTimestamp reading() {
     clock = clock.observe(disk.latestTime()).tick(node.wallClock());
     return clock.last();
@@ -91,13 +91,13 @@ final class Shell {
     clock = clock.observe(time);
   }
 
-  /** Whether commands are accepted. */
+  /** Returns whether commands are accepted. */
   boolean acceptsWrites() {
     return !ended && epochs.acceptsWrites();
   }
 
   /**
-   * A command that was decided.
+   * Writes the event of a decided command.
    *
    * @param seen what its author had seen; null: all that is held here
    * @param stored called when it is durable
@@ -122,7 +122,7 @@ final class Shell {
     return event;
   }
 
-  /** A transaction is committed. */
+  /** Handles a committed transaction. */
   void stored(Journal.Job job, List<Row> rows) {
     for (Row row : rows) {
       if (row.event() != null) {
@@ -151,7 +151,7 @@ final class Shell {
     }
   }
 
-  /** The frontiers may have moved. */
+  /** Applies any movement of the frontiers. */
   void advance() {
     entities.advance(epochs.finalTime(), epochs.stable());
   }
@@ -173,8 +173,8 @@ final class Shell {
   }
 
   /**
-   * A message for an incarnation that is over. Its sender may know nothing of what was decided
-   * since: connections are made to machines, so it learns of it at the handshake.
+   * Handles a message for an incarnation that is over. Its sender may know nothing of what was
+   * decided since: connections are made to machines, so it learns of it at the handshake.
    */
   void receiveForAnother(ReplicaId from, Message message) {
     if (disk.isMember && message instanceof Message.Tell tell) {

@@ -7,12 +7,12 @@ import java.util.Set;
 
 /** One history of 3 to 7 replicas, from one seed. */
 final class Simulation {
-  /** How long everything may take to be well again, once the faults are over. */
+  /** The time allowed for recovery once the faults end. */
   private static final int PATIENCE = 3_000;
 
   private static final int LOOK = 20;
 
-  /** What one run came to. */
+  /** The result of a run. */
   record Outcome(long traceHash, List<Long> counts) {}
 
   private final World world;
@@ -37,7 +37,7 @@ final class Simulation {
   }
 
   /**
-   * As {@link #run(long, Mutation)}.
+   * Works like {@link #run(long, Mutation)}.
    *
    * @param leftOut which actions of the schedule do not happen
    * @param trace where to write down what happens

@@ -2,14 +2,14 @@ package dev.converge.engine.simulation;
 
 import java.util.ArrayDeque;
 
-/** What happened, as a hash that tells runs apart, and the last lines for a person if wanted. */
+/** A record of a run: a hash that tells runs apart, and the last lines for a person if wanted. */
 final class Trace {
   private final int keep;
   private final ArrayDeque<String> lines = new ArrayDeque<>();
   private long hash = 0xcbf29ce484222325L;
 
   /**
-   * An empty trace.
+   * Creates an empty trace.
    *
    * @param keep how many lines to keep; making them costs more than the rest of a run
    */
@@ -32,12 +32,12 @@ final class Trace {
     }
   }
 
-  /** Whether somebody will read {@link #say}. */
+  /** Returns whether somebody will read {@link #say}. */
   boolean isRead() {
     return keep > 0;
   }
 
-  /** A line for people; not part of the hash. */
+  /** Adds a line for people; not part of the hash. */
   void say(long time, Object line) {
     if (keep > 0) {
       lines.add(time + " " + line);

@@ -71,7 +71,7 @@ final class World {
     operator.start();
   }
 
-  /** The next thing happens. */
+  /** Runs the next scheduled action. */
   void step() {
     Due due = agenda.remove();
     now = due.time;
@@ -87,7 +87,7 @@ final class World {
     agenda.add(new Due(time, scheduled++, what));
   }
 
-  /** When the next thing happens. */
+  /** Returns when the next thing happens. */
   long nextTime() {
     return agenda.isEmpty() ? Long.MAX_VALUE : agenda.peek().time;
   }
@@ -151,7 +151,7 @@ final class World {
     return counts;
   }
 
-  /** The faults are over. */
+  /** Ends the faults. */
   void becomeCalm() {
     calm = true;
     network.calm();
@@ -186,7 +186,7 @@ final class World {
     return nodes;
   }
 
-  /** The machine that a replica runs or ran on. */
+  /** Returns the machine that a replica runs or ran on. */
   Node nodeOf(ReplicaId id) {
     Node node = byName.get(id.name());
     if (node == null) {

@@ -26,13 +26,13 @@ public final class Events {
 
   private Events() {}
 
-  /** An event; the dots that it depends on come last, as {@code node-1:3}. */
+  /** Returns an event; the dots that it depends on come last, as {@code node-1:3}. */
   public static ReplicatedEvent<Note> event(
       String dot, long millis, Note note, String... dependencies) {
     return event(dot, millis, null, note, dependencies);
   }
 
-  /** An event with an origin id. */
+  /** Returns an event with an origin id. */
   public static ReplicatedEvent<Note> event(
       String dot, long millis, @Nullable String origin, Note note, String... dependencies) {
     CausalContext context = CausalContext.empty();

@@ -22,7 +22,7 @@ public final class Models {
   /** The handler of a model. */
   @FunctionalInterface
   public interface Handler<S> {
-    /** The state after the event. */
+    /** Returns the state after the event. */
     S apply(S state, Note event, EventContext context);
   }
 
@@ -42,7 +42,7 @@ public final class Models {
         List.of(), (list, note, context) -> plus(list, note.text()), conflicts, false);
   }
 
-  /** As {@link #append}, and writes down all that the context tells. */
+  /** Works like {@link #append}, and writes down all that the context tells. */
   public static Model<List<String>> appendAll(ConflictResolver<List<String>, Note> conflicts) {
     return new Model<>(
         List.of(),
@@ -85,14 +85,16 @@ public final class Models {
   }
 
   /**
-   * A resolver whose answer depends on all that it may look at: state, event, rivals, their
+   * Returns a resolver whose answer depends on all that it may look at: state, event, rivals, their
    * decisions, their order.
    */
   public static <S> ConflictResolver<S, Note> capricious(boolean seesDiscarded) {
     return capricious(seesDiscarded, true);
   }
 
-  /** A resolver whose answer depends on event and rivals, and on the state where asked to. */
+  /**
+   * Returns a resolver whose answer depends on event and rivals, and on the state where asked to.
+   */
   public static <S> ConflictResolver<S, Note> capricious(boolean seesDiscarded, boolean seesState) {
     return new Capricious<>(seesDiscarded, seesState);
   }
@@ -145,8 +147,8 @@ public final class Models {
   }
 
   /**
-   * A resolver that looks up few rivals, and whose answer depends on them and on what was decided
-   * about them.
+   * Returns a resolver that looks up few rivals, and whose answer depends on them and on what was
+   * decided about them.
    */
   public static <S> ConflictResolver<S, Note> glancing() {
     return new Glancing<>();

@@ -18,19 +18,19 @@ import java.util.Set;
 public record Note(Set<String> keys, String text) {
   private static final String DECISION = "decides ";
 
-  /** A note that touches one thing. */
+  /** Returns a note that touches one thing. */
   public static Note on(String key, String text) {
     return new Note(Set.of(key), text);
   }
 
-  /** A person's decision on a conflict, which touches what it decides about. */
+  /** Returns a person's decision on a conflict, which touches what it decides about. */
   public static Note decision(Set<String> keys, Dot conflict, List<Dot> sides) {
     StringBuilder text = new StringBuilder(DECISION + conflict);
     sides.forEach(side -> text.append(' ').append(side));
     return new Note(keys, text.toString());
   }
 
-  /** What it says, if it is a decision. */
+  /** Returns the resolution, if the note is a decision. */
   public Optional<Resolution> resolution() {
     if (!text.startsWith(DECISION)) {
       return Optional.empty();
@@ -40,7 +40,7 @@ public record Note(Set<String> keys, String text) {
     return Optional.of(Resolution.of(dots.get(0), dots));
   }
 
-  /** None, one or two of "odd" and "third", by the last digit of the text. */
+  /** Returns none, one or two of "odd" and "third", by the last digit of the text. */
   public Set<String> kinds() {
     int digit = text.isEmpty() ? 0 : text.charAt(text.length() - 1) - '0';
     Set<String> kinds = new HashSet<>();
@@ -53,7 +53,7 @@ public record Note(Set<String> keys, String text) {
     return kinds;
   }
 
-  /** As it would be stored. */
+  /** Returns the stored form. */
   public byte[] bytes() {
     return (String.join(",", keys.stream().sorted().toList()) + "=" + text)
         .getBytes(StandardCharsets.UTF_8);

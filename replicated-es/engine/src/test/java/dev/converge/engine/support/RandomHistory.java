@@ -17,7 +17,7 @@ public final class RandomHistory {
 
   private RandomHistory() {}
 
-  /** {@code size} events in the order of writing, which extends causality. */
+  /** Generates {@code size} events in the order of writing, which extends causality. */
   public static List<ReplicatedEvent<Note>> of(Random random, int size) {
     List<Dot> written = new ArrayList<>();
     return RandomHistories.of(

@@ -17,7 +17,9 @@ public final class Seeds {
     checkPart(test, runs, 1, check);
   }
 
-  /** As {@link #check}, for costly histories: one for each {@code part} that are asked for. */
+  /**
+   * Works like {@link #check}, for costly histories: one for each {@code part} that are asked for.
+   */
   public static void checkPart(Class<?> test, int runs, int part, LongConsumer check) {
     Long only = Long.getLong("converge.seed");
     long first = only == null ? 1 : only;
@@ -32,7 +34,7 @@ public final class Seeds {
     }
   }
 
-  /** How to run a seed again. */
+  /** Returns how to run a seed again. */
   public static String failure(Class<?> test, long seed) {
     return "seed "
         + seed

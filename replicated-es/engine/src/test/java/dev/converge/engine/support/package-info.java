@@ -1,4 +1,4 @@
-/** What the engine's tests share: events made by hand and at random, models, seeds. */
+/** Helpers for the engine's tests: events made by hand and at random, models, seeds. */
 @NullMarked
 package dev.converge.engine.support;
 

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What replicas do when all is well: changes a world that is a copy. */
+/** The replicas' normal actions, applied to a copy of a world. */
 final class Actions {
   private final World world;
   private final Fault fault;
@@ -53,7 +53,7 @@ final class Actions {
     node.buffer = Entry.of(write, mint(node, write, origin, context, node.seen().next()));
   }
 
-  /** The transaction that holds the row of LSN and promise. */
+  /** Runs the transaction that holds the row of LSN and promise. */
   void commit(Node node) {
     Entry minted = Objects.requireNonNull(node.buffer);
     ReplicatedEvent<Note> event = Objects.requireNonNull(minted.event());
@@ -104,7 +104,7 @@ final class Actions {
     return new Flight.Tell(node.membership.set().epoch(), node.held(), node.promise);
   }
 
-  /** The next entry of a log goes from one journal into another. */
+  /** Copies the next entry of a log from one journal to another. */
   void ship(Node to, ReplicaId origin, Entry entry) {
     JoinRecord join = entry.join();
     Invariants.inTime(to, entry);
@@ -147,7 +147,7 @@ final class Actions {
     }
   }
 
-  /** Part of each handshake: what was decided since. */
+  /** Sends newly decided changes, as each handshake does. */
   void catchUp(Node to, Node from) {
     List<EpochChange> changes = from.membership.durable().changes();
     int known = (int) to.membership.set().epoch();
@@ -158,7 +158,7 @@ final class Actions {
     membership(to, new MembershipInput.Came(from, message));
   }
 
-  /** One step of the real machine, and what it asks for. */
+  /** Steps the real state machine and carries out its effects. */
   void membership(Node node, MembershipInput input) {
     Step<Membership, MembershipEffect> step = node.membership.step(input);
     node.membership = step.state();
@@ -183,7 +183,7 @@ final class Actions {
     }
   }
 
-  /** {@link Fault#JOIN_WITHOUT_RECORD}: counted from what is final here and now. */
+  /** Implements {@link Fault#JOIN_WITHOUT_RECORD}: counted from what is final here and now. */
   private static JoinRecord unrecorded(Node node, EpochChange change) {
     return new JoinRecord(change, node.frontiers.finalTime, node.frontiers.stable);
   }
@@ -209,7 +209,7 @@ final class Actions {
     node.call(new Frontiers.Received(node.id, node.log(node.id).size()));
   }
 
-  /** A joiner gets all that a member holds, the record that lets it in among it. */
+  /** Gives a joiner all that a member holds, including its join record. */
   void snapshot(Node from, Node joiner, @Nullable JoinRecord record) {
     joiner.copyFrom(from);
     joiner.membership = Membership.joining(joiner.id, from.membership, from.held());

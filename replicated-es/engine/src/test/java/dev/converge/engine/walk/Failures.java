@@ -17,7 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 
-/** What goes wrong with disks, and how replicas come back: changes a world that is a copy. */
+/** Disk failures and recoveries, applied to a copy of a world. */
 final class Failures {
   private final World world;
   private final Fault fault;
@@ -29,7 +29,10 @@ final class Failures {
     this.actions = actions;
   }
 
-  /** A new database for an incarnation that is over, with what nobody else has of the old one. */
+  /**
+   * Creates a new database for an incarnation that is over, with what nobody else has of the old
+   * one.
+   */
   void comeBack(Node node) {
     List<Entry> carry = new ArrayList<>(node.carry);
     List<Entry> log = node.log(node.id);
@@ -55,7 +58,7 @@ final class Failures {
     world.excuse();
   }
 
-  /** The latest events that were not flushed are gone; promises and records are flushed. */
+  /** Drops the latest unflushed events; promises and records are always flushed. */
   void powerLoss(Node node, int lost) {
     List<Entry> latest = new ArrayList<>(node.arrived);
     latest.sort(Comparator.comparing(Entry::time).reversed());
@@ -77,7 +80,7 @@ final class Failures {
     world.excuse();
   }
 
-  /** A peer says what it has; what was under way in the session before is dropped. */
+  /** Reports a peer's positions, and drops messages of the previous session. */
   void handshake(Node node, Node peer) {
     List<Entry> theirs = peer.log(node.id);
     List<Entry> own = node.log(node.id);
@@ -97,7 +100,7 @@ final class Failures {
     }
   }
 
-  /** The next event of the incarnation before comes back. */
+  /** Carries over the next event of the previous incarnation. */
   void carry(Node node) {
     Entry entry = node.carry.get(0);
     ReplicatedEvent<Note> old = Objects.requireNonNull(entry.event());

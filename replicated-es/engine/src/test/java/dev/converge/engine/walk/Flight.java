@@ -19,7 +19,7 @@ final class Flight {
     }
   }
 
-  /** What the sender holds and promises, in its epoch. */
+  /** The sender's positions and promise, in its epoch. */
   record Tell(long epoch, VersionVector held, Promise promise) implements Body {
     @Override
     public String toString() {
@@ -79,7 +79,7 @@ final class Flight {
     return body;
   }
 
-  /** Whether its delivery changes nothing, now and ever after. */
+  /** Returns whether its delivery changes nothing, now and ever after. */
   boolean isDead(Node there) {
     if (!there.id.equals(receiver)) {
       return true;

@@ -107,10 +107,10 @@ final class Frontiers {
   /** Events at or before this time are final. */
   final HybridTimestamp finalTime;
 
-  /** What every member has. */
+  /** The positions that every member has. */
   final VersionVector stable;
 
-  /** What no retirement can cut off. */
+  /** The positions that no retirement can cut off. */
   final VersionVector safe;
 
   private Frontiers(
@@ -130,13 +130,13 @@ final class Frontiers {
     this.safe = machines.real.safe();
   }
 
-  /** Those of a process that starts. */
+  /** Returns the frontiers of a starting process. */
   static Frontiers start(Pool pool, ReplicaId self) {
     return pool.frontiers.computeIfAbsent(
         self.toString(), text -> new Frontiers(pool, self, null, null, new Machines(self, pool)));
   }
 
-  /** What becomes of them with one more call. */
+  /** Returns the frontiers after one more call. */
   Frontiers with(Call next) {
     Frontiers known = after.get(next);
     if (known == null) {

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** What must hold in every state. */
+/** The invariants of every state. */
 final class Invariants {
   private final Set<List<Entry>> seen = new HashSet<>();
   private final Map<Set<Entry>, List<String>> states = new HashMap<>();
@@ -36,14 +36,16 @@ final class Invariants {
         () -> "a dot with two contents, in the log of " + origin + ": " + one + " and " + other);
   }
 
-  /** Nothing comes that is ordered before what is final. */
+  /** Checks that nothing comes that is ordered before what is final. */
   static void inTime(Node to, Entry entry) {
     require(
         entry.time().compareTo(to.frontiers.finalTime) > 0,
         () -> entry + " comes to " + to.id + " after " + to.frontiers.finalTime + " is final");
   }
 
-  /** Before it is known whether the state is: a list of what is final belongs to it. */
+  /**
+   * Updates the list of final events, which is part of the state, before the state is looked up.
+   */
   void settle(World world) {
     for (Node node : world.nodes) {
       delivered(node);
@@ -74,7 +76,10 @@ final class Invariants {
     }
   }
 
-  /** Who stays has nothing of a retired log past its cut-off, and calls nothing there safe. */
+  /**
+   * Checks that a remaining member neither holds nor calls safe any row past a retired log's
+   * cut-off.
+   */
   private static void cutOffs(Node node) {
     for (EpochChange change : node.membership.durable().changes()) {
       for (ReplicaId gone : change.retired()) {
@@ -87,7 +92,7 @@ final class Invariants {
     }
   }
 
-  /** What was final before a replica was retired, those who stay have. */
+  /** Checks that the remaining members have everything that was final before a retirement. */
   private static void isKept(World world, Dot dot) {
     boolean there = world.latest().membership.retirementOf(dot.replica()) == null;
     for (Node node : world.nodes) {
@@ -96,7 +101,9 @@ final class Invariants {
     require(there, () -> "what was final is cut off: " + dot);
   }
 
-  /** Causal delivery, and one state for one set of events, whatever the order they came in. */
+  /**
+   * Checks causal delivery, and one state for one set of events, whatever the order they came in.
+   */
   private void delivered(Node node) {
     List<Entry> events = node.arrived;
     if (!seen.add(events)) {
@@ -118,7 +125,7 @@ final class Invariants {
         () -> "one set of events, two states: " + before + " and " + replica.state());
   }
 
-  /** No dot with two contents, and no epoch. */
+  /** Checks that no dot and no epoch has two contents. */
   private static void compare(Node node, Node other) {
     node.journal()
         .forEach(
@@ -138,7 +145,7 @@ final class Invariants {
     }
   }
 
-  /** What may be let go of, every member has. */
+  /** Checks that every member has everything that may be released. */
   private static void stable(World world, Node node) {
     ReplicaSet set = world.latest().membership.set();
     VersionVector stable = node.frontiers.stable;
@@ -152,7 +159,7 @@ final class Invariants {
     }
   }
 
-  /** What anybody ever called final stays as it was, for everybody. */
+  /** Checks that events once called final stay unchanged at every replica. */
   private static void finals(World world, Node node) {
     List<Dot> dots = node.finals();
     int common = Math.min(dots.size(), world.finals.size());
@@ -165,7 +172,7 @@ final class Invariants {
     }
   }
 
-  /** Nothing that counts, anywhere, is ordered before what is final. */
+  /** Checks that nothing that counts, anywhere, is ordered before what is final. */
   private static void complete(World world, Node watcher) {
     Node latest = world.latest();
     for (Node node : world.nodes) {
@@ -188,7 +195,10 @@ final class Invariants {
     }
   }
 
-  /** What a client was told is stored is on some disk, where it counts or will come back. */
+  /**
+   * Checks that an acknowledged write is on a disk where it counts, or from which it will be
+   * recovered.
+   */
   private static void acknowledged(World world, int write) {
     if ((world.acknowledged & ~world.excused & 1 << write) == 0) {
       return;

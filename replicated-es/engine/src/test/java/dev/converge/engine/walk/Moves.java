@@ -54,7 +54,7 @@ final class Moves {
     return moves.moves;
   }
 
-  /** A move that changes one node, and what is under way. */
+  /** Adds a move that changes one node, and what is under way. */
   private void add(Supplier<String> name, Scope.@Nullable Event event, int slot, Do what) {
     if (event != null && !world.has(event)) {
       return;

@@ -30,7 +30,7 @@ final class Node {
   private TreeMap<ReplicaId, List<Entry>> journal = new TreeMap<>();
   Promise promise = new Promise(0, HybridTimestamp.ZERO);
 
-  /** Whether this incarnation has given a promise. */
+  /** True if this incarnation has given a promise. */
   boolean hasPromised;
 
   Membership membership;
@@ -39,19 +39,19 @@ final class Node {
   /** Retired events that come back under the present incarnation. Durable. */
   List<Entry> carry = List.of();
 
-  /** If it is over: up to where its log counts. */
+  /** The position up to which an ended incarnation's log counts. */
   long comesBackAfter;
 
   /** Minted, not committed: lost in a crash. */
   @Nullable Entry buffer;
 
-  /** Whether its frontiers are followed; what they are changes nothing else. */
+  /** True if its frontiers are followed; what they are changes nothing else. */
   final boolean watches;
 
   Frontiers frontiers;
   TreeMap<ReplicaId, Flight.Tell> heard = new TreeMap<>();
 
-  /** In the order in which they came; not part of what makes states different. */
+  /** The entries in arrival order; not part of a state's identity. */
   List<Entry> arrived = List.of();
 
   private @Nullable Print print;
@@ -110,7 +110,7 @@ final class Node {
     return held;
   }
 
-  /** How many events of each replica: the entity's vector. */
+  /** Returns the entity's vector: the number of events of each replica. */
   VersionVector dots() {
     if (dots == null) {
       TreeMap<ReplicaId, Long> events = new TreeMap<>();
@@ -125,7 +125,7 @@ final class Node {
     return dots;
   }
 
-  /** The events that it calls final, in order. */
+  /** Returns the events that it calls final, in order. */
   List<Dot> finals() {
     if (finals == null) {
       List<ReplicatedEvent<Note>> events = new ArrayList<>();
@@ -140,7 +140,7 @@ final class Node {
     return finals;
   }
 
-  /** The latest time that its clock has seen. */
+  /** Returns the latest time that its clock has seen. */
   HybridTimestamp seen() {
     HybridTimestamp seen = promise.time();
     for (List<Entry> log : journal.values()) {
@@ -153,7 +153,7 @@ final class Node {
     return life.phase() == ReplicaLife.Phase.JOINING;
   }
 
-  /** Whether the record that lets a replica join has come. */
+  /** Returns whether the record that lets a replica join has come. */
   boolean isKnown(ReplicaId origin) {
     if (pool.first.contains(origin)) {
       return true;
@@ -168,7 +168,7 @@ final class Node {
     return pool.fault == Fault.JOIN_WITHOUT_RECORD && membership.set().contains(origin);
   }
 
-  /** Whether the next entry of a log may be stored, if it is this. */
+  /** Returns whether the next entry of a log may be stored, if it is this. */
   boolean takes(ReplicaId origin, Entry entry) {
     ReplicatedEvent<Note> event = entry.event();
     return !isJoining()
@@ -195,7 +195,7 @@ final class Node {
     dots = null;
   }
 
-  /** The end of a log was not flushed. */
+  /** Drops the unflushed last entry of a log. */
   void loseLast(ReplicaId origin) {
     List<Entry> log = log(origin);
     Entry last = log.get(log.size() - 1);
@@ -205,7 +205,7 @@ final class Node {
     dots = null;
   }
 
-  /** A snapshot. */
+  /** Copies another node's journal, as a snapshot does. */
   void copyFrom(Node other) {
     journal = new TreeMap<>(other.journal);
     arrived = other.arrived;
@@ -213,7 +213,7 @@ final class Node {
     dots = null;
   }
 
-  /** A new database. */
+  /** Switches to a new, empty database. */
   void empty(ReplicaId next) {
     id = next;
     journal = new TreeMap<>();
@@ -231,7 +231,7 @@ final class Node {
     life = ReplicaLife.start(id, ReplicaLife.Disk.EMPTY, VersionVector.empty(), List.of()).state();
   }
 
-  /** A process starts on what the disk has. */
+  /** Restarts the process from the disk's contents. */
   void restart() {
     buffer = null;
     heard = new TreeMap<>();

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What the worlds of one walk share, so that each takes little room, and little is done twice. */
+/** The objects shared by the worlds of one walk, to save memory and repeated work. */
 final class Pool {
   final ReplicaSet first;
   final Fault fault;
@@ -29,7 +29,7 @@ final class Pool {
     this.fault = fault;
   }
 
-  /** Making the text of it costs more than all the rest of a step. */
+  /** Returns a cached fingerprint, since building the text costs more than the rest of a step. */
   Print print(Membership membership) {
     return memberships.computeIfAbsent(membership, m -> Print.of(m.toString()));
   }

@@ -4,9 +4,9 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** How much may happen in one walk; within it everything does, in every order. Immutable. */
+/** The bounds of one walk, within which everything happens in every order. Immutable. */
 final class Scope {
-  /** What may happen a limited number of times. */
+  /** An event with a limited budget. */
   enum Event {
     WRITE,
     PROMISE,
@@ -23,10 +23,10 @@ final class Scope {
     JOIN
   }
 
-  /** As often as it makes a difference. */
+  /** A budget of as many times as makes a difference. */
   static final int ANY = -1;
 
-  /** Not one alone. */
+  /** A selector for every replica rather than one. */
   private static final int EACH = -1;
 
   private final String name;
@@ -66,14 +66,14 @@ final class Scope {
     return copy;
   }
 
-  /** The same, with more: for walks that may take minutes. */
+  /** Returns a copy with a larger budget, for walks that may take minutes. */
   Scope more(Event event, int times) {
     return with(event, budget.getOrDefault(event, 0) + times);
   }
 
   /**
-   * The same, where up to so many messages are under way at once when a replica tells another what
-   * it has. Without, that comes at once. Messages about membership are always under way for a
+   * Returns a copy where up to so many messages are under way at once when a replica tells another
+   * what it has. Without, that comes at once. Messages about membership are always under way for a
    * while.
    */
   Scope inFlight(int messages) {
@@ -83,9 +83,9 @@ final class Scope {
   }
 
   /**
-   * The same, following the frontiers of the replica in this slot. What a replica calls final or
-   * stable is for itself: nothing that it sends or stores depends on it. So walks with each of them
-   * in turn find what one walk with all of them would, and each is far smaller.
+   * Returns a copy following the frontiers of the replica in this slot. What a replica calls final
+   * or stable is for itself: nothing that it sends or stores depends on it. So walks with each of
+   * them in turn find what one walk with all of them would, and each is far smaller.
    */
   Scope watching(int slot) {
     Scope copy = copy();
@@ -93,7 +93,7 @@ final class Scope {
     return copy;
   }
 
-  /** The same, with fewer members at first; who is left may join. */
+  /** Returns a copy with fewer members at first; who is left may join. */
   Scope startingWith(int replicas) {
     Scope copy = copy();
     copy.members = replicas;
@@ -101,8 +101,8 @@ final class Scope {
   }
 
   /**
-   * The same, where one replica writes, fails and is retired. As they differ in their names alone,
-   * that leaves out less than it saves.
+   * Returns a copy where one replica writes, fails and is retired. As they differ in their names
+   * alone, that leaves out less than it saves.
    */
   Scope whereOneFails() {
     Scope copy = copy();
@@ -111,21 +111,21 @@ final class Scope {
     return copy;
   }
 
-  /** The same, where one writes and another fails. */
+  /** Returns a copy where one writes and another fails. */
   Scope whereAnotherFails() {
     Scope copy = whereOneFails();
     copy.failing = 1;
     return copy;
   }
 
-  /** The same, where one replica makes all proposals. */
+  /** Returns a copy where one replica makes all proposals. */
   Scope whereOneProposes() {
     Scope copy = copy();
     copy.proposer = 0;
     return copy;
   }
 
-  /** The same, but each replica promises once. */
+  /** Returns a copy in which each replica promises once. */
   Scope whereEachPromisesOnce() {
     Scope copy = copy();
     copy.promiseOnce = true;
@@ -136,7 +136,7 @@ final class Scope {
     return writer == EACH || writer == slot;
   }
 
-  /** Whether the replica in this slot may crash, lose something or be retired. */
+  /** Returns whether the replica in this slot may crash, lose something or be retired. */
   boolean mayFail(int slot) {
     return failing == EACH || failing == slot;
   }

@@ -59,7 +59,7 @@ final class Trail {
     return size;
   }
 
-  /** The moves that led to a state, from the start. */
+  /** Returns the moves that led to a state, from the start. */
   List<Turn> to(int state) {
     List<Turn> turns = new ArrayList<>();
     for (int at = state; at > 0; at = before[at]) {

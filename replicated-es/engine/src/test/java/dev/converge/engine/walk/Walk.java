@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Walk {
   /**
-   * What a walk came to.
+   * The result of a walk.
    *
    * @param states different ones
    * @param steps from one to another, or back to a known one
@@ -38,12 +38,12 @@ final class Walk {
       this.steps = steps;
     }
 
-    /** What does not hold. */
+    /** Returns the violated invariant. */
     String what() {
       return what;
     }
 
-    /** What happened, from the start. */
+    /** Returns the steps from the start. */
     List<String> steps() {
       return List.copyOf(steps);
     }
@@ -103,7 +103,7 @@ final class Walk {
     return new Outcome(trail.size(), steps, depth, finals);
   }
 
-  /** The state after a move, if it is new. */
+  /** Returns the state after a move, if it is new. */
   private @Nullable World step(Moves.Move move, int from, int by) {
     try {
       World next = move.world().get();

@@ -45,12 +45,12 @@ final class World {
     return world;
   }
 
-  /** The first incarnation in a slot. */
+  /** Returns the first incarnation in a slot. */
   static ReplicaId firstId(int slot) {
     return ReplicaId.of(String.valueOf((char) ('a' + slot)));
   }
 
-  /** A copy in which these nodes may be changed. */
+  /** Returns a copy in which these nodes may be changed. */
   World copy(int... changing) {
     World copy = new World(budget.clone(), pool);
     System.arraycopy(nodes, 0, copy.nodes, 0, SIZE);
@@ -93,7 +93,7 @@ final class World {
     flights = less;
   }
 
-  /** The node that is this incarnation now; null if it is gone. */
+  /** Returns the node that is this incarnation now; null if it is gone. */
   @Nullable Node node(ReplicaId id) {
     for (Node node : nodes) {
       if (node.id.equals(id)) {
@@ -107,7 +107,7 @@ final class World {
     return id.name().charAt(0) - 'a';
   }
 
-  /** The node that knows of the latest epoch. */
+  /** Returns the node that knows of the latest epoch. */
   Node latest() {
     Node latest = nodes[0];
     for (Node node : nodes) {
@@ -118,7 +118,7 @@ final class World {
     return latest;
   }
 
-  /** What the best of clocks would say. */
+  /** Returns the latest time of any clock. */
   HybridTimestamp latestTime() {
     HybridTimestamp latest = HybridTimestamp.ZERO;
     for (Node node : nodes) {
@@ -138,7 +138,7 @@ final class World {
     return false;
   }
 
-  /** A disk was lost: what nobody else has may be gone. */
+  /** Excuses the writes that no node has after a disk was lost. */
   void excuse() {
     for (int write = 1; write <= writes; write++) {
       if (!anybodyHas(write)) {
