@@ -170,8 +170,8 @@ public final class Entities {
   }
 
   /**
-   * Ids with at least one event in the local journal, sorted, but for erased ones. Blocks on the
-   * database.
+   * Returns the ids with at least one event in the local journal, sorted, but for erased ones.
+   * Blocks on the database.
    *
    * @param after only ids after this one; empty for all
    */

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 public final class ReplicaNames {
   private final ConcurrentSkipListSet<ReplicaId> known;
 
-  /** Names for these replicas, and for all learned later. */
+  /** Creates names for these replicas, and for all learned later. */
   public ReplicaNames(Collection<ReplicaId> known) {
     this.known = new ConcurrentSkipListSet<>(known);
   }

@@ -26,7 +26,7 @@ public final class Board extends ReplicatedEntity<Board.Command, Board.Event, Bo
           .withStates(State.class)
           .withEscalation();
 
-  /** What a test asks for: a note for each text. */
+  /** A test's command: a note for each text. */
   public record Command(String place, List<String> texts) {
     static Command pin(String place, String... texts) {
       return new Command(place, List.of(texts));

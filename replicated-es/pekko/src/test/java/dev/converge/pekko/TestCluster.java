@@ -224,7 +224,7 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** Everything goes everywhere. */
+  /** Delivers all rows to all nodes. */
   public void shipAll() {
     for (Node from : nodes.values()) {
       for (Node to : nodes.values()) {
@@ -235,7 +235,7 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** Everything goes everywhere and becomes final and stable. */
+  /** Delivers all rows to all nodes and makes them final and stable. */
   public void settle() {
     shipAll();
     shipAll();

@@ -34,12 +34,15 @@ final class Checkpointing<S, E> {
     marked = covered;
   }
 
-  /** Events are in memory again: the last one does not serve what is taken in now. */
+  /**
+   * Makes a checkpoint due after events were reloaded, since the last one does not serve the new
+   * events.
+   */
   void restored() {
     due = true;
   }
 
-  /** Events may have left memory. */
+  /** Writes a checkpoint if one is due after events left memory. */
   void settled(EntityMemory<S, E> memory) {
     long fresh = memory.replica().fold().released() - covered;
     if ((due && fresh != 0)

@@ -25,7 +25,7 @@ public interface EntityEnvironment {
   /** Returns the replica set and its members' progress. */
   ReplicaState replicas();
 
-  /** Requests to other nodes. */
+  /** Returns the interface for requests to other nodes. */
   PeerRequests peers();
 
   /** Returns the node's clock. */
@@ -38,7 +38,10 @@ public interface EntityEnvironment {
 
   /** Rows of a journal by entity. Blocks on the database. */
   interface Rows {
-    /** Keys with at least one row that start with {@code prefix}, behind {@code after}, sorted. */
+    /**
+     * Returns the keys with at least one row that start with {@code prefix}, behind {@code after},
+     * sorted.
+     */
     List<String> keys(String prefix, String after, int limit);
 
     /** Reads all rows of an entity; returns what is wrong with them. */

@@ -38,7 +38,7 @@ public final class EntityMaintenance {
   /** Guarded by itself. */
   private final StateComparison comparison = new StateComparison();
 
-  /** Care for the entities of a node. */
+  /** Sets up maintenance for the entities of a node. */
   public EntityMaintenance(EntityRuntime hosting) {
     this.hosting = hosting;
     this.repair = new Repair(hosting);

@@ -113,7 +113,8 @@ final class EntityMemory<S, E> {
   }
 
   /**
-   * Rows that are not known yet, read, in the total order; of what is known, its place is noted.
+   * Decodes the new rows and sorts them in the total order; for known rows only the position is
+   * recorded.
    */
   private List<Schema.Read<E>> sorted(List<LoggedEvent> rows) {
     List<Schema.Read<E>> fresh = new ArrayList<>(rows.size());

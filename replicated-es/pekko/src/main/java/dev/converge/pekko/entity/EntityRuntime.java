@@ -126,7 +126,7 @@ public final class EntityRuntime implements EntityHost {
     }
   }
 
-  /** Events may leave memory. */
+  /** Signals that events may leave memory. */
   void settleAgain() {
     if (frontierTold.compareAndSet(false, true)) {
       registry.tell(new Registry.Sweep(this::newestFrontier));

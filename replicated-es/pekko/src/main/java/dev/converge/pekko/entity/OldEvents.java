@@ -71,7 +71,7 @@ final class OldEvents<S, E> {
   }
 
   /**
-   * Events in memory again, with all that is wanted of those that the journal still has.
+   * Reloads a stretch with all wanted events that the journal still has.
    *
    * @param gone the end of what has left memory
    * @return null if they can only be had by a fold of everything

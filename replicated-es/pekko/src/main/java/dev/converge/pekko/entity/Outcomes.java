@@ -68,7 +68,7 @@ public final class Outcomes {
     return new InMemory<>(found, others, gone);
   }
 
-  /** Events that have left memory. */
+  /** Reads events that have left memory. */
   private <C, E, S> Map<Dot, Folded<E>> old(
       EntityType<C, E, S> type, String key, InMemory<E> live) {
     return hosting.lookAtOld(

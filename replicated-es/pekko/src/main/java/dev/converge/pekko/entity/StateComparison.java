@@ -74,7 +74,7 @@ final class StateComparison {
     return Outcome.NOT_COMPARABLE;
   }
 
-  /** Entities at peers, with the evidence. */
+  /** Returns the entities that differ at peers, with the evidence. */
   Map<String, String> differing() {
     return Map.copyOf(differing);
   }

@@ -52,7 +52,7 @@ record Stretch<S, E>(EntityMemory<S, E> memory, Place end) {
       };
     }
 
-    /** Events by their names. */
+    /** Selects events by dot. */
     static Wanted events(Collection<Dot> dots) {
       return new Wanted() {
         @Override

@@ -116,7 +116,7 @@ final class Batch {
     return rows;
   }
 
-  /** Rows of another replica's journal, with the positions that they have there. */
+  /** Returns the rows of another replica's journal, with the positions that they have there. */
   List<PositionedRow> imported() {
     return imported;
   }

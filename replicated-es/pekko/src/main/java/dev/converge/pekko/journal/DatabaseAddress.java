@@ -136,14 +136,14 @@ public record DatabaseAddress(
     return new DatabaseAddress(dialect, url, user, password, other, flushed);
   }
 
-  /** Connections to read with. */
+  /** Returns the pool settings for reading. */
   HikariConfig readers() {
     return pool("converge-readers", CONNECTIONS);
   }
 
   /**
-   * Connections for all that writes: readers, however many, must not hold it up. To a file only one
-   * transaction may write at a time, so there is one, and writers take turns.
+   * Returns the settings of a separate pool for writing, so that readers cannot hold it up. To a
+   * file only one transaction may write at a time, so there is one, and writers take turns.
    */
   HikariConfig writers() {
     HikariConfig config = pool("converge-writer", dialect.isFile() ? 1 : 3);

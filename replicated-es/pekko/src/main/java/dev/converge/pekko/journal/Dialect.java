@@ -96,7 +96,7 @@ public enum Dialect {
     return column + " = ANY(?)";
   }
 
-  /** Numbers as one parameter. */
+  /** Packs numbers as one parameter. */
   Object array(Connection connection, long[] numbers) throws SQLException {
     return connection.createArrayOf("bigint", Arrays.stream(numbers).boxed().toArray());
   }

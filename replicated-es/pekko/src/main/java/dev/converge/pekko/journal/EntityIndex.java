@@ -167,8 +167,8 @@ public final class EntityIndex {
   }
 
   /**
-   * Positions of an entity that may be in no run yet, ascending. To be asked before the runs are
-   * read.
+   * Returns the positions of an entity that may be in no run yet, ascending. To be asked before the
+   * runs are read.
    */
   long[] positions(String key) {
     Places newest = fresh.get(key);
@@ -212,7 +212,7 @@ public final class EntityIndex {
     return keys.isEmpty() ? null : keys.first();
   }
 
-  /** Rows were taken out of the journal. */
+  /** Forgets rows that were removed from the journal. */
   void remove(String key, Set<Long> gone) {
     Places newest = fresh.get(key);
     Places older = freezing.get(key);

@@ -21,7 +21,7 @@ import java.util.Set;
  * to the next, in the variable length of LEB128.
  */
 final class EntityRuns {
-  /** So many runs are read at a time. */
+  /** The number of runs read at a time. */
   private static final int RUNS = 64;
 
   static final String START =
@@ -80,8 +80,8 @@ final class EntityRuns {
   }
 
   /**
-   * Positions of an entity in {@code from} to {@code to}, ascending: at least {@code limit} of
-   * them, if there are so many.
+   * Returns the positions of an entity in {@code from} to {@code to}, ascending: at least {@code
+   * limit} of them, if there are so many.
    */
   static long[] read(Connection connection, String key, long from, long to, int limit)
       throws SQLException {
@@ -110,7 +110,7 @@ final class EntityRuns {
     return parts.stream().flatMapToLong(Arrays::stream).toArray();
   }
 
-  /** Where the run begins that has {@code from}, or the one before. */
+  /** Returns the start of the run that contains {@code from}, or of the one before. */
   private static long start(Connection connection, String key, long from) throws SQLException {
     try (PreparedStatement query = connection.prepareStatement(START)) {
       query.setString(1, key);
@@ -133,7 +133,7 @@ final class EntityRuns {
     return Arrays.copyOfRange(positions, first, end);
   }
 
-  /** The highest position in a run; 0 if there is none. */
+  /** Returns the highest position in a run; 0 if there is none. */
   static long highest(Connection connection, String key) throws SQLException {
     long start = start(connection, key, Long.MAX_VALUE);
     if (start == Long.MAX_VALUE) {
@@ -186,7 +186,7 @@ final class EntityRuns {
     return positions(key, first, bytes);
   }
 
-  /** A run as it is stored. */
+  /** Encodes a run for storage. */
   static byte[] bytes(long[] positions) {
     BinaryWriter out = new BinaryWriter(positions.length * 2);
     for (int i = 1; i < positions.length; i++) {
@@ -196,7 +196,7 @@ final class EntityRuns {
   }
 
   /**
-   * The positions of a run.
+   * Returns the positions of a run.
    *
    * @throws DamagedRunException if the bytes are no run
    */

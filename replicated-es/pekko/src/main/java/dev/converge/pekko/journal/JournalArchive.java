@@ -55,7 +55,7 @@ public final class JournalArchive implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalArchive.class);
   private static final int FORM = 1;
 
-  /** So many rows are in a block of a file that is written anew. */
+  /** The number of rows per block when a file is rewritten. */
   private static final int BLOCK_ROWS = 500;
 
   private final Path folder;
@@ -65,7 +65,7 @@ public final class JournalArchive implements AutoCloseable {
   private String day = "";
 
   /**
-   * An archive in {@code folder}, which is created if it is not there.
+   * Creates an archive in {@code folder}, which is created if it is not there.
    *
    * @param maxFileBytes a file that has reached this size is followed by a new one
    * @param wallMillis milliseconds since the epoch, for the names of the files
@@ -206,7 +206,7 @@ public final class JournalArchive implements AutoCloseable {
     }
   }
 
-  /** The files of an archive, oldest first. */
+  /** Returns the files of an archive, oldest first. */
   public static List<Path> files(Path folder) {
     if (!Files.isDirectory(folder)) {
       return List.of();

@@ -125,13 +125,13 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     return JournalConnections.open(address, what, name, newIncarnation, JournalDatabase::new);
   }
 
-  /** This replica's id, which lives as long as the database. */
+  /** Returns this replica's id, which lives as long as the database. */
   @Override
   public ReplicaId self() {
     return self;
   }
 
-  /** All replica ids this database has heard of, its own among them. */
+  /** Returns all replica ids this database has heard of, its own among them. */
   public TreeSet<ReplicaId> knownReplicas() {
     return new TreeSet<>(replicas.all().keySet());
   }
@@ -242,8 +242,8 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * The same for a backup: with the oldest checkpoint of each entity too, from which the fold can
-   * start at more moments.
+   * Exports a page for a backup, adding each entity's oldest checkpoint so that the fold can start
+   * at more points in time.
    */
   public ExportPage backupPage(byte[] cursor, int maxBytes) {
     return transfer.exportPage(cursor, maxBytes, true);
@@ -263,7 +263,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     }
   }
 
-  /** The same with a page that was read. */
+  /** Imports an already decoded page. */
   public CompletionStage<Void> importPage(ExportedPage page) {
     return transfer.importPage(page.form(wallMillis.getAsLong()));
   }
@@ -289,7 +289,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     return done;
   }
 
-  /** The checkpoints of an entity that can be read, newest first. */
+  /** Returns the checkpoints of an entity that can be read, newest first. */
   public List<StoredCheckpoint> checkpoints(String persistenceId) {
     return isErased(persistenceId)
         ? List.of()
@@ -309,14 +309,14 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     return done;
   }
 
-  /** The places in an entity's history that are stored, from its beginning on. */
+  /** Returns the places in an entity's history that are stored, from its beginning on. */
   public List<HistoryMark> marks(String persistenceId) {
     return isErased(persistenceId)
         ? List.of()
         : read("the history of " + persistenceId, () -> snapshots.marks(persistenceId));
   }
 
-  /** What was stored with a mark; empty if that is gone, or damaged. */
+  /** Returns the content stored with a mark; empty if it is missing or damaged. */
   public Optional<byte[]> content(String persistenceId, HistoryMark mark) {
     return read(
         "the history of " + persistenceId,
@@ -324,8 +324,8 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * What is wrong with the rows of an entity: all of them are read, and their contents hashed. For
-   * people, and before a repair; O(rows of the entity).
+   * Finds an entity's damaged rows by reading and hashing all of them. For diagnosis and before a
+   * repair; O(rows of the entity).
    */
   public List<DamagedRowException> damaged(String persistenceId) {
     return read("the rows of " + persistenceId, () -> repair.damaged(persistenceId));
@@ -385,20 +385,20 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     return Optional.ofNullable(erased.record(key));
   }
 
-  /** Whether nothing of the contents of erased entities is in the journal any more. */
+  /** Returns whether nothing of the contents of erased entities is in the journal any more. */
   public boolean hasErased() {
     return erased.at(ErasedEntities.Stage.DECIDED).isEmpty();
   }
 
   /**
-   * The erased entities that an archive may still have events of, sorted. To be told of by {@link
-   * #archiveErased} once it has not.
+   * Returns the erased entities whose events an archive may still hold, sorted. Call {@link
+   * #archiveErased} once they are removed.
    */
   public Set<String> toEraseInArchive() {
     return erased.at(ErasedEntities.Stage.IN_JOURNAL);
   }
 
-  /** No archive of this journal has events of these entities any more. */
+  /** Records that no archive holds events of these entities any more. */
   public void archiveErased(Set<String> keys) {
     JournalConnections.once(
         "which entities are erased",
@@ -408,27 +408,28 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
         });
   }
 
-  /** From where on a log has no holes by compaction here; 1 if it has none at all. */
+  /** Returns the LSN from which a log has no holes from compaction; 1 if it has none at all. */
   public long firstFullLsn(ReplicaId origin) {
     return read("what is left of " + origin, () -> compactor.firstFullLsn(origin));
   }
 
   /**
-   * The times of a log's events from one log number to another, by {@code (lsn - 1) / stretch};
-   * nothing for a stretch without events. O(rows) of the database, without reading what they say.
+   * Returns the times of a log's events from one log number to another, by {@code (lsn - 1) /
+   * stretch}; nothing for a stretch without events. O(rows) of the database, without reading what
+   * they say.
    */
   public SortedMap<Long, TimeSpan> spans(ReplicaId origin, long from, long to, int stretch) {
     return read("times of " + origin, () -> times.spans(origin, from, to, stretch));
   }
 
-  /** How many rows of a log there are between two log numbers, both left out. O(rows). */
+  /** Counts a log's rows strictly between two log numbers. O(rows). */
   public long count(ReplicaId origin, long after, long before) {
     return read("rows of " + origin, () -> times.count(origin, after, before));
   }
 
   /**
-   * Whether another process has opened the database since, so that this one is refused whatever it
-   * writes. It is to end.
+   * Returns whether another process has since opened the database. All writes of this process are
+   * then refused, and it must exit.
    */
   public boolean isTakenOver() {
     return ended.getNow(null) instanceof FencedException;
@@ -475,8 +476,8 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * Persistence ids that start with {@code prefix} and come after {@code after}, in {@link
-   * IdOrder}.
+   * Returns the persistence ids that start with {@code prefix} and come after {@code after}, in
+   * {@link IdOrder}.
    *
    * @param limit at least 1
    */
@@ -485,7 +486,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * The settings that put Pekko Persistence on this database: journal and snapshots of this
+   * Returns the settings that put Pekko Persistence on this database: journal and snapshots of this
    * package. The system is then to be {@linkplain JournalBinding#bind bound} to it.
    */
   public Config pluginConfig() {

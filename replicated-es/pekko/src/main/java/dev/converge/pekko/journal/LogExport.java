@@ -38,7 +38,7 @@ final class LogExport {
   }
 
   /**
-   * Where the next page begins.
+   * The start of the next page.
    *
    * @param end positions from here on are left out
    * @param held what all pages together hold
@@ -100,7 +100,7 @@ final class LogExport {
     }
   }
 
-  /** One entity, as far as the page has room. */
+  /** Exports as much of one entity as fits in the page. */
   private Cursor entity(ExportCodec page, Cursor start, int maxBytes, boolean withOldest)
       throws SQLException {
     String key = start.key();

@@ -64,7 +64,8 @@ record LogHead(
   }
 
   /**
-   * Messages of one persistent actor. Own events get their places; ordinary messages keep theirs.
+   * Appends the messages of one persistent actor. Own events get their places; ordinary messages
+   * keep theirs.
    *
    * @throws FencedException if an event is not later than the promise
    * @throws IllegalArgumentException if an event is another replica's
@@ -96,8 +97,8 @@ record LogHead(
   }
 
   /**
-   * Rows of other logs, or lost ones of the own, each the next of its log; held ones are passed
-   * over. Never fenced, however old. O(rows · origins).
+   * Appends rows of other logs, or lost ones of the own, each the next of its log; held ones are
+   * passed over. Never fenced, however old. O(rows · origins).
    *
    * @throws IllegalArgumentException if a row does not fit
    */

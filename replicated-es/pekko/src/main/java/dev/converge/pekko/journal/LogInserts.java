@@ -101,7 +101,7 @@ final class LogInserts {
     }
   }
 
-  /** Rows of another replica's journal, entity by entity. */
+  /** Writes rows of another replica's journal, entity by entity. */
   private void imported(Connection connection, List<PositionedRow> rows) throws SQLException {
     rows(connection, rows);
     Map<String, long[]> runs = new TreeMap<>();

@@ -115,7 +115,7 @@ final class LogReader {
     return keys;
   }
 
-  /** Rows at ascending positions, as far as they are there. */
+  /** Returns the rows at ascending positions, as far as they are there. */
   private List<StoredRow> at(Connection connection, long[] positions) throws SQLException {
     long first = positions[0];
     long last = positions[positions.length - 1];
@@ -133,7 +133,7 @@ final class LogReader {
     return dialect.among("\"position\"") + " ORDER BY \"position\"";
   }
 
-  /** Positions of an entity in a range, ascending, at most {@code limit}. */
+  /** Returns the positions of an entity in a range, ascending, at most {@code limit}. */
   private long[] positions(Connection connection, String key, long from, long to, int limit)
       throws SQLException {
     // First what is in memory: it may become runs meanwhile, and would then be missed.
@@ -262,8 +262,8 @@ final class LogReader {
   }
 
   /**
-   * Rows of all logs, from behind one vector up to another, in the order of their positions.
-   * Damaged ones are left out: whoever reads them will be told.
+   * Returns the rows of all logs, from behind one vector up to another, in the order of their
+   * positions. Damaged ones are left out: whoever reads them will be told.
    */
   List<LogRow> between(Connection connection, VersionVector behind, VersionVector to)
       throws SQLException {

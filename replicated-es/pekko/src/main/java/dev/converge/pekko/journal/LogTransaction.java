@@ -234,7 +234,7 @@ final class LogTransaction {
     }
   }
 
-  /** Replicas get their numbers before the lock is taken: that needs a transaction of its own. */
+  /** Numbers new replicas before the lock is taken, since that needs its own transaction. */
   private void number(List<Job> jobs) throws SQLException {
     LogRow last = null;
     for (Job job : jobs) {

@@ -113,8 +113,8 @@ public interface ReplicaLog {
   void addRowListener(RowListener listener);
 
   /**
-   * Rows that are no events (join records, floors), of all origins, in the order of their
-   * positions, behind {@code afterPosition}. They are never compacted away.
+   * Returns the rows that are no events (join records, floors), of all origins, in the order of
+   * their positions, behind {@code afterPosition}. They are never compacted away.
    */
   List<LogRow> marks(long afterPosition, int maxRows);
 

@@ -109,7 +109,7 @@ final class SnapshotSql {
         position);
   }
 
-  /** Positions of an entity's checkpoints, newest first. */
+  /** Returns the positions of an entity's checkpoints, newest first. */
   static List<Long> checkpoints(Connection connection, String persistenceId) throws SQLException {
     try (PreparedStatement query =
         connection.prepareStatement(

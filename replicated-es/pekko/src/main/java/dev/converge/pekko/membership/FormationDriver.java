@@ -26,7 +26,7 @@ final class FormationDriver {
     /** Signals that this node's membership in a set is stored. */
     void formed(Membership.Durable durable);
 
-    /** Others have formed a set: this node has to join it. */
+    /** Signals that others have formed a set: this node has to join it. */
     void joins();
 
     /** Signals a possible change in whether writes are accepted. */

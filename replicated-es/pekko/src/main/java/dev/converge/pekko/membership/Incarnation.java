@@ -339,7 +339,7 @@ final class Incarnation {
     }
   }
 
-  /** Rows were committed; before there is a member, only marks among them matter. */
+  /** Handles committed rows; before this replica is a member, only marks matter. */
   void stored(List<LogRow> rows) {
     if (member != null && !shell.isOver()) {
       member.stored(rows);

@@ -114,7 +114,7 @@ final class JoinForms {
         in -> new ExportPage(in.bytes(), in.bytes(), in.vector()));
   }
 
-  /** Rows of a former incarnation's database, without their positions. */
+  /** Encodes rows of a former incarnation's database, without their positions. */
   static byte[] rows(List<LogRow> rows) {
     return FormWriter.write(FORM, out -> out.list(rows, JoinForms::writeRow));
   }

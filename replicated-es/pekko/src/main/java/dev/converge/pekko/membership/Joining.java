@@ -114,7 +114,10 @@ final class Joining {
     }
   }
 
-  /** Perhaps nobody can let it in before they have what its former incarnation alone has. */
+  /**
+   * Sends rows that only a former incarnation has, which the members may need before they can admit
+   * this one.
+   */
   private void bring(String peer, Answer.Wait wait) {
     if (attics.isEmpty() || wait.held().covers(wait.base())) {
       return;

@@ -183,8 +183,7 @@ final class LostEventRecovery {
   }
 
   /**
-   * Attics are kept until the others have what the retirement was based on: perhaps it is only
-   * there.
+   * Releases attics once the peers have the retirement's base, which may exist only there.
    *
    * @param everybodyHas {origin → LSN}
    */

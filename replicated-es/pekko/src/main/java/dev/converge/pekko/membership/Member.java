@@ -302,7 +302,7 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     }
   }
 
-  /** Promises are made for more than one reason; all of them count. */
+  /** Takes up the newest local promise, whatever it was made for. */
   private void promised() {
     Promise newest = shell.log.promise();
     if (newest.time().compareTo(promised.time()) > 0) {

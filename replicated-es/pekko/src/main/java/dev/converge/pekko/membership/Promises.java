@@ -44,7 +44,7 @@ final class Promises {
     }
   }
 
-  /** Others wait for a promise of that time, though nothing of it is stored here. */
+  /** Schedules a promise of this time for waiting peers, although no such event is stored here. */
   void wanted(HybridTimestamp time) {
     stored(time);
   }

@@ -112,8 +112,8 @@ final class Proposals {
   }
 
   /**
-   * Members whose databases are gone, as new incarnations of them ask to be let in. All leave with
-   * the first change: none of them will ever answer.
+   * Returns the members whose databases are gone, as new incarnations of them ask to be let in. All
+   * leave with the first change: none of them will ever answer.
    */
   private Set<ReplicaId> replaced() {
     Set<ReplicaId> replaced = new TreeSet<>();
@@ -127,7 +127,10 @@ final class Proposals {
     return replaced;
   }
 
-  /** Members that can never begin: their sponsor leaves, or has left, without a record for them. */
+  /**
+   * Returns the members that can never begin: their sponsor leaves, or has left, without a record
+   * for them.
+   */
   private Set<ReplicaId> stranded(Set<ReplicaId> leave) {
     Set<ReplicaId> stranded = new TreeSet<>();
     for (EpochChange change : epochs.membership().durable().changes()) {

@@ -364,7 +364,7 @@ final class LinkMachine {
     plan(now);
   }
 
-  /** Rows were committed here, own and others', in the order of the commits. */
+  /** Signals that rows were committed here, own and others', in the order of the commits. */
   void committed(List<LogRow> rows) {
     membership.stored(rows);
     int own = 0;
@@ -550,7 +550,7 @@ final class LinkMachine {
     return millis.getAsLong();
   }
 
-  /** Rows that wait for others: bytes. */
+  /** Returns the bytes of rows waiting for other rows. */
   long earlyBytes() {
     return receiver.earlyBytes();
   }

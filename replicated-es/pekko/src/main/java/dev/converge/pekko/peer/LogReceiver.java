@@ -78,7 +78,7 @@ final class LogReceiver {
     this.given = log.held();
   }
 
-  /** Rows came from a peer. */
+  /** Accepts rows from a peer. */
   void offer(String from, List<LogRow> rows) {
     given = given.merge(log.held());
     for (LogRow row : rows) {

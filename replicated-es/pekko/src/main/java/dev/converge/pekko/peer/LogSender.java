@@ -238,7 +238,7 @@ final class LogSender {
     return acked;
   }
 
-  /** Bytes under way. */
+  /** Returns the bytes in flight. */
   long bytes() {
     return bytes;
   }

@@ -143,8 +143,8 @@ final class RecentRows {
   }
 
   /**
-   * Rows from {@code lsn} on, as many as the limits allow, but at least one; none if that one is
-   * not in memory.
+   * Returns the rows from {@code lsn} on, as many as the limits allow, but at least one; none if
+   * that one is not in memory.
    */
   List<LogRow> from(ReplicaId origin, long lsn, long upTo, int maxRows, long maxBytes) {
     List<LogRow> found = new ArrayList<>();

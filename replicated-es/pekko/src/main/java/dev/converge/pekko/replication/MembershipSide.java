@@ -29,7 +29,10 @@ public interface MembershipSide {
   /** Returns whether that replica is told what is stored here: false while it is fenced. */
   boolean tells(ReplicaId peer);
 
-  /** Promises to pass on: the own newest one, and others' whose logs are held up to them. */
+  /**
+   * Returns the promises to pass on: the own newest one, and others' whose logs are held up to
+   * them.
+   */
   Map<ReplicaId, Promise> promises();
 
   /** Returns the opaque bytes that each handshake carries, for {@link #met}. */
@@ -69,6 +72,6 @@ public interface MembershipSide {
   /** Receives a message from a peer's membership component. */
   void came(String peer, ReplicaId from, byte[] message);
 
-  /** Rows were committed here, own and others', in the order of the commits. */
+  /** Signals that rows were committed here, own and others', in the order of the commits. */
   void stored(List<LogRow> rows);
 }

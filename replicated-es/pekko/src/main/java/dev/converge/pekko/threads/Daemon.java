@@ -13,7 +13,7 @@ public final class Daemon {
     return thread;
   }
 
-  /** Threads of one name, for an executor. */
+  /** Returns a factory of threads of one name, for an executor. */
   public static ThreadFactory threads(String name) {
     return task -> thread(name, task);
   }

@@ -119,7 +119,7 @@ public final class WriteTraces {
   }
 
   /**
-   * Events are about to be written.
+   * Starts commit spans for events about to be written.
    *
    * @param followed the last event of each command that is followed, with its span
    * @return to be told when they are stored, or why they are not
@@ -167,7 +167,7 @@ public final class WriteTraces {
   }
 
   /**
-   * Rows are about to be sent to a peer.
+   * Starts push spans for rows about to be sent to a peer.
    *
    * @param rows own ones, in order
    * @return which of them are followed, for {@link #arrived}; empty if none is, or the peer was

@@ -39,12 +39,12 @@ public final class EventRecordCodec {
 
   private EventRecordCodec() {}
 
-  /** Whether this node reads events of a form, by its number. */
+  /** Returns whether this node reads events of a form, by its number. */
   public static boolean reads(int form) {
     return form == PLAIN || form == WITH_FIELDS;
   }
 
-  /** The bytes of {@code event}; equal records give equal bytes. */
+  /** Returns the bytes of {@code event}; equal records give equal bytes. */
   public static byte[] encode(EventRecord event) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(event.payload().length + 160);
     try (CBORGenerator g = FACTORY.createGenerator(out)) {

@@ -53,7 +53,7 @@ final class HistoryNode {
   /** The level of the set, as this node knows it. */
   int level = 1;
 
-  /** What own events count as seen. */
+  /** The vector that local events count as seen. */
   VersionVector floor = VersionVector.empty();
 
   /** Floors that all have announced, each with the ends of the logs at that moment. */
@@ -99,7 +99,7 @@ final class HistoryNode {
     write(() -> live.run(command, request), random);
   }
 
-  /** A device sends its writes, be it once more. */
+  /** Sends a device's writes, possibly again. */
   void writesOfDevice(Board.Command command, Random random) {
     for (int number = 1; number <= 9; number++) {
       OriginId name = new OriginId(DEVICE + number);
@@ -107,7 +107,7 @@ final class HistoryNode {
     }
   }
 
-  /** Of how many writes of the device nothing is left but the number. */
+  /** Counts the device's writes that were reduced to their numbers. */
   long numbersAlone() {
     return live.memory().replica().checkpoint().numbered().size();
   }
@@ -248,7 +248,7 @@ final class HistoryNode {
     }
   }
 
-  /** Whether it shows what all events come to. */
+  /** Checks the state against a fold of all events. */
   void check() {
     List<ReplicatedEvent<Board.Event>> events = new ArrayList<>();
     for (LoggedEvent row :
@@ -262,7 +262,7 @@ final class HistoryNode {
     checkOld(naive.history());
   }
 
-  /** Whether it says of events that have left memory what the naive fold says. */
+  /** Checks the history of released events against the naive fold. */
   private void checkOld(List<Folded<Board.Event>> naive) {
     Stretch.Place gone = live.gone();
     int from = 0;
@@ -286,7 +286,7 @@ final class HistoryNode {
     }
   }
 
-  /** A page of what has left memory. */
+  /** Returns a page of what has left memory. */
   List<Folded<Board.Event>> old(int from, int limit) {
     return old(Wanted.page(from, limit), replica -> replica.history(from, limit).events());
   }

@@ -31,7 +31,7 @@ class MemoryLog implements ReplicaLog, CheckpointStore {
       new TreeMap<>(Comparator.comparing(HistoryMark::events));
   VersionVector held = VersionVector.empty();
 
-  /** At most so many rows are in a page. */
+  /** The most rows in a page. */
   int pageRows = Integer.MAX_VALUE;
 
   int rowsRead;

@@ -59,17 +59,17 @@ final class CrashPoints<A> implements AutoCloseable {
     WATCHED.put(file, this);
   }
 
-  /** From now on copies are taken; {@code acknowledged} is asked before each. */
+  /** Starts taking copies, querying {@code acknowledged} before each. */
   void record(Supplier<A> acknowledged) {
     this.acknowledged = acknowledged;
   }
 
-  /** How often the file was forced to the disk. */
+  /** Returns how often the file was forced to the disk. */
   long forced() {
     return forced.get();
   }
 
-  /** How many there are. */
+  /** Returns the number of copies. */
   synchronized int size() {
     return points.size();
   }

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Whether every index of an H2 database has the rows of its table, counted one by one. */
+/** A check that every index of an H2 database has the rows of its table, counted one by one. */
 final class IndexCheck {
   private static final String INDEXES =
       "SELECT TABLE_NAME, INDEX_NAME, COLUMN_NAME FROM INFORMATION_SCHEMA.INDEX_COLUMNS"
@@ -16,7 +16,7 @@ final class IndexCheck {
 
   private IndexCheck() {}
 
-  /** What is wrong, empty if nothing is. */
+  /** Returns the problems found, if any. */
   static List<String> problems(Connection connection) throws SQLException {
     TreeMap<String, TreeMap<String, String>> tables = new TreeMap<>();
     try (Statement statement = connection.createStatement()) {

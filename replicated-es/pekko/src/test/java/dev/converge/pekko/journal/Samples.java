@@ -30,7 +30,7 @@ public final class Samples {
     return new HybridTimestamp(millis, 0);
   }
 
-  /** An event with its right hash. */
+  /** Returns an event with its right hash. */
   static EventRecord event(ReplicaId origin, long sequence, long millis) {
     byte[] payload = ("event " + sequence).getBytes(StandardCharsets.UTF_8);
     Dot dot = Dot.of(origin, sequence);
@@ -43,7 +43,10 @@ public final class Samples {
     return new LogEntry.Event(key, EventRecordCodec.encode(event));
   }
 
-  /** A row of a log as a peer would send it: its event has the same number, and time 1,000 + it. */
+  /**
+   * Returns a row of a log as a peer would send it: its event has the same number, and time 1,000 +
+   * it.
+   */
   public static LogRow row(ReplicaId origin, long lsn, VersionVector after, String key) {
     return new LogRow(origin, lsn, after, entry(key, event(origin, lsn, 1_000 + lsn)), 0);
   }
@@ -52,7 +55,7 @@ public final class Samples {
     return row(origin, lsn, NOTHING, key);
   }
 
-  /** A replicated event as an entity hands it to Pekko. */
+  /** Returns a replicated event as an entity hands it to Pekko. */
   static Row message(long sequence, EventRecord event) {
     return new Row(
         sequence, event, 170_521, "event", EventRecordCodec.encode(event), "", "writer", 7);

@@ -55,7 +55,7 @@ public final class TestDatabase {
             ""));
   }
 
-  /** One server for all tests of this process, with the durability that is claimed. */
+  /** Returns one server for all tests of this process, with the durability that is claimed. */
   private static synchronized EmbeddedPostgres server() {
     if (server == null && whyNone == null) {
       try {

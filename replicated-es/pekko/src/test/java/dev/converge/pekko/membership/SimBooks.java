@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What was promised to whom, seen from outside, and what must hold of it. */
+/** An external record of the promises made, and checks that they hold. */
 final class SimBooks {
   private record Waiting(HybridTimestamp time, String name, String request) {}
 
@@ -32,7 +32,7 @@ final class SimBooks {
   private final Map<ReplicaId, Map<String, Waiting>> waiting = new HashMap<>();
   private final Map<String, String> finalRows = new HashMap<>();
 
-  /** What a disk lost with power: it had it when it called it final, and gets it back. */
+  /** The rows that each disk lost in a power cut, after calling them final; it gets them back. */
   private final Map<ReplicaId, Set<String>> missed = new HashMap<>();
 
   private @Nullable ReplicaSet first;
@@ -78,7 +78,7 @@ final class SimBooks {
     }
   }
 
-  /** The newest set that anybody has stored. */
+  /** Returns the newest set that anybody has stored. */
   @Nullable ReplicaSet latest() {
     ReplicaSet set = first;
     for (EpochChange change : changes.values()) {
@@ -117,7 +117,7 @@ final class SimBooks {
     return event.key() + " " + record.dot() + " " + record.time();
   }
 
-  /** A row was stored: nothing may come that is ordered before what was called final there. */
+  /** Checks that a stored row is not ordered before anything that its node called final. */
   void stored(SimDisk disk, LogRow row) {
     if (row.entry() instanceof LogEntry.Event event) {
       HybridTimestamp time = finals.get(disk.id);
@@ -147,7 +147,7 @@ final class SimBooks {
     safe.add(request);
   }
 
-  /** A disk is lost; a set of which nobody knows any more was never there. */
+  /** Records a lost disk; a set that no node remembers counts as never formed. */
   void lost(SimDisk disk) {
     lost.add(disk.id);
     boolean known = false;
@@ -198,7 +198,7 @@ final class SimBooks {
     return acknowledged.size();
   }
 
-  /** At the end: no place in a log has two contents. */
+  /** Checks at the end that no place in a log has two contents. */
   void same(SimDisk a, SimDisk b) {
     for (LogRow row : a.arrivals) {
       LogRow other = b.row(row.origin(), row.lsn());
@@ -208,7 +208,7 @@ final class SimBooks {
     }
   }
 
-  /** At the end: all that was acknowledged or final is at this replica. */
+  /** Checks at the end that all that was acknowledged or final is at this replica. */
   void check(SimDisk disk) {
     Set<String> requests = new HashSet<>();
     Set<String> names = new HashSet<>();

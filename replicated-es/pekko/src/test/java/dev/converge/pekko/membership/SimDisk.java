@@ -14,7 +14,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What survives the end of a process: one incarnation's database. */
+/** One incarnation's database, which survives the end of a process. */
 final class SimDisk {
   final ReplicaId id;
   final Map<ReplicaId, List<LogRow>> logs = new TreeMap<>();
@@ -24,15 +24,13 @@ final class SimDisk {
   VersionVector held = VersionVector.empty();
   Promise promise = new Promise(0, HybridTimestamp.ZERO);
 
-  /**
-   * How many arrivals are on the disk whatever happens: nothing that is flushed comes after less.
-   */
+  /** The number of arrivals that survive any failure; a flush covers all earlier rows. */
   private int flushed;
 
-  /** What a standby may have got, the newest last. */
+  /** The commits that a standby may have received, newest last. */
   private final ArrayDeque<Commit> commits = new ArrayDeque<>();
 
-  /** Of the server: each failover begins a new one. */
+  /** The server's timeline; each failover starts a new one. */
   int timeline;
 
   private record Commit(int arrivals, Map<String, byte[]> states, Promise promise) {}
@@ -41,7 +39,7 @@ final class SimDisk {
     this.id = id;
   }
 
-  /** At its place in the journal. */
+  /** Stores a row and returns it with its journal position. */
   LogRow store(LogRow row) {
     List<LogRow> log = log(row.origin());
     if (row.lsn() != log.size() + 1 || !held.covers(row.after())) {
@@ -68,7 +66,7 @@ final class SimDisk {
   }
 
   /**
-   * Power is lost: rows behind those that were flushed may be missing.
+   * Simulates a power loss, which may drop unflushed rows.
    *
    * @return those that are
    */
@@ -94,7 +92,7 @@ final class SimDisk {
   }
 
   /**
-   * The server fails over to one that lacks the last commits, whatever they were.
+   * Fails over to a server that lacks the last commits, of whatever kind.
    *
    * @return the rows that are missing
    */

@@ -1,9 +1,9 @@
 package dev.converge.pekko.membership;
 
-/** What is broken on purpose, to see the tests fail. */
+/** A deliberate defect, to see the tests fail. */
 enum SimFault {
   NONE(1),
-  /** What the machine decided is not stored; a crash forgets it. */
+  /** The state machine's decisions are not stored, so a crash forgets them. */
   EFFECTS_BEFORE_STORED(350),
   /** A row on its way into the journal does not hold up the closing of its log. */
   CLOSED_WHILE_STORING(66),

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What goes wrong, and the people who run the machines. */
+/** The injected faults and the simulated operators. */
 final class SimFaults {
   private static final String SPARE = "n9";
 
@@ -83,7 +83,7 @@ final class SimFaults {
     world.later(1 + world.random().nextInt(40), this::again);
   }
 
-  /** Whether nothing is under way that one more failure could make two failures at once. */
+  /** Returns whether nothing is under way that one more failure could make two failures at once. */
   private boolean isSettled(SimNode besides) {
     if (world.now() - lastFault < 500 * SimWorld.MS || !isSettledNow(besides)) {
       return false;
@@ -133,7 +133,7 @@ final class SimFaults {
     return durable.changes().size() == set.epoch() && hasBase;
   }
 
-  /** Not a spare that is not in use: its restart would start it, and nobody would introduce it. */
+  /** Crashes a node unless it is an unused spare, which would start without being introduced. */
   private void crash(SimNode node) {
     if (takesPart(node)) {
       node.crash();
@@ -145,7 +145,10 @@ final class SimFaults {
     return !node.isGone() && (!node.name().equals(SPARE) || spareUsed);
   }
 
-  /** Of few, only one at a time may need the others. */
+  /**
+   * Cuts a node's power or fails its server over; in a small set only one node at a time may depend
+   * on the others.
+   */
   private void losePower(SimNode node) {
     if (takesPart(node) && isSettled(node)) {
       if (world.isAtServers()) {
@@ -220,7 +223,8 @@ final class SimFaults {
   }
 
   /**
-   * A replica that is not sure of its disk asks all members, and one that is gone never answers.
+   * Restores replicas that are unsure of their disks: they ask all members, and one that is gone
+   * never answers.
    */
   private void restoreThoseWhoAsk(ReplicaSet set) {
     for (SimNode node : world.nodes()) {
@@ -236,7 +240,7 @@ final class SimFaults {
     world.runUntil(world.now() / SimWorld.MS);
   }
 
-  /** The nodes that take part in the end. */
+  /** Returns the nodes that take part in the end. */
   List<SimNode> inUse() {
     List<SimNode> nodes = new ArrayList<>();
     for (SimNode node : world.nodes()) {

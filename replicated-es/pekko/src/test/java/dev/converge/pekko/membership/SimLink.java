@@ -126,7 +126,7 @@ final class SimLink implements LinkSide {
         });
   }
 
-  /** In a session that the receiver knows; else it is dropped. */
+  /** Delivers a message if the receiver knows the session; otherwise drops it. */
   private void inSession(String name, Arrival arrival) {
     toPeer(
         name,
@@ -161,7 +161,7 @@ final class SimLink implements LinkSide {
     toPeer(name, (there, from) -> there.greeted(node.name(), hello));
   }
 
-  /** The first release says nothing else. */
+  /** Returns the forms to advertise; the first release knows only its own. */
   private Forms forms() {
     return node.isUpgraded() ? side().forms() : Forms.FIRST;
   }

@@ -39,7 +39,7 @@ final class SimLog implements ReplicaLog {
   private boolean running;
   private boolean ended;
 
-  /** What was held before the server failed over, until that is noticed. */
+  /** The positions held before a failover, until it is noticed. */
   private @Nullable VersionVector before;
 
   private boolean hasGoneBack;
@@ -54,14 +54,14 @@ final class SimLog implements ReplicaLog {
     this.crash = crash;
   }
 
-  /** A database that is only read. */
+  /** Returns a database that is only read. */
   static SimLog attic(SimWorld world, SimDisk disk) {
     SimLog log = new SimLog(world, disk, () -> {});
     log.ended = true;
     return log;
   }
 
-  /** The database has lost commits, which the next look at it will show. */
+  /** Records that the database has lost commits, which the next look at it will show. */
   void failedOver(VersionVector held, Runnable noticed) {
     before = held;
     onGoneBack = noticed;
@@ -211,7 +211,7 @@ final class SimLog implements ReplicaLog {
     return new LogRow(disk.id, disk.held.get(disk.id) + 1, after[0], entry, 0);
   }
 
-  /** An own event; refused if it is not later than the promise. */
+  /** Writes a local event, which is refused unless it is later than the promise. */
   CompletionStage<LogRow> write(LogEntry.Event event) {
     return submit(
         () -> {

@@ -78,7 +78,7 @@ final class SimNode {
     }
   }
 
-  /** The next process is of a version that reads more than that of the first release. */
+  /** Makes the next process a version that reads newer forms than the first release. */
   void upgrade() {
     upgraded = true;
   }
@@ -87,7 +87,7 @@ final class SimNode {
     return upgraded;
   }
 
-  /** The whole machine ends, and is started anew some time. */
+  /** Cuts the machine's power; it is restarted later. */
   void losePower() {
     crash();
     boot++;
@@ -97,7 +97,7 @@ final class SimNode {
     world.books().lostPower(disk, missing);
   }
 
-  /** The database's server fails over to one that is behind; the process may end with it. */
+  /** Fails the database over to a server that is behind; the process may end with it. */
   void failOver() {
     unsure = true;
     SimProcess running = process;
@@ -112,7 +112,7 @@ final class SimNode {
     }
   }
 
-  /** Whether it has not accepted writes since it lost power. */
+  /** Returns whether it has not accepted writes since it lost power. */
   boolean isUnsure() {
     SimProcess running = process;
     unsure &= running == null || running.replicas().refusesWrites() != null;

@@ -158,7 +158,7 @@ final class SimProcess implements ReplicasHost, Loop {
 
   // Clients
 
-  /** A command; acknowledged if it is stored, and this replica may still write. */
+  /** Runs a command; acknowledged if it is stored, and this replica may still write. */
   void write(String key, String request) {
     if (replicas.refusesWrites() != null) {
       return;

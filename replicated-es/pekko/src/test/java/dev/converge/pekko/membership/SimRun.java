@@ -64,7 +64,7 @@ record SimRun(long seed, SimFault fault, boolean isAtServers) {
     return world.books();
   }
 
-  /** What is not as it should be; null if nothing is. */
+  /** Describes what is still wrong; null if nothing is. */
   private static @Nullable String trouble(SimWorld world, SimFaults faults) {
     ReplicaSet set = world.books().latest();
     TreeSet<ReplicaId> wanted = new TreeSet<>();

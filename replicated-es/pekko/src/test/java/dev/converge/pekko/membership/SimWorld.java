@@ -45,7 +45,7 @@ final class SimWorld {
     return fault;
   }
 
-  /** Whether databases are at servers. */
+  /** Returns whether databases are at servers. */
   boolean isAtServers() {
     return isAtServers;
   }
@@ -85,7 +85,7 @@ final class SimWorld {
     return trace;
   }
 
-  /** The faults stop. */
+  /** Ends the faults. */
   void calm() {
     calm = true;
     cuts.clear();

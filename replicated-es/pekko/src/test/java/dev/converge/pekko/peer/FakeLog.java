@@ -44,12 +44,12 @@ final class FakeLog implements ReplicaLog {
     return held;
   }
 
-  /** Whether the database is away. */
+  /** Sets whether the database is unavailable. */
   void away(boolean away) {
     isAway = away;
   }
 
-  /** Another node's rows that carry the same numbers, as after a backup was put back. */
+  /** Copies another node's rows that carry the same numbers, as after a backup was put back. */
   void copyFrom(FakeLog other, ReplicaId origin, long upTo) {
     for (LogRow row : other.log(origin, 0, Integer.MAX_VALUE, Long.MAX_VALUE)) {
       if (row.lsn() <= upTo) {
@@ -58,7 +58,7 @@ final class FakeLog implements ReplicaLog {
     }
   }
 
-  /** The database loses what it had confirmed behind that own row, and all that came later. */
+  /** Drops the confirmed commits after the given local row. */
   synchronized void goBack(long ownLsn) {
     List<LogRow> left =
         commits.stream()
@@ -80,12 +80,12 @@ final class FakeLog implements ReplicaLog {
     compacted.put(origin, upTo);
   }
 
-  /** The next own row, which is not committed. */
+  /** Returns the next own row, which is not committed. */
   synchronized LogRow nextOwn(byte[] payload) {
     return nextOwn(payload, 0);
   }
 
-  /** The own row behind so many that are not committed either. */
+  /** Returns the own row behind so many that are not committed either. */
   synchronized LogRow nextOwn(byte[] payload, int behind) {
     return TestRows.row(self, held.get(self) + 1 + behind, others(), payload);
   }
@@ -186,7 +186,7 @@ final class FakeLog implements ReplicaLog {
     listeners.clear();
   }
 
-  /** How often the database was read. */
+  /** Returns how often the database was read. */
   synchronized long reads() {
     return reads;
   }

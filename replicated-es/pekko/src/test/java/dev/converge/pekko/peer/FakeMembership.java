@@ -33,7 +33,7 @@ final class FakeMembership implements MembershipSide {
   final Set<ReplicaId> mayNotStore = new HashSet<>();
   final Set<ReplicaId> fenced = new HashSet<>();
 
-  /** Whose databases have lost something. */
+  /** The replicas whose databases have lost commits. */
   final Set<ReplicaId> wentBack = new HashSet<>();
 
   final List<LogRow> waiting = new CopyOnWriteArrayList<>();

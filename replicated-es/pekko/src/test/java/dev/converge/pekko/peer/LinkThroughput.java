@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * How many rows a second go through sender, codec and receiver in one thread, without a database:
- * {@code java ... dev.converge.pekko.peer.LinkThroughput [bytes of payload]}. Prints the parts too.
+ * A measurement of how many rows a second go through sender, codec and receiver in one thread,
+ * without a database: {@code java ... dev.converge.pekko.peer.LinkThroughput [bytes of payload]}.
+ * Prints the parts too.
  */
 public final class LinkThroughput {
   private static final int ROWS = 200_000;

@@ -43,10 +43,10 @@ final class LinkWorld {
   final List<Node> nodes = new ArrayList<>();
   final LinkSettings settings;
 
-  /** What was sent, by kind. */
+  /** The number of messages sent, by kind. */
   final Map<String, Integer> sent = new TreeMap<>();
 
-  /** What happens to messages on their way, to break the code on purpose. */
+  /** A transformation of messages in transit, to break the code on purpose. */
   UnaryOperator<@Nullable PeerMessage> mutation = message -> message;
 
   double loss;
@@ -213,7 +213,7 @@ final class LinkWorld {
       log.forgetListeners();
     }
 
-    /** The database is lost: another incarnation begins with an empty one. */
+    /** Replaces the database with an empty one of a new incarnation. */
     void loseDatabase() {
       crash();
       log = new FakeLog(new ReplicaId(log.self().name(), log.self().incarnation() + 1));
@@ -374,7 +374,7 @@ final class LinkWorld {
     }
   }
 
-  /** What is stored has to be what was written, also what it comes after. */
+  /** Checks that what is stored has to be what was written, also what it comes after. */
   private void checkTruth(LogRow row) {
     LogRow written = truth.get(new RowName(row.origin(), row.lsn()));
     if (written == null

@@ -44,7 +44,7 @@ final class TestRows {
     return new LogRow(origin, lsn, after, entry, 0);
   }
 
-  /** A row whose event does not match its hash. */
+  /** Returns a row whose event does not match its hash. */
   static LogRow damaged(ReplicaId origin, long lsn) {
     byte[] encoded = ((LogEntry.Event) row(origin, lsn).entry()).encoded().clone();
     encoded[encoded.length - 1] ^= 1;

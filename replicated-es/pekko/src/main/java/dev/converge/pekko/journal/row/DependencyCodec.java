@@ -14,8 +14,8 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a row comes after, in few bytes: for each replica its number in this database and the log
- * number, both in the variable length of LEB128 (seven bits a byte, low ones first).
+ * A compact encoding of a row's dependencies: for each replica its number in this database and the
+ * log number, both in the variable length of LEB128 (seven bits a byte, low ones first).
  *
  * <p>Remembers the last vector, because rows of one commit have the same. Not thread-safe.
  */
@@ -23,7 +23,7 @@ public final class DependencyCodec {
   private VersionVector lastVector = VersionVector.empty();
   private byte[] lastBytes = new byte[0];
 
-  /** The bytes of {@code vector}; empty for an empty one. */
+  /** Returns the bytes of {@code vector}; empty for an empty one. */
   public byte[] bytes(VersionVector vector, ToIntFunction<ReplicaId> numberOf) {
     if (vector != lastVector && !vector.equals(lastVector)) {
       BinaryWriter out = new BinaryWriter(32);
@@ -36,7 +36,7 @@ public final class DependencyCodec {
   }
 
   /**
-   * The vector of {@code bytes}.
+   * Returns the vector of {@code bytes}.
    *
    * @throws IllegalArgumentException if they are none, or name a replica that is not known
    */

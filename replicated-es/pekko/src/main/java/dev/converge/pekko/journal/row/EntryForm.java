@@ -37,7 +37,7 @@ public record EntryForm(String key, RowKind kind, byte[] payload) {
   }
 
   /**
-   * The entry.
+   * Decodes the entry.
    *
    * @throws IllegalArgumentException if the bytes stand for none
    */

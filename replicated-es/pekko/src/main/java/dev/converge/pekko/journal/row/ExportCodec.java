@@ -29,7 +29,7 @@ public final class ExportCodec {
 
   private final BinaryWriter out = new BinaryWriter();
 
-  /** What a page says. */
+  /** The contents of a page. */
   public record Page(
       List<PositionedRow> rows, List<Snapshot> checkpoints, Map<ReplicaId, Long> fullFrom) {}
 
@@ -40,7 +40,7 @@ public final class ExportCodec {
     out.writeBytes32(checkpoint);
   }
 
-  /** A row, as it is stored; {@code origin} and {@code after} by their ids. */
+  /** Writes a row in its stored form, with replica ids for {@code origin} and {@code after}. */
   public void row(StoredRow row, ReplicaId origin, VersionVector after) {
     out.writeByte('R');
     out.writeModifiedUtf8(row.key());

@@ -91,8 +91,8 @@ public final class RowCodec {
   }
 
   /**
-   * Rows of an entity come from several writers, which is no sign of a fault; so they are all given
-   * the same one, or Pekko's replay filter would drop those of a writer that was seen before.
+   * Builds an event's message with a fixed writer id. An entity's rows legitimately come from
+   * several writers, and Pekko's replay filter would drop those of a writer seen before.
    */
   private static PersistentRepr replicated(StoredRow row) {
     return PersistentRepr.apply(
