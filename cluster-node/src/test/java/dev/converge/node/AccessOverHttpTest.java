@@ -263,6 +263,7 @@ class AccessOverHttpTest {
             "GET /console.js",
             "GET /console.css",
             "GET /console/{file}",
+            "GET /manual/{file}",
             "GET /health/live",
             "GET /health/ready",
             "POST /v1/session",

@@ -13,8 +13,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
@@ -31,7 +33,8 @@ final class Browser implements AutoCloseable {
 
   private final Process process;
   private final WebSocket socket;
-  private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+  private final BlockingQueue<JsonNode> answers = new LinkedBlockingQueue<>();
+  private final BlockingQueue<JsonNode> events = new LinkedBlockingQueue<>();
   private int asked;
 
   private Browser(Process process, URI debugger) {
@@ -118,19 +121,27 @@ final class Browser implements AutoCloseable {
 
   /** What an expression of JavaScript comes to in the page, as text. */
   String evaluate(String expression) throws Exception {
-    int id = ++asked;
+    JsonNode result = call("Runtime.evaluate", Map.of("expression", "String(" + expression + ")"));
+    return result.at("/result/result/value").asText(result.toString());
+  }
+
+  /** Calls a method of the DevTools protocol, and returns the whole answer. */
+  JsonNode call(String method, Map<String, ?> parameters) throws Exception {
     JsonNode request =
-        Json.object()
-            .put("id", id)
-            .put("method", "Runtime.evaluate")
-            .set("params", Json.object().put("expression", "String(" + expression + ")"));
+        Json.object().put("id", ++asked).put("method", method).set("params", Json.tree(parameters));
     socket.sendText(new String(Json.write(request), StandardCharsets.UTF_8), true).join();
-    String answer = answers.poll(LIMIT.toSeconds(), TimeUnit.SECONDS);
+    JsonNode answer = answers.poll(LIMIT.toSeconds(), TimeUnit.SECONDS);
     if (answer == null) {
       throw new IllegalStateException("the browser does not answer");
     }
-    JsonNode result = Json.read(answer.getBytes(StandardCharsets.UTF_8));
-    return result.at("/result/result/value").asText(result.toString());
+    return answer;
+  }
+
+  /** Takes the events that enabled domains of the protocol have sent so far. */
+  List<JsonNode> takeEvents() {
+    List<JsonNode> taken = new ArrayList<>();
+    events.drainTo(taken);
+    return taken;
   }
 
   /** The last that an expression came to, when it contained the text or the time was over. */
@@ -154,7 +165,8 @@ final class Browser implements AutoCloseable {
     public CompletionStage<?> onText(WebSocket from, CharSequence data, boolean last) {
       text.append(data);
       if (last) {
-        answers.add(text.toString());
+        JsonNode message = Json.read(text.toString().getBytes(StandardCharsets.UTF_8));
+        (message.has("id") ? answers : events).add(message);
         text.setLength(0);
       }
       from.request(1);

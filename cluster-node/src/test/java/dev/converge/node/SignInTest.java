@@ -1,7 +1,6 @@
 package dev.converge.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.cli.local.FreePorts;
@@ -110,40 +109,34 @@ class SignInTest {
 
   @Test
   void theConsoleAsksForATokenAndOffersWhatTheRoleAllows() throws Exception {
-    Optional<Path> program = Browser.installed();
-    assumeTrue(
-        program.isPresent(), "there is no chromium on the PATH, so the console is not looked at");
-    try (Browser browser =
-        Browser.open(program.get(), folder.resolve("profile"), url.resolve("/"))) {
-      String form = "document.getElementById('sign-in').hidden";
-      String members = "document.getElementById('members').innerText";
-      String name = "document.getElementById('name').innerText";
-      assertThat(browser.await(form, "false")).isEqualTo("false");
-      assertThat(browser.evaluate("document.getElementById('node').hidden")).isEqualTo("true");
+    try (ConsolePage page = ConsolePage.open(folder, url)) {
+      page.see("main", "This node asks for a token");
+      assertThat(page.texts("nav, #map, [role=alert]")).isEmpty();
 
-      enter(browser, "nobody");
-      assertThat(browser.await("document.getElementById('trouble').innerText", "does not know"))
-          .contains("this node does not know the token");
-      enter(browser, "reader");
-      assertThat(browser.await(members, "node-1")).contains("Up");
-      assertThat(browser.await(name, "reader")).isEqualTo("reader (read)");
-      assertThat(browser.evaluate(form)).isEqualTo("true");
-      assertThat(browser.evaluate("document.getElementById('trouble').hidden")).isEqualTo("true");
-      assertThat(browser.evaluate("document.getElementById('heal').hidden")).isEqualTo("true");
-      assertThat(browser.evaluate("document.cookie")).as("what scripts see").isEmpty();
+      enter(page, "nobody");
+      page.see("[role=alert]", "this node does not know the token");
+      page.checkAccessibility();
+      enter(page, "reader");
+      page.see("#map", "node-1 ready");
+      page.see("#name", "reader (read)");
+      page.go("#/?type=cart&id=c");
+      page.see("#copies", "no events yet");
+      assertThat(page.texts("#sign-in, [role=alert], .heal-all, .composer")).isEmpty();
+      assertThat(page.evaluate("document.cookie")).as("what scripts see").isEmpty();
 
-      browser.evaluate("document.getElementById('sign-out').click()");
-      assertThat(browser.await(form, "false")).isEqualTo("false");
-      browser.evaluate("location.hash = 'token=token-of-operator'");
-      browser.evaluate("location.reload()");
-      assertThat(browser.await(name, "operator")).isEqualTo("operator (operate)");
-      assertThat(browser.evaluate("location.href")).doesNotContain("token-of");
-      assertThat(browser.evaluate("document.getElementById('heal').hidden")).isEqualTo("false");
+      page.press("Sign out");
+      page.see("main", "This node asks for a token");
+      page.evaluate("history.replaceState(null, '', '#token=token-of-operator')");
+      page.evaluate("location.reload()");
+      page.see("#name", "operator (operate)");
+      assertThat(page.evaluate("location.href")).doesNotContain("token-of");
+      assertThat(page.texts(".heal-all, .composer")).hasSize(2);
+      assertThat(page.takeErrors()).allMatch(error -> error.contains("status of 401"));
     }
   }
 
-  private static void enter(Browser browser, String name) throws Exception {
-    browser.evaluate("document.getElementById('token').value = 'token-of-" + name + "'");
-    browser.evaluate("document.querySelector('#sign-in button').click()");
+  private static void enter(ConsolePage page, String name) throws Exception {
+    page.type("#token", "token-of-" + name);
+    page.press("Sign in");
   }
 }

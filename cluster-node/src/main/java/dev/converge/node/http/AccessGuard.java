@@ -286,7 +286,8 @@ final class AccessGuard {
                                 + " it known")));
   }
 
-  private Optional<String> shown(HttpRequest request) {
+  /** Returns the token of a request, from a header or by its cookie. */
+  Optional<String> shown(HttpRequest request) {
     return bearer(request).or(() -> SyncSocket.token(request)).or(() -> signIns.token(request));
   }
 

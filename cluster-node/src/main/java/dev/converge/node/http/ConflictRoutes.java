@@ -43,6 +43,7 @@ final class ConflictRoutes {
   void addTo(Router router) {
     router
         .add("GET", "/v1/conflicts", Access.READ, this::list)
+        .add("GET", "/v1/entities/{type}/{id}/conflicts", Access.READ, this::ofEntity)
         .add("POST", "/v1/conflicts/{id}", Access.WRITE, this::decide);
   }
 
@@ -71,6 +72,12 @@ final class ConflictRoutes {
               body.put("next", page.size() < limit ? null : page.get(limit - 1).toString());
               return Answers.json(body);
             });
+  }
+
+  private CompletionStage<HttpResponse> ofEntity(Call call) {
+    call.onlyQuery();
+    return of(types.of(call), call.key("id"))
+        .thenApply(open -> Answers.json(Json.object().putNull("next").set("conflicts", open)));
   }
 
   private <C, E, S> CompletionStage<ArrayNode> of(HostedType<C, E, S> type, String id) {

@@ -1,22 +1,52 @@
 package dev.converge.node.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.converge.pekko.wire.Sha256;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * The web console: a page, scripts and styles from the jar. The page asks this node's own API and
- * nothing else, and forbids the browser to load anything from elsewhere.
+ * The web console: a page, ES modules and styles from the jar, and Preact from its WebJar. The page
+ * asks this node's own API and nothing else, and forbids the browser to load from elsewhere.
  */
 final class Console {
-  private static final StaticFiles ROOT = StaticFiles.in("web", StaticFiles.ownOriginOnly());
+  private static final String PAGE = "index.html";
+
+  /** The version is that of {@code pom.xml} and {@code package.json}. */
+  private static final String PREACT = "/META-INF/resources/webjars/preact/10.26.4/";
+
+  private static final Map<String, String> LIBRARIES =
+      Map.of(
+          "preact.js", PREACT + "dist/preact.module.js",
+          "preact-hooks.js", PREACT + "hooks/dist/hooks.module.js");
+  private static final StaticFiles ROOT =
+      StaticFiles.in("web", StaticFiles.ownOriginOnly(importMapHash()));
 
   private Console() {}
 
   static void addTo(Router router) {
     ROOT.addTo(router, "/console.js");
     ROOT.addTo(router, "/console.css");
-    StaticFiles.in("web/console", StaticFiles.ownOriginOnly()).addTo(router, "/console/{file}");
+    new StaticFiles(Console::file, StaticFiles.ownOriginOnly()).addTo(router, "/console/{file}");
+    new StaticFiles(Manual::page, StaticFiles.ownOriginOnly()).addTo(router, "/manual/{file}");
+  }
+
+  private static Optional<byte[]> file(String name) {
+    return StaticFiles.resource(LIBRARIES.getOrDefault(name, "web/console/" + name));
+  }
+
+  /** Hashes the page's only inline script: browsers take no import map from a file. */
+  private static String importMapHash() {
+    String page = new String(StaticFiles.resource("web/" + PAGE).orElseThrow(), UTF_8);
+    String tag = "<script type=\"importmap\">";
+    int start = page.indexOf(tag) + tag.length();
+    String map = page.substring(start, page.indexOf("</script>", start));
+    return "'sha256-" + Base64.getEncoder().encodeToString(Sha256.of(map.getBytes(UTF_8))) + "'";
   }
 
   /** Tells a browser, which wants the page, from a program, which accepts JSON or anything. */
@@ -25,6 +55,6 @@ final class Console {
   }
 
   static CompletionStage<HttpResponse> page(Call call) {
-    return CompletableFuture.completedFuture(ROOT.answer(call, "index.html"));
+    return CompletableFuture.completedFuture(ROOT.answer(call, PAGE));
   }
 }

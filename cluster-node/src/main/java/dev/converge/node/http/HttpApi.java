@@ -96,6 +96,8 @@ public final class HttpApi {
     new NodeRoutes(cluster, hosted.names(), ready, drain).addTo(router, config.faultsEnabled());
     new SessionRoutes(access).addTo(router);
     new MetricsRoutes(metrics).addTo(router);
+    new StatusRoutes(metrics::state, cluster.faults()::cutOff, entities.names()).addTo(router);
+    new RelayRoutes(system, config, access).addTo(router);
     new TypeRoutes(hosted).addTo(router);
     if (edge.isPresent()) {
       new SyncRoutes(

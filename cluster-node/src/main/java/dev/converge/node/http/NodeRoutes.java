@@ -68,6 +68,7 @@ final class NodeRoutes {
           .add("POST", "/v1/faults/partition", Access.OPERATE, plain(this::partition))
           .add("POST", "/v1/faults/remove", Access.OPERATE, plain(this::remove))
           .add("DELETE", "/v1/faults", Access.OPERATE, plain(call -> heal()))
+          .add("DELETE", "/v1/faults/partition/{peer}", Access.OPERATE, plain(this::healLink))
           .add("DELETE", "/v1/faults/partition", Access.OPERATE, plain(call -> heal()));
     }
   }
@@ -174,6 +175,11 @@ final class NodeRoutes {
   private CompletionStage<HttpResponse> heal() {
     cluster.faults().heal();
     return done(Answers.noContent());
+  }
+
+  private CompletionStage<HttpResponse> healLink(Call call) {
+    cluster.faults().heal(call.path().getOrDefault("peer", ""));
+    return cut(cluster.faults());
   }
 
   private static CompletionStage<HttpResponse> cut(Faults faults) {

@@ -44,7 +44,7 @@ final class Problem extends RuntimeException {
 
   private static final HttpHeader RETRY_SOON = RawHeader.create("Retry-After", "1");
 
-  private static final ContentType PROBLEM_JSON =
+  static final ContentType PROBLEM_JSON =
       ContentTypes.create(
           MediaTypes.applicationWithFixedCharset("problem+json", HttpCharsets.UTF_8));
 

@@ -45,7 +45,7 @@ final class ReplicaRoutes {
   }
 
   private CompletionStage<HttpResponse> view() {
-    return replicas.status().thenApply(status -> Answers.json(shown(status)));
+    return replicas.status().thenApply(status -> Answers.json(shown(status, names)));
   }
 
   /** A node that is in no configuration here says where it is, so that it can join. */
@@ -132,7 +132,7 @@ final class ReplicaRoutes {
                     .withStatus(StatusCodes.ACCEPTED));
   }
 
-  private ObjectNode shown(ReplicasStatus status) {
+  static ObjectNode shown(ReplicasStatus status, ReplicaNames names) {
     ObjectNode node =
         Json.object()
             .put("self", names.display(status.self()))
@@ -156,8 +156,8 @@ final class ReplicaRoutes {
     }
     node.put("finalTime", status.finalTime().toString())
         .put("finalityLagMillis", status.finalityLagMillis());
-    node.set("heldBackBy", shown(status.heldBackBy()));
-    node.set("fenced", shown(status.fenced()));
+    node.set("heldBackBy", shown(status.heldBackBy(), names));
+    node.set("fenced", shown(status.fenced(), names));
     node.set("proposals", Json.tree(status.open()));
     node.set("notes", Json.tree(status.notes()));
     ReplicasStatus.Forms forms = status.forms();
@@ -172,7 +172,7 @@ final class ReplicaRoutes {
     return node;
   }
 
-  private JsonNode shown(Collection<ReplicaId> ids) {
+  private static JsonNode shown(Collection<ReplicaId> ids, ReplicaNames names) {
     return Json.tree(ids.stream().map(names::display).toList());
   }
 }

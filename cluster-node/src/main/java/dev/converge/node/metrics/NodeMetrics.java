@@ -47,6 +47,11 @@ public final class NodeMetrics {
     ProcessMetrics.builder().register(registry);
   }
 
+  /** Returns the state from which the metrics are made. */
+  public CompletionStage<NodeState> state() {
+    return states.get();
+  }
+
   /** Where the HTTP server counts. */
   public HttpMetrics http() {
     return http;

@@ -46,7 +46,7 @@ public record NodeState(
   }
 
   /** How many rows of this node's own log a peer has not confirmed. */
-  long rowsBehind(PeerStatus peer) {
+  public long rowsBehind(PeerStatus peer) {
     return Math.max(0, held.get(self) - peer.acknowledged());
   }
 

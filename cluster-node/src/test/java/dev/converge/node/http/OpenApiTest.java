@@ -162,6 +162,7 @@ class OpenApiTest {
       {"GET", "/v1/entities/counter/c/history", "", "/v1/entities/{type}/{id}/history"},
       {"GET", "/v1/entities/counter", "", "/v1/entities/{type}"},
       {"GET", "/v1/conflicts", "", "/v1/conflicts"},
+      {"GET", "/v1/entities/counter/c/conflicts", "", "/v1/entities/{type}/{id}/conflicts"},
       {"GET", "/v1/types/cart", "", "/v1/types/{type}"},
       {"GET", "/v1/session", "", "/v1/session"},
       {"GET", "/v1/data/none", "", "/v1/data/{key}"},

@@ -1,0 +1,133 @@
+// The frame of the console: signing in, and the page that the address names.
+
+/** @import { Visit } from './types.js' */
+import { Fragment, h } from 'preact';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { ask, messageOf, signals } from './api.js';
+import { ClusterContext, useLiveCluster } from './cluster.js';
+import { ClusterPage, SubjectPage } from './cluster-page.js';
+import { Header } from './header.js';
+import { HealthPage } from './health-page.js';
+import { hasExactNumbers } from './json.js';
+import { ConflictsPage, DataPage, DevicesPage, SearchPage } from './list-pages.js';
+import { useAction } from './live.js';
+import { useRoute } from './route.js';
+import { button, field, manualLink, problem, submits } from './ui.js';
+
+/** @type {Map<string, import('preact').FunctionComponent<{params: import('./route.js').Params}>>} */
+const PAGES = new Map(
+  Object.entries({
+    show: SubjectPage,
+    data: DataPage,
+    conflicts: ConflictsPage,
+    devices: DevicesPage,
+    health: HealthPage,
+    search: SearchPage,
+  }),
+);
+
+/** @param {{visit: Visit}} props */
+function Console({ visit }) {
+  const cluster = useLiveCluster(visit);
+  const { page, params } = useRoute();
+  const { run, error } = useAction();
+  const main = useRef(/** @type {HTMLElement | null} */ (null));
+  const lastPage = useRef(page);
+  useLayoutEffect(() => {
+    document.title = `${main.current?.querySelector('h1')?.textContent} – ${cluster.self} – Converge`;
+    if (lastPage.current === page) return;
+    lastPage.current = page;
+    main.current?.focus({ preventScroll: true });
+    scrollTo(0, 0);
+  }, [page, params]);
+  const signOut = () =>
+    run(() => ask('DELETE', '/v1/session').then(() => signals.dispatchEvent(new Event('unauthorized'))));
+  const lost = cluster.nodes.find(({ name }) => name === cluster.self)?.error;
+  return h(
+    ClusterContext.Provider,
+    { value: cluster },
+    h(Header, { page: page === 'show' ? 'data' : page, session: visit.session, signOut }),
+    h(
+      'main',
+      { class: 'page stack', tabIndex: -1, ref: main },
+      problem(
+        lost
+          ? `${cluster.self} serves this page and is not available, so what you see may be old. Trying again…`
+          : error,
+      ),
+      !hasExactNumbers &&
+        problem('This browser rounds numbers of more than 15 digits. A newer one shows them exactly.'),
+      h(PAGES.get(page) ?? ClusterPage, { params }),
+    ),
+    h(
+      'footer',
+      { class: 'row small muted' },
+      `Served by ${cluster.self}`,
+      manualLink('console.html', 'Manual'),
+      visit.index.routes.some((route) => route.startsWith('GET /notes')) &&
+        h('a', { href: '/notes/' }, 'Offline notes'),
+      h('a', { href: '/metrics' }, 'Metrics'),
+      h('a', { href: '/v1/openapi.json' }, 'OpenAPI'),
+    ),
+  );
+}
+
+/** @param {{error: string, enter: (token?: string) => void}} props */
+const SignIn = ({ error, enter }) =>
+  h(
+    'form',
+    { id: 'sign-in', class: 'card stack', onSubmit: submits(({ token }) => enter(token)) },
+    h('h1', null, 'Sign in'),
+    h('p', { class: 'muted' }, 'This node asks for a token. ', manualLink('security.html#tokens', 'How to get one')),
+    field(
+      'Your token',
+      h('input', { id: 'token', name: 'token', type: 'password', autocomplete: 'current-password', required: true }),
+    ),
+    problem(error),
+    h('button', { type: 'submit', class: 'primary' }, 'Sign in'),
+  );
+
+/** Takes a token out of the address. It stands behind "#", which no server sees. */
+function tokenOfAddress() {
+  const token = new URLSearchParams(location.hash.slice(1)).get('token');
+  if (token) history.replaceState(null, '', location.pathname);
+  return token ?? undefined;
+}
+
+export function App() {
+  const [visit, setVisit] = useState(/** @type {Visit | 'unknown' | 'signed-out'} */ ('unknown'));
+  const [error, setError] = useState('');
+  /** @param {string} [token] */
+  const enter = async (token) => {
+    setError('');
+    try {
+      if (token) await ask('POST', '/v1/session', { body: { token } });
+      const [session, index] = await Promise.all([ask('GET', '/v1/session'), ask('GET', '/')]);
+      setVisit({ session, index, types: await ask('GET', '/v1/types') });
+    } catch (failure) {
+      const isAskedForToken = !token && failure instanceof Error && failure.cause === 401;
+      if (!isAskedForToken) setError(messageOf(failure));
+    }
+  };
+  useLayoutEffect(() => {
+    signals.addEventListener('unauthorized', () => setVisit('signed-out'));
+    addEventListener('hashchange', () => {
+      const token = tokenOfAddress();
+      if (token) enter(token);
+    });
+    enter(tokenOfAddress());
+  }, []);
+  if (typeof visit === 'object') return h(Console, { visit });
+  return h(
+    Fragment,
+    null,
+    h('header', { class: 'topbar' }, h('span', { class: 'brand' }, 'Converge')),
+    h(
+      'main',
+      { class: 'page stack gate' },
+      visit === 'signed-out'
+        ? h(SignIn, { error, enter })
+        : error && [problem(error), button('Try again', true, enter)],
+    ),
+  );
+}

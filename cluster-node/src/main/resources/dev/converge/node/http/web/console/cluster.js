@@ -1,0 +1,58 @@
+// The cluster as all views see it, and the cutting and healing of its links.
+
+/** @import { Answer, Cluster, Link, Status, Visit } from './types.js' */
+import { createContext } from 'preact';
+import { useContext, useRef } from 'preact/hooks';
+import { ask } from './api.js';
+import { findingsOf, ofFinality } from './findings.js';
+import { useAnswer, useAnswers } from './live.js';
+import { linksOf } from './topology.js';
+
+export const ClusterContext = createContext(/** @type {Cluster} */ ({}));
+export const useCluster = () => useContext(ClusterContext);
+
+/** @type {(visit: Visit) => Cluster} */
+export function useLiveCluster({ session, index, types }) {
+  const self = index.node;
+  /** @type {Cluster['at']} */
+  const at = (node, path) => (node === self ? `/v1${path}` : `/v1/nodes/${encodeURIComponent(node)}${path}`);
+  /** @type {Answer<Status>} */
+  const own = useAnswer('/v1/status');
+  const names = (own.data?.nodes ?? [self]).toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  /** @type {Answer<Status>[]} */
+  const others = useAnswers(names.map((name) => (name === self || own.error ? '' : at(name, '/status'))));
+  const nodes = names.map((name, position) => {
+    const { data, error } = (name === self ? own : others[position]) ?? {};
+    return error ? { name, error } : { name, status: data };
+  });
+  const links = linksOf(nodes);
+  const now = Date.now();
+  const laggingSince = useRef(Infinity);
+  laggingSince.current = ofFinality(nodes).next().done ? Infinity : Math.min(laggingSince.current, now);
+  const hasFaults = index.routes.includes('POST /v1/faults/partition');
+  const isScoped = session.keys !== undefined;
+  return {
+    self,
+    at,
+    nodes,
+    links,
+    types,
+    findings: findingsOf(nodes, links, now, laggingSince.current),
+    hasDevices: index.routes.includes('GET /v1/devices') && !isScoped,
+    mayWrite: session.role !== 'read',
+    mayCut: hasFaults && session.role === 'operate' && !isScoped,
+  };
+}
+
+/** @type {(cluster: Cluster, node: string, from: string[]) => Promise<unknown>} */
+export const cut = ({ at }, node, from) => ask('POST', at(node, '/faults/partition'), { body: { from } });
+
+/** @type {(cluster: Cluster, node: string, peer: string) => Promise<unknown>} */
+export const uncut = ({ at }, node, peer) => ask('DELETE', at(node, `/faults/partition/${encodeURIComponent(peer)}`));
+
+/**
+ * Heals links at each end that has cut them.
+ * @type {(cluster: Cluster, links: Link[]) => Promise<unknown>}
+ */
+export const heal = (cluster, links) =>
+  Promise.all(links.flatMap(({ a, b, cutBy }) => cutBy.map((end) => uncut(cluster, end, end === a ? b : a))));

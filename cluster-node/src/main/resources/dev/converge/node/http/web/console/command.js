@@ -1,0 +1,86 @@
+// The fields of a command or an operation, made from the JSON Schema that the node gives for the type.
+
+/** @import { Answer, Schema, Subject, TypeForms } from './types.js' */
+import { h } from 'preact';
+import { useState } from 'preact/hooks';
+import { parse } from './json.js';
+import { useAnswer } from './live.js';
+import { field, problem, select } from './ui.js';
+
+const SCHEMA_INTERVAL_MILLIS = 60_000;
+/** Keeps the names of a type's fields apart from those of the form's buttons. */
+const PREFIX = 'field.';
+
+/** @type {Record<string, string>} */
+const EXAMPLES = {
+  string: 'text',
+  integer: 'whole number',
+  number: 'number',
+  boolean: 'true or false',
+  object: '{"title": "Plan"}',
+  array: '["a", "b"]',
+};
+
+/** @type {(name: string, schema: Schema, text: string) => unknown} */
+function typed(name, { type }, text) {
+  if (type === 'string') return text;
+  try {
+    return parse(text);
+  } catch {
+    if (!type && !/^\s*["[{]/.test(text)) return text;
+    throw new Error(`The field “${name}” cannot be read. Expected: ${EXAMPLES[type ?? ''] ?? 'JSON'}`);
+  }
+}
+
+/** @type {(name: string, schema: Schema, required: boolean) => import('preact').ComponentChild} */
+const input = (name, schema, required) =>
+  field(
+    required ? name : `${name} (optional)`,
+    h('input', {
+      key: name,
+      name: PREFIX + name,
+      required,
+      autocomplete: 'off',
+      autocapitalize: 'off',
+      placeholder: schema.enum?.join(' or ') ?? EXAMPLES[schema.type ?? ''] ?? 'text or JSON',
+    }),
+  );
+
+/**
+ * Returns the controls for a form, and a function that makes the body of a request from the submitted fields.
+ * @param {Subject} subject
+ */
+export function useCommand({ kind, type }) {
+  /** @type {Answer<TypeForms>} */
+  const { data, error } = useAnswer(`/v1/types/${encodeURIComponent(type)}`, SCHEMA_INTERVAL_MILLIS);
+  const [chosen, choose] = useState('');
+  const forms = (kind === 'key' ? data?.operations : data?.commands) ?? {};
+  const name = chosen || Object.keys(forms)[0];
+  if (!name) {
+    // A type need not describe its commands.
+    return {
+      controls: data ? input('Command', { enum: ['{"command": "…"}'] }, true) : problem(error),
+      /** @param {Record<string, string>} fields */
+      body: (fields) => typed('Command', {}, fields[`${PREFIX}Command`] ?? ''),
+    };
+  }
+  const fixed = kind === 'key' ? { type, op: name } : { command: name };
+  const { properties = {}, required = [] } = forms[name] ?? {};
+  const open = Object.entries(properties).filter(([key]) => !Object.hasOwn(fixed, key));
+  return {
+    controls: h(
+      'div',
+      { class: 'form-row' },
+      field(kind === 'key' ? 'Operation' : 'Command', select(Object.keys(forms), name, choose)),
+      open.map(([key, schema]) => input(key, schema, required.includes(key))),
+    ),
+    /** @param {Record<string, string>} fields */
+    body(fields) {
+      const given = open.flatMap(([key, schema]) => {
+        const text = fields[PREFIX + key];
+        return text ? [[key, typed(key, schema, text)]] : [];
+      });
+      return { ...fixed, ...Object.fromEntries(given) };
+    },
+  };
+}

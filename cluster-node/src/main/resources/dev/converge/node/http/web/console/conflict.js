@@ -1,0 +1,119 @@
+// Conflicts that wait for a person: the sides, what each had seen, and the decision.
+
+/** @import { Answer, Conflict, Conflicts, EntityEvent, Side, Subject } from './types.js' */
+import { Fragment, h } from 'preact';
+import { useRef, useState } from 'preact/hooks';
+import { ask, pathOf } from './api.js';
+import { nameOf } from './causality.js';
+import { useCluster } from './cluster.js';
+import { useCommand } from './command.js';
+import { Knowledge, originOf, readable, summaryOf } from './event.js';
+import { useAction, useAnswer } from './live.js';
+import { badge, button, colourOf, manualLink, NodeName, panel, problem, submits } from './ui.js';
+import { Value } from './value.js';
+
+/**
+ * Says what choosing a side does. Only a type's own code knows that, so it is told for the ready-made ones.
+ * @type {(type: string, side: Side) => string}
+ */
+function outcomeOf(type, side) {
+  if (type !== 'cart') return '';
+  return summaryOf(side)[0] === 'checkedOut'
+    ? 'The cart stays checked out, with what this checkout had seen.'
+    : 'The cart opens again, and keeps this change.';
+}
+
+/** @param {{subject: Subject, conflict: Conflict, events: EntityEvent[], waiting: number, onDecided: () => void}} props */
+function Decision({ subject, conflict, events, waiting, onDecided }) {
+  const cluster = useCluster();
+  const { run, busy, error } = useAction();
+  const command = useCommand(subject);
+  const { sides } = conflict;
+  const known = [...sides.filter(({ side }) => !events.some(({ dot }) => nameOf(dot) === side)), ...events];
+  /** @param {() => unknown} choice */
+  const decide = (choice) =>
+    run(async () => {
+      const headers = { 'Converge-Context': conflict.context };
+      await ask('POST', `/v1/conflicts/${conflict.id}`, { body: { choose: choice() }, headers });
+      onDecided();
+    });
+
+  /** @param {Side} side */
+  const card = (side) =>
+    h(
+      'div',
+      { key: side.side, class: 'side', 'data-side': side.side, style: colourOf(cluster, side.side) },
+      h(
+        'div',
+        { class: 'row spread' },
+        h('h3', null, h(NodeName, { name: side.side })),
+        !side.open && badge('plain', 'settled'),
+        h('span', { class: 'muted small' }, originOf(side)),
+      ),
+      h('div', { class: 'side-body' }, h(Value, { value: side.event }), h(Knowledge, { event: side, events: known })),
+      cluster.mayWrite &&
+        h(
+          'div',
+          { class: 'row' },
+          button(`Choose ${side.side}`, !busy, () => decide(() => side.side), 'primary'),
+          h('span', { class: 'muted small' }, outcomeOf(conflict.type, side)),
+        ),
+    );
+
+  return panel(
+    'conflict',
+    ['A conflict waits for a person ', waiting > 1 && badge('bad', `1 of ${waiting}`)],
+    manualLink('operations.html#conflicts-that-wait-for-a-person', 'What each choice does'),
+    h(
+      'p',
+      { class: 'notice warn' },
+      `Reason: ${readable(cluster, conflict.reason)}. Until the decision, the later event is ${conflict.applied ? 'applied' : 'held back'}.`,
+    ),
+    h('div', { class: 'sides' }, sides.map(card)),
+    problem(error),
+    cluster.mayWrite &&
+      h(
+        'div',
+        { class: 'alternatives' },
+        button('Leave it as it is', !busy, () => decide(() => 'as-it-is')),
+        h(
+          'details',
+          null,
+          h('summary', null, 'Write something else instead'),
+          h(
+            'form',
+            { class: 'stack tight', onSubmit: submits((fields) => decide(() => command.body(fields))) },
+            command.controls,
+            h('p', null, h('button', { type: 'submit' }, 'Decide with this command')),
+          ),
+        ),
+      ),
+  );
+}
+
+/**
+ * One conflict at a time, as a decision changes what the next one is about.
+ * @param {{subject: Subject, events: EntityEvent[]}} props
+ */
+export function OpenConflicts({ subject, events }) {
+  /** @type {Answer<Conflicts>} */
+  const { data } = useAnswer(`/v1${pathOf(subject)}/conflicts`);
+  const conflicts = data?.conflicts ?? [];
+  const [isDecided, setDecided] = useState(false);
+  const receipt = useRef(/** @type {HTMLParagraphElement | null} */ (null));
+  const [conflict] = conflicts;
+  const onDecided = () => {
+    setDecided(true);
+    receipt.current?.focus(); // The pressed button is about to disappear.
+  };
+  return h(
+    Fragment,
+    null,
+    h(
+      'p',
+      { ref: receipt, role: 'status', tabIndex: -1, class: isDecided ? 'notice good' : 'visually-hidden' },
+      isDecided && 'Your decision is in the history, and spreads like any other event.',
+    ),
+    conflict && h(Decision, { key: conflict.id, subject, conflict, events, waiting: conflicts.length, onDecided }),
+  );
+}

@@ -1,0 +1,155 @@
+// One entity or key at all nodes, side by side, with a button to write at each.
+
+/** @import { Answer, Copy, Entity, Keys, Subject, Tone } from './types.js' */
+import { h } from 'preact';
+import { ask, pathOf, withQuery } from './api.js';
+import { useCluster } from './cluster.js';
+import { useCommand } from './command.js';
+import { count } from './format.js';
+import { outliers } from './json.js';
+import { useAction, useAnswers } from './live.js';
+import { badge, colourOf, NodeName, panel, problem, submits } from './ui.js';
+import { useFields } from './value.js';
+
+/** @type {(subject: Subject | undefined) => Copy[]} */
+export function useCopies(subject) {
+  const { nodes, at } = useCluster();
+  // A key is the first in the list of its own prefix; its absence is no error there.
+  const path =
+    subject?.kind === 'key'
+      ? withQuery('/data', { prefix: subject.id, limit: 1, values: 'true' })
+      : subject && pathOf(subject);
+  /** @type {Answer<Entity | Keys>[]} */
+  const answers = useAnswers(nodes.map(({ name, status }) => (path && status ? at(name, path) : '')));
+  return nodes.map(({ name: node, error: silence }, position) => {
+    const { data, error = silence } = answers[position] ?? {};
+    if (error || !data) return { node, known: false, error };
+    if ('state' in data) return { node, known: true, value: data.state, version: data.version, final: data.final };
+    const entry = data.keys.find(({ key }) => key === subject?.id);
+    return { node, known: !entry?.problem, error: entry?.problem?.detail, value: entry?.value };
+  });
+}
+
+/** @param {Copy} copy */
+export const eventsIn = ({ version = {} }) => Object.values(version).reduce((sum, events) => sum + events, 0);
+
+/** @type {(copies: Copy[]) => [Tone, string]} */
+function verdictOn(copies) {
+  const known = copies.filter((copy) => copy.known);
+  if (outliers(known.map(({ value }) => value)).includes(true)) return ['warn', 'The nodes differ'];
+  if (known.length < copies.length) return ['plain', `${known.length} of ${count(copies.length, 'node')} compared`];
+  if (outliers(known.map(({ version }) => version)).includes(true)) return ['warn', 'Same state, different events'];
+  return copies.length === 1 ? ['plain', 'One node'] : ['good', 'All nodes agree'];
+}
+
+/** @param {Copy} copy */
+function progressOf(copy) {
+  if (!copy.known) return copy.error ? badge('bad', 'no answer') : 'asking…';
+  if (!copy.version) return '';
+  return eventsIn(copy) === 0
+    ? 'no events yet'
+    : `${count(eventsIn(copy), 'event')}, ${copy.final ? 'final' : 'tentative'}`;
+}
+
+/** @param {{copies: Copy[]}} props */
+function Comparison({ copies }) {
+  const cluster = useCluster();
+  const known = copies.filter((copy) => copy.known);
+  const values = known.map(({ value }) => value);
+  const { rows, more } = useFields(values);
+  const odd = outliers(values);
+  /** @param {Copy} copy */
+  const heading = (copy) =>
+    h(
+      'th',
+      { scope: 'col', style: colourOf(cluster, copy.node) },
+      h(
+        'div',
+        { class: 'row' },
+        h(NodeName, { name: copy.node }),
+        odd[known.indexOf(copy)] && badge('warn', 'differs'),
+      ),
+      progressOf(copy),
+    );
+  /** @param {(typeof rows)[number]} row */
+  const line = ({ key, label, cells, differs }) =>
+    h(
+      'tr',
+      { key, class: differs ? 'differs' : '' },
+      h('th', { scope: 'row' }, label),
+      copies
+        .map((copy) => known.indexOf(copy))
+        .map((column) => h('td', { class: odd[column] ? 'outlier' : '' }, cells[column] ?? '?')),
+    );
+  return h(
+    'div',
+    { class: 'stack tight' },
+    h(
+      'div',
+      { class: 'scroller', role: 'group', tabIndex: 0, 'aria-label': 'The state at each node' },
+      h(
+        'table',
+        { class: 'comparison', style: { '--nodes': copies.length } },
+        h('thead', null, h('tr', null, h('th', { scope: 'col' }, 'Field'), copies.map(heading))),
+        h('tbody', null, rows.map(line)),
+      ),
+    ),
+    more,
+    [...new Set(copies.map(({ error }) => error))].map(
+      (error) => error && h('p', { class: 'notice bad small' }, error),
+    ),
+  );
+}
+
+/** @param {{subject: Subject}} props */
+function Composer({ subject }) {
+  const cluster = useCluster();
+  const { run, error } = useAction();
+  const command = useCommand(subject);
+  const write = submits((fields) =>
+    run(async () =>
+      ask('POST', cluster.at(fields.node ?? cluster.self, pathOf(subject)), { body: command.body(fields) }),
+    ),
+  );
+  return h(
+    'form',
+    { class: 'composer', onSubmit: write },
+    command.controls,
+    h(
+      'div',
+      { class: 'field' },
+      h('span', null, 'Write at'),
+      h(
+        'div',
+        { class: 'row' },
+        cluster.nodes.map(({ name }) =>
+          h(
+            'button',
+            {
+              key: name,
+              type: 'submit',
+              name: 'node',
+              value: name,
+              'aria-label': `Write at ${name}`,
+              style: colourOf(cluster, name),
+            },
+            name,
+          ),
+        ),
+      ),
+    ),
+    problem(error),
+  );
+}
+
+/** @param {{subject: Subject, copies: Copy[], title: string, isReadOnly?: boolean}} props */
+export function Copies({ subject, copies, title, isReadOnly }) {
+  const { mayWrite } = useCluster();
+  return panel(
+    'copies',
+    title,
+    h('p', { role: 'status', class: 'verdict' }, badge(...verdictOn(copies))),
+    h(Comparison, { copies }),
+    mayWrite && !isReadOnly && h(Composer, { subject }),
+  );
+}

@@ -1,0 +1,107 @@
+// Everything that needs an operator's attention, each with the section of the manual that says what to do.
+
+/** @import { Alarm, ClusterNode, Finding, Link, Status } from './types.js' */
+import { count, duration, list } from './format.js';
+
+/** Finality takes a moment in a healthy cluster too. */
+const SLOW_FINALITY_MILLIS = 10_000;
+/** The first write to an idle cluster shows the whole idle time as lag, until the nodes' next promises. */
+const FINALITY_GRACE_MILLIS = 4000;
+const CERTIFICATE_WARNING_MILLIS = 7 * 86_400_000;
+
+/** @type {Record<string, [what: string, manual: string]>} */
+const ALARMS = {
+  damaged: ['is damaged', 'operations.html#damage-one-entity-answers-503-entity-damaged-at-this-node'],
+  differing: ['has the same events as a peer, but another state', 'operations.html#nodes-differ'],
+  'too-late': ['got events behind final ones', 'operations.html#nodes-differ'],
+  parked: ['has events that are too new', 'operations.html#upgrading'],
+  hook: ['A hook of final events fails', 'operations.html#a-hook-fails'],
+  'link-contradiction': ['contradicts the log', 'operations.html#a-link-reports-a-fault'],
+  'link-damaged': ['sent a row that arrived damaged', 'operations.html#a-link-reports-a-fault'],
+  'link-compacted': ['needs rows that are compacted', 'operations.html#a-link-reports-a-fault'],
+  'link-incompatible': ['speaks a version that is unknown', 'operations.html#upgrading'],
+};
+
+/** @type {Record<string, string>} */
+const PHASES = {
+  unformed: 'operations.html#configuration-and-start',
+  joining: 'operations.html#a-new-node-join',
+  checking: 'operations.html#an-old-backup-was-put-back',
+  fetching: 'operations.html#an-old-backup-was-put-back',
+};
+
+/** @type {(title: string, detail: string, manual: string) => Finding} */
+const fault = (title, detail, manual) => ({ tone: 'bad', title, detail, manual });
+
+/** @type {typeof fault} */
+const warning = (title, detail, manual) => ({ tone: 'warn', title, detail, manual });
+
+/** @type {(node: string, alarm: Alarm) => Finding} */
+function ofAlarm(node, { kind, detail, type, id, peer }) {
+  const [what, manual] = ALARMS[kind] ?? [kind, 'operations.html#logs'];
+  const title = [type, id, peer, what, 'at', node].filter(Boolean).join(' ');
+  const finding = kind === 'parked' ? warning(title, `Parked events: ${detail}`, manual) : fault(title, detail, manual);
+  return type && id ? { ...finding, subject: { kind: 'entity', type, id } } : finding;
+}
+
+/** @type {(name: string, status: Status, now: number) => Generator<Finding>} */
+function* ofNode(name, { ready, replicas, alarms, peers, certificateExpires }, now) {
+  yield* alarms.map((alarm) => ofAlarm(name, alarm));
+  const manual = PHASES[replicas?.phase ?? ''] ?? 'operations.html#status';
+  if (replicas?.refusesWrites) yield fault(`${name} takes no commands`, replicas.refusesWrites, manual);
+  else if (!ready) yield warning(`${name} is not ready`, 'It is starting or stopping.', manual);
+  if (replicas?.notes.length)
+    yield warning(`${name} has a note on the set of replicas`, replicas.notes.join('; '), manual);
+  for (const { node, clockSkewMillis: skew } of peers.filter((peer) => peer.clockOff)) {
+    const title = `The clock of ${node} is ${skew > 0 ? 'ahead of' : 'behind'} ${name}`;
+    yield warning(title, `They differ by ${duration(Math.abs(skew))}.`, 'operations.html#clocks');
+  }
+  if (certificateExpires && Date.parse(certificateExpires) - now < CERTIFICATE_WARNING_MILLIS) {
+    yield fault(
+      `The certificate of ${name} ends`,
+      `It is valid until ${certificateExpires}.`,
+      'operations.html#a-certificate-ends',
+    );
+  }
+}
+
+/** @type {(link: Link) => Generator<Finding>} */
+function* ofLink({ a, b, state, waiting }) {
+  const title = `The link between ${a} and ${b} is ${state}`;
+  const detail = waiting.map(({ from, to, rows }) => `${to} waits for ${count(rows, 'row')} of ${from}.`).join(' ');
+  if (state === 'cut') yield warning(title, detail, 'console.html#cut-and-heal');
+  if (state === 'down') yield fault(title, detail, 'operations.html#a-region-is-cut-off');
+}
+
+/** @type {(nodes: ClusterNode[]) => Generator<Finding>} */
+export function* ofFinality(nodes) {
+  const waits = nodes.flatMap(({ name, status }) => {
+    const { finalityLagMillis = 0, heldBackBy = [] } = status?.replicas ?? {};
+    const whom = list(heldBackBy) || 'the other replicas';
+    return finalityLagMillis > SLOW_FINALITY_MILLIS
+      ? [`${name} waits for ${whom} (${duration(finalityLagMillis)}).`]
+      : [];
+  });
+  if (waits.length > 0) yield warning('Events do not become final', waits.join(' '), 'operations.html#status');
+}
+
+/**
+ * Lists the findings, faults first.
+ * @type {(nodes: ClusterNode[], links: Link[], now: number, laggingSince: number) => Finding[]}
+ */
+export function findingsOf(nodes, links, now, laggingSince) {
+  const conflicts = Math.max(0, ...nodes.map(({ status }) => status?.conflicts ?? 0));
+  const all = [
+    ...nodes.flatMap(({ name, error }) =>
+      error ? [fault(`${name} does not answer`, error, 'console.html#a-node-does-not-answer')] : [],
+    ),
+    ...nodes.flatMap(({ name, status }) => (status ? [...ofNode(name, status, now)] : [])),
+    ...links.flatMap((link) => [...ofLink(link)]),
+    ...(now - laggingSince > FINALITY_GRACE_MILLIS ? ofFinality(nodes) : []),
+  ];
+  if (conflicts > 0) {
+    const detail = `${count(conflicts, 'entity needs', 'entities need')} a decision.`;
+    all.push(warning('Conflicts wait for a person', detail, 'operations.html#conflicts-that-wait-for-a-person'));
+  }
+  return [...all.filter(({ tone }) => tone === 'bad'), ...all.filter(({ tone }) => tone === 'warn')];
+}

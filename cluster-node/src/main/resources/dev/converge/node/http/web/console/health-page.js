@@ -1,0 +1,93 @@
+// For operators: what needs attention, and how far each node and link is.
+
+/** @import { ClusterNode, Finding, Link, Tone } from './types.js' */
+import { Fragment, h } from 'preact';
+import { useCluster } from './cluster.js';
+import { count, duration, list, number } from './format.js';
+import { conditionOf } from './map.js';
+import { badge, empty, icon, manualLink, NodeName, pageHead, panel, subjectLink, table } from './ui.js';
+
+/** @type {Record<Link['state'], Tone>} */
+const LINK_TONES = { up: 'good', cut: 'warn', down: 'bad', unknown: 'plain' };
+const NONE = '–';
+
+/** @param {Finding} finding */
+const item = ({ tone, title, detail, manual, subject }) =>
+  h(
+    'li',
+    { key: title },
+    badge(tone, tone === 'bad' ? 'fault' : 'warning'),
+    h('div', null, h('h3', null, subject ? subjectLink(subject, title) : title), h('p', { class: 'muted' }, detail)),
+    manualLink(manual, 'What to do'),
+  );
+
+export function Findings() {
+  const { findings, nodes } = useCluster();
+  const calm = nodes.every(({ status }) => status)
+    ? h(
+        'p',
+        { class: 'notice good' },
+        icon('check'),
+        ' Nothing. All nodes answer, and none reports a lost link, damage or a conflict.',
+      )
+    : empty('Asking the nodes…');
+  return panel(
+    'findings',
+    'Needs attention',
+    null,
+    findings.length > 0 ? h('ul', { class: 'findings' }, findings.map(item)) : calm,
+  );
+}
+
+/** @type {(node: ClusterNode, links: Link[]) => import('preact').ComponentChildren[]} */
+function nodeCells(node, links) {
+  const { name, status } = node;
+  const replicas = status?.replicas;
+  const lag = replicas?.finalityLagMillis;
+  return [
+    h(NodeName, { name: status?.replica ?? name }),
+    badge(...conditionOf(node, links)),
+    replicas ? `${replicas.phase}, epoch ${replicas.epoch}` : NONE,
+    lag ? duration(lag) : NONE,
+    lag ? list(replicas.heldBackBy) : NONE,
+    status ? number(Object.values(status.held).reduce((sum, rows) => sum + rows, 0)) : NONE,
+    status ? number(status.keys) : NONE,
+  ];
+}
+
+/** @param {Link} link */
+const linkCells = ({ a, b, state, roundTripMillis, waiting }) => [
+  h('strong', null, `${a} – ${b}`),
+  badge(LINK_TONES[state], state),
+  state === 'up' && roundTripMillis !== null ? duration(roundTripMillis) : NONE,
+  list(waiting.map(({ to, rows }) => `${count(rows, 'row')} for ${to}`)) || NONE,
+];
+
+export function HealthPage() {
+  const { nodes, links } = useCluster();
+  return h(
+    Fragment,
+    null,
+    pageHead('Health', 'What waits for whom, and what is damaged or differs, as all nodes report it.'),
+    h(Findings, null),
+    panel(
+      'nodes',
+      'Nodes',
+      manualLink('console.html#terms', 'What the terms mean'),
+      table(
+        ['Node', 'Condition', 'Phase', 'Not final for', 'Waits for', 'Log rows', 'Keys'],
+        nodes.map((node) => ({ key: node.name, cells: nodeCells(node, links) })),
+      ),
+    ),
+    links.length > 0 &&
+      panel(
+        'links',
+        'Links',
+        null,
+        table(
+          ['Link', 'State', 'Round trip', 'Waiting'],
+          links.map((link) => ({ key: `${link.a} ${link.b}`, cells: linkCells(link) })),
+        ),
+      ),
+  );
+}

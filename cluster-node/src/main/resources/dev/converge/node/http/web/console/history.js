@@ -1,0 +1,127 @@
+// An entity's open conflicts and its history, a page at a time. The newest page is one request at any length.
+
+/** @import { Params } from './route.js' */
+/** @import { Answer, EntityEvent, HistoryPage, Subject } from './types.js' */
+import { Fragment, h } from 'preact';
+import { pathOf, withQuery } from './api.js';
+import { nameOf } from './causality.js';
+import { useCluster } from './cluster.js';
+import { OpenConflicts } from './conflict.js';
+import { Diagram, Legend } from './diagram.js';
+import { decisionBadge, EventDetails, finalityOf, originOf, readable, summaryOf } from './event.js';
+import { count, number } from './format.js';
+import { useAnswer } from './live.js';
+import { amend } from './route.js';
+import { button, empty, NodeName, panel, problem, select, submits, table } from './ui.js';
+
+const PAGE = 50;
+
+/** @param {{page: HistoryPage, isPinned: boolean}} props */
+function Paging({ page: { from, total, events, truncatedBefore = 0 }, isPinned }) {
+  const end = from + events.length;
+  /** @param {number} first */
+  const turnTo = (first) =>
+    amend({ from: first + PAGE >= total ? undefined : String(Math.max(0, first)), event: undefined });
+  return h(
+    'div',
+    { class: 'row spread paging' },
+    h(
+      'div',
+      { class: 'row' },
+      button('Oldest', from > truncatedBefore, () => turnTo(0)),
+      button('Older', from > truncatedBefore, () => turnTo(from - PAGE)),
+      button('Newer', end < total, () => turnTo(end)),
+      button('Newest', isPinned, () => turnTo(total)),
+    ),
+    truncatedBefore > 0 && h('p', { class: 'muted small' }, `Compacted: the first ${count(truncatedBefore, 'event')}`),
+    h(
+      'form',
+      { class: 'row', onSubmit: submits(({ position }) => turnTo(Number(position) - PAGE)) },
+      h(
+        'label',
+        { class: 'row muted' },
+        'Up to event',
+        h('input', { name: 'position', type: 'number', min: 1, max: total, required: true }),
+      ),
+      h('button', { type: 'submit' }, 'Go'),
+    ),
+  );
+}
+
+/** @param {{events: EntityEvent[], selected: EntityEvent}} props */
+function EventTable({ events, selected }) {
+  const cluster = useCluster();
+  return table(
+    ['Event', 'Content', 'Decision', 'Finality', 'Written'],
+    events.toReversed().map((event) => ({
+      key: nameOf(event.dot),
+      style: event === selected ? 'selected' : '',
+      cells: [
+        h(NodeName, { name: nameOf(event.dot) }),
+        summaryOf(event).join(' '),
+        [decisionBadge(event), ' ', readable(cluster, event.reason ?? '')],
+        finalityOf(event),
+        originOf(event),
+      ],
+    })),
+  );
+}
+
+/** @param {HistoryPage} page */
+const rangeOf = ({ from, total, events }) =>
+  events.length === total || events.length === 0
+    ? count(total, 'event')
+    : `${number(from + 1)}–${number(from + events.length)} of ${count(total, 'event')}`;
+
+/** @param {{subject: Subject, params: Params, children?: import('preact').ComponentChildren}} props */
+export function History({ subject, params, children }) {
+  const { self, nodes, at } = useCluster();
+  const node = params.at ?? self;
+  /** @type {Answer<HistoryPage>} */
+  const { data: page, error } = useAnswer(
+    withQuery(at(node, `${pathOf(subject)}/history`), { from: params.from ?? -PAGE, limit: PAGE }),
+  );
+  const events = page?.events ?? [];
+  const selected = events.find(({ dot }) => nameOf(dot) === params.event) ?? events.at(-1);
+  // A choice pins the page, or new events would push the chosen one out, and the focus with it.
+  /** @param {EntityEvent} event */
+  const choose = ({ dot }) => amend({ event: nameOf(dot), from: String(page?.from) });
+  return h(
+    Fragment,
+    null,
+    h(OpenConflicts, { subject, events }),
+    children,
+    panel(
+      'history',
+      ['History ', page && h('span', { class: 'range muted' }, rangeOf(page))],
+      h(
+        'label',
+        { class: 'row muted' },
+        'As known to',
+        select(
+          nodes.map(({ name }) => name),
+          node,
+          (name) => amend({ at: name }),
+        ),
+      ),
+      problem(error),
+      page && page.total > events.length && h(Paging, { page, isPinned: params.from !== undefined }),
+      selected
+        ? [
+            h(
+              'div',
+              { class: 'history' },
+              h('div', { class: 'stack tight' }, h(Diagram, { events, selected, choose }), h(Legend, null)),
+              h(EventDetails, { event: selected, events }),
+            ),
+            h('details', null, h('summary', null, 'These events as a table'), h(EventTable, { events, selected })),
+          ]
+        : page &&
+            empty(
+              page.total === 0
+                ? 'No events yet. Each write will appear here as a dot in the lane of its node.'
+                : 'The journal has no events at this place.',
+            ),
+    ),
+  );
+}

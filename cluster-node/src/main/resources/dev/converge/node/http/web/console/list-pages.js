@@ -1,0 +1,175 @@
+// The pages that list and search what the node has.
+
+/** @import { ComponentChild, ComponentChildren } from 'preact' */
+/** @import { Params } from './route.js' */
+/** @import { Answer, Conflicts, Devices, Ids, Keys } from './types.js' */
+import { Fragment, h } from 'preact';
+import { withQuery } from './api.js';
+import { useCluster } from './cluster.js';
+import { count } from './format.js';
+import { conflictList, deviceList, idList, keyList } from './lists.js';
+import { useAnswer, useAnswers } from './live.js';
+import { amend, href } from './route.js';
+import { button, empty, inputValue, manualLink, pageHead, panel, problem } from './ui.js';
+
+const PAGE = 100;
+const HITS = 10;
+const SLOW_INTERVAL_MILLIS = 3000;
+
+/** @type {(type: string | undefined, query: Parameters<typeof withQuery>[1]) => string} */
+const dataPath = (type, query) =>
+  type
+    ? withQuery(`/v1/entities/${encodeURIComponent(type)}`, query)
+    : withQuery('/v1/data', { ...query, values: 'true' });
+
+/** @type {(label: string, params: Params) => ComponentChild} */
+const prefixFilter = (label, { prefix = '' }) =>
+  h('input', {
+    type: 'search',
+    'aria-label': label,
+    placeholder: `${label}…`,
+    value: prefix,
+    autocapitalize: 'off',
+    onInput: (event) => amend({ prefix: inputValue(event), after: undefined }),
+  });
+
+/** @type {<T extends {next?: string | null}>(answer: Answer<T>, params: Params, show: (page: T) => ComponentChild, ...ifNone: ComponentChild[]) => ComponentChildren} */
+const paged = ({ data, error }, { after, prefix }, show, ...ifNone) => [
+  problem(error),
+  data && (show(data) || empty(after ? 'There are no more.' : prefix ? `Nothing begins with “${prefix}”.` : ifNone)),
+  (after || data?.next) &&
+    h(
+      'div',
+      { class: 'row' },
+      button('First page', Boolean(after), () => amend({ after: undefined })),
+      button('Next page', Boolean(data?.next), () => amend({ after: data?.next ?? undefined })),
+    ),
+];
+
+/** @param {{params: Params}} props */
+function DataList({ params }) {
+  const { type = '', prefix, after } = params;
+  /** @type {Answer<Keys | Ids>} */
+  const answer = useAnswer(dataPath(type, { prefix, after, limit: PAGE }));
+  const first = href('show', type ? { type, id: 'first' } : { type: 'pncounter', key: 'visits' });
+  const invitation = useCluster().mayWrite && h('a', { href: first }, 'Write the first');
+  return panel(
+    'list',
+    type ? `Entities of type ${type}` : 'Keys of the store',
+    prefixFilter(type ? 'Id begins with' : 'Key begins with', params),
+    paged(
+      answer,
+      params,
+      (page) => ('ids' in page ? idList(type, page) : keyList(page)),
+      `No ${type ? 'entities' : 'keys'} yet. `,
+      invitation,
+    ),
+  );
+}
+
+/** @param {{params: Params}} props */
+export function DataPage({ params }) {
+  const { types, self } = useCluster();
+  return h(
+    Fragment,
+    null,
+    pageHead('Data', `As ${self} has it. Open a key or an entity to compare it across the nodes.`),
+    h(
+      'nav',
+      { class: 'tabs', 'aria-label': 'Kinds of data' },
+      [undefined, ...types.entities].map((type) =>
+        h('a', { href: href('data', { type }), 'aria-current': type === params.type && 'page' }, type ?? 'Store'),
+      ),
+    ),
+    h(DataList, { key: params.type ?? '', params }),
+  );
+}
+
+/** @param {{params: Params}} props */
+export function ConflictsPage({ params }) {
+  const cluster = useCluster();
+  /** @type {Answer<Conflicts>} */
+  const answer = useAnswer(withQuery('/v1/conflicts', { after: params.after, limit: PAGE }));
+  return h(
+    Fragment,
+    null,
+    pageHead(
+      'Conflicts',
+      'Concurrent writes that their type leaves to a person. Open one to see its sides, and to decide.',
+    ),
+    panel(
+      'list',
+      'Waiting for a decision',
+      manualLink('operations.html#conflicts-that-wait-for-a-person', 'What to do'),
+      paged(answer, params, (page) => conflictList(cluster, page), 'No conflict waits.'),
+    ),
+  );
+}
+
+/** @param {{params: Params}} props */
+export function DevicesPage({ params }) {
+  /** @type {Answer<Devices>} */
+  const answer = useAnswer(
+    withQuery('/v1/devices', { prefix: params.prefix, after: params.after, limit: PAGE }),
+    SLOW_INTERVAL_MILLIS,
+  );
+  const { data } = answer;
+  return h(
+    Fragment,
+    null,
+    pageHead(
+      'Devices',
+      'Phones, tills and browsers that sync with any node.',
+      manualLink('devices.html', 'What to do about a device'),
+    ),
+    panel(
+      'list',
+      data ? `${count(data.online, 'device')} online` : 'All devices',
+      prefixFilter('Name begins with', params),
+      paged(answer, params, deviceList, 'No device has synced yet.'),
+    ),
+  );
+}
+
+/** @param {{params: Params}} props */
+export function SearchPage({ params: { q: prefix = '' } }) {
+  const { types, hasDevices } = useCluster();
+  const query = { prefix, limit: HITS };
+  const sources = ['', ...types.entities].map((type) => ({
+    type,
+    title: type ? `Entities of type ${type}` : 'Keys of the store',
+    path: dataPath(type, query),
+    all: href('data', { type, prefix }),
+  }));
+  if (hasDevices)
+    sources.push({
+      type: '',
+      title: 'Devices',
+      path: withQuery('/v1/devices', query),
+      all: href('devices', { prefix }),
+    });
+  /** @type {Answer<Keys | Ids | Devices>[]} */
+  const answers = useAnswers(
+    sources.map(({ path }) => path),
+    SLOW_INTERVAL_MILLIS,
+  );
+  const groups = sources.map(({ type, title, all }, position) => {
+    const { data, error } = answers[position] ?? {};
+    const hits =
+      problem(error) ??
+      (data && ('ids' in data ? idList(type, data) : 'keys' in data ? keyList(data) : deviceList(data)));
+    return hits && panel(`hits-${position}`, title, data?.next && h('a', { href: all }, 'Show all'), hits);
+  });
+  const isDone = answers.every(({ data }) => data);
+  return h(
+    Fragment,
+    null,
+    pageHead('Search', `Keys, ids and devices that begin with “${prefix}”.`),
+    groups,
+    h(
+      'div',
+      { role: 'status' },
+      !groups.some(Boolean) && empty(isDone ? 'Nothing found. Capital letters count.' : 'Searching…'),
+    ),
+  );
+}

@@ -1,0 +1,140 @@
+// The parts of the HTTP API that the console reads (see openapi.txt), and its own shared shapes.
+
+declare global {
+  interface JSON {
+    rawJSON(text: string): object;
+    isRawJSON(value: unknown): boolean;
+  }
+}
+
+export type Tone = 'good' | 'warn' | 'bad' | 'info' | 'plain';
+/** The last good answer, and the error if the last request failed. */
+export type Answer<T> = { data?: T; error?: string };
+/** An entity, or a key of the store. */
+export type Subject = { kind: 'entity' | 'key'; type: string; id: string };
+export type Version = Record<string, number>;
+export type Role = 'read' | 'write' | 'operate';
+export type Session = { name: string; role: Role; keys?: string[] };
+export type Index = { node: string; routes: string[] };
+export type Types = { entities: string[]; store: string[] };
+export type Visit = { session: Session; index: Index; types: Types };
+
+export type Schema = {
+  type?: string;
+  enum?: string[];
+  description?: string;
+  required?: string[];
+  properties?: Record<string, Schema>;
+};
+export type TypeForms = { commands?: Record<string, Schema>; operations?: Record<string, Schema> };
+export type Entity = { state: unknown; version: Version; final: boolean };
+export type Keys = {
+  keys: { key: string; type: string; value?: unknown; problem?: { detail: string } }[];
+  next: string | null;
+};
+export type Ids = { ids: string[]; next: string | null };
+
+export type Dot = { replica: string; seq: number };
+export type Causal = { dot: Dot; dependencies: Version; alsoSeen?: { replica: string; first: number; last: number }[] };
+export type EntityEvent = Causal & {
+  time: string;
+  by?: string;
+  event: unknown;
+  decision: string;
+  reason: string | null;
+  replacement?: unknown;
+  duplicateOf?: Dot;
+  final?: boolean;
+};
+export type HistoryPage = { events: EntityEvent[]; from: number; total: number; truncatedBefore?: number };
+export type Side = EntityEvent & { side: string; open: boolean };
+export type Conflict = {
+  id: string;
+  type: string;
+  entity: string;
+  reason: string;
+  applied: boolean;
+  sides: Side[];
+  context: string;
+};
+export type Conflicts = { conflicts: Conflict[]; next: string | null };
+
+export type Device = {
+  device: string;
+  online: boolean;
+  revoked: boolean;
+  node?: string;
+  client?: string;
+  lastSeen?: string;
+  pending?: number;
+  oldestMillis?: number;
+  behind?: number;
+  refused?: number;
+};
+export type Devices = { devices: Device[]; online: number; next?: string | null };
+
+export type Alarm = { kind: string; detail: string; type?: string; id?: string; peer?: string };
+export type Peer = {
+  node: string;
+  up: boolean;
+  rowsBehind: number;
+  roundTripMillis: number | null;
+  clockSkewMillis: number;
+  clockOff: boolean;
+};
+export type Replicas = {
+  epoch: number;
+  phase: string;
+  refusesWrites: string | null;
+  members: { replica: string; id: string }[];
+  finalityLagMillis: number;
+  heldBackBy: string[];
+  notes: string[];
+};
+export type Status = {
+  replica: string;
+  ready: boolean;
+  keys: number;
+  conflicts: number;
+  nodes: string[];
+  held: Version;
+  cutOff: string[];
+  peers: Peer[];
+  replicas?: Replicas;
+  certificateExpires?: string;
+  alarms: Alarm[];
+};
+
+/** A node has neither status nor error until its first answer. */
+export type ClusterNode = { name: string; status?: Status; error?: string };
+export type Link = {
+  a: string;
+  b: string;
+  state: 'up' | 'cut' | 'down' | 'unknown';
+  cutBy: string[];
+  /** Rows that one end has written and the other lacks. */
+  waiting: { from: string; to: string; rows: number }[];
+  roundTripMillis: number | null;
+};
+export type Finding = { tone: 'bad' | 'warn'; title: string; detail: string; manual: string; subject?: Subject };
+export type Cluster = {
+  self: string;
+  nodes: ClusterNode[];
+  links: Link[];
+  findings: Finding[];
+  types: Types;
+  mayWrite: boolean;
+  mayCut: boolean;
+  hasDevices: boolean;
+  /** Returns the path under which a route of /v1 is answered by that node. */
+  at(node: string, path: string): string;
+};
+/** A subject as one node has it. */
+export type Copy = {
+  node: string;
+  known: boolean;
+  error?: string;
+  value?: unknown;
+  version?: Version;
+  final?: boolean;
+};

@@ -1,0 +1,63 @@
+// Values as lists of fields. They are only ever put into the page as text.
+
+import { h } from 'preact';
+import { useState } from 'preact/hooks';
+import { count, shortened } from './format.js';
+import { alignFields } from './json.js';
+import { button } from './ui.js';
+
+const SHORT = { rows: 8, characters: 160 };
+const LONG = { rows: 1000, characters: 100_000 };
+
+/**
+ * Lines up the fields of values for display, with a control that shows more. If not all fit, those that differ come first.
+ * @param {unknown[]} values
+ */
+export function useFields(values) {
+  const [limit, setLimit] = useState(SHORT);
+  const all = alignFields(values);
+  const isLong =
+    all.length > SHORT.rows || all.some(({ texts }) => texts.some((text = '') => text.length > SHORT.characters));
+  const hidden = all.length - limit.rows;
+  const ordered = hidden > 0 ? all.toSorted((a, b) => Number(b.differs) - Number(a.differs)) : all;
+  return {
+    rows: ordered.slice(0, limit.rows).map(({ path, texts, differs }) => ({
+      key: JSON.stringify(path),
+      differs,
+      label: [
+        h(
+          'span',
+          { class: 'muted' },
+          path.slice(0, -1).map((name) => `${name} › `),
+        ),
+        path.at(-1) ?? 'value',
+      ],
+      cells: texts.map((text) =>
+        text === undefined ? h('i', null, 'absent') : h('code', null, shortened(text, limit.characters)),
+      ),
+    })),
+    more:
+      isLong &&
+      h(
+        'p',
+        { class: 'row muted small' },
+        button(limit === SHORT ? 'Show more' : 'Show less', true, () => setLimit(limit === SHORT ? LONG : SHORT)),
+        hidden > 0 && `${count(hidden, 'field')} not shown`,
+      ),
+  };
+}
+
+/** @param {{value: unknown}} props */
+export function Value({ value }) {
+  const { rows, more } = useFields([value]);
+  return h(
+    'div',
+    null,
+    h(
+      'dl',
+      { class: 'fields' },
+      rows.map(({ key, label, cells }) => h('div', { key }, h('dt', null, label), h('dd', null, cells))),
+    ),
+    more,
+  );
+}

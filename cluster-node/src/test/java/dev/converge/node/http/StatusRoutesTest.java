@@ -1,0 +1,74 @@
+package dev.converge.node.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.cluster.ClusterView;
+import dev.converge.node.metrics.NodeState;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.Role;
+import dev.converge.node.security.access.Scopes;
+import dev.converge.pekko.EntitiesStatus;
+import dev.converge.pekko.ReplicaNames;
+import dev.converge.pekko.peer.LinkReport;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class StatusRoutesTest {
+  private static final ReplicaId SELF = ReplicaId.of("a");
+  private static final EntitiesStatus ENTITIES =
+      new EntitiesStatus(
+          0,
+          1,
+          0,
+          Map.of("cart/mine/1", "row 3"),
+          Map.of("cart/new", 2L),
+          Map.of("cart/odd", "hashes"),
+          Map.of("cart/late", List.of("b:1")),
+          1,
+          Map.of("cart/hooked a:1", "away"));
+  private static final NodeState STATE =
+      new NodeState(
+          SELF,
+          true,
+          new ClusterView("a", null, List.of(), List.of("b")),
+          VersionVector.empty(),
+          ENTITIES,
+          0,
+          0,
+          Map.of(),
+          List.of(new LinkReport(LinkReport.Kind.DAMAGED, "b", SELF, 1, "hash")),
+          Optional.empty(),
+          Optional.empty());
+
+  @Test
+  void alarmsNameTheirEntitiesAsFarAsTheTokenIsForThem() throws Exception {
+    Router router = new Router();
+    new StatusRoutes(
+            () -> CompletableFuture.completedFuture(STATE),
+            Set::of,
+            new ReplicaNames(List.of(SELF)))
+        .addTo(router);
+    OpenApi.addTo(router, new HostedTypes(List.of()));
+    try (Requests requests = new Requests(router)) {
+      JsonNode status = requests.call("GET", "/v1/status", "").body();
+      new Described(requests.call("GET", OpenApi.PATH, "").body())
+          .check("GET", "/v1/status", 200, status);
+      assertThat(status.findValuesAsText("kind"))
+          .containsExactly("damaged", "differing", "too-late", "parked", "hook", "link-damaged");
+
+      requests.who =
+          new Principal(
+              "shop", Role.READ, new Scopes(List.of(), List.of("cart:mine")), Optional.empty());
+      assertThat(requests.call("GET", "/v1/status", "").body().get("alarms"))
+          .hasToString(
+              "[{\"kind\":\"damaged\",\"detail\":\"row 3\",\"type\":\"cart\",\"id\":\"mine/1\"}]");
+    }
+  }
+}
