@@ -355,6 +355,11 @@ class ConsoleTest {
     ConsolePage page = console("#/show?type=cart&id=offline");
     page.see(".event-details", "Had seen node-1:2 added tea, 1 Concurrent with node-1:1");
     assertThat(DrawnHistory.arrows(page)).containsExactly("node-1:2>node-1:3");
+    page.press("Devices");
+    page.see("#list", "till-7 test online node-1");
+    page.type("[name=q]", "till");
+    page.key("Enter");
+    page.see("[id^=hits]", "till-7");
   }
 
   @Test
