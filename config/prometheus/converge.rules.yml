@@ -180,13 +180,27 @@ groups:
           runbook: docs/operations.md#logs
       - alert: ConvergeDeviceWritesRefused
         expr: |
-          sum by (instance) (rate(converge_sync_verdicts_total{is="refused"}[10m]))
+          sum by (instance) (rate(converge_sync_failures_total[10m]))
             / sum by (instance) (rate(converge_sync_verdicts_total[10m])) > 0.02
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the writes of devices are refused at {{ $labels.instance }}"
-          runbook: docs/devices.md#devices-that-work-offline
+          summary: "{{ $value | humanizePercentage }} of the writes of devices are refused or fail at {{ $labels.instance }}"
+          runbook: docs/fleets.md#monitoring
+      - alert: ConvergeDeviceBacklogGrows
+        expr: deriv(converge_sync_backlog_writes[15m]) > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "more and more writes wait on the devices of {{ $labels.instance }}"
+          runbook: docs/fleets.md#monitoring
+      - alert: ConvergeScopeIndexLags
+        expr: converge_sync_index_lag_seconds > 5
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "devices catch up slowly at {{ $labels.instance }}, as its scope index is behind"
+          runbook: docs/fleets.md#monitoring
       - alert: ConvergeDeviceMessagesRefused
         expr: rate(converge_sync_problems_total[10m]) > 0.1
         for: 10m

@@ -216,6 +216,24 @@ tests:
         exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
   - interval: 1m
     input_series:
+      - { series: 'converge_sync_backlog_writes{instance="bad"}', values: '0+10x80' }
+      - { series: 'converge_sync_backlog_writes{instance="good"}', values: '0+10x20 200-3x59' }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ConvergeDeviceBacklogGrows",alertstate="firing"})
+        eval_time: 75m
+        exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
+      - { series: 'converge_sync_index_lag_seconds{instance="bad"}', values: '0+60x30' }
+      - { series: 'converge_sync_index_lag_seconds{instance="good"}', values: '0x20 30 0x9' }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ConvergeScopeIndexLags",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
+      - { series: 'converge_sync_failures_total{instance="bad"}', values: '0+3x30' }
+      - { series: 'converge_sync_failures_total{instance="good"}', values: '0+1x30' }
       - { series: 'converge_sync_verdicts_total{is="refused",instance="bad"}', values: '0+10x30' }
       - { series: 'converge_sync_verdicts_total{is="applied",instance="bad"}', values: '0+90x30' }
       - { series: 'converge_sync_verdicts_total{is="refused",instance="good"}', values: '0+1x30' }

@@ -27,6 +27,7 @@ class ExamplesTest {
     assertThat(examples)
         .extracting(example -> new CommandLine(example).getCommandName())
         .contains(
+            "edge-fleet",
             "edge-notes",
             "order-numbers",
             "parcels",

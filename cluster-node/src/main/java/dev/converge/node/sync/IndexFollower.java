@@ -71,7 +71,7 @@ final class IndexFollower implements AutoCloseable {
   private @Nullable ScopeIndex follow() {
     VersionVector held = log.held();
     try {
-      for (int i = 0; i < BATCHES && index != null && !worker.isShutdown(); i++) {
+      for (int i = 0; i < (worker.isShutdown() ? 1 : BATCHES) && index != null; i++) {
         if (index.follow(held) == 0) {
           completeAt = System.nanoTime();
           metrics.indexLag(0);
@@ -115,6 +115,7 @@ final class IndexFollower implements AutoCloseable {
   public void close() {
     worker.execute(
         () -> {
+          follow();
           if (index != null) {
             index.close();
           }

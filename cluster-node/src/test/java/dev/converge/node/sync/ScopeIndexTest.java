@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Filter;
+import dev.converge.pekko.journal.Tables;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.nio.file.Path;
@@ -56,6 +57,23 @@ class ScopeIndexTest {
         .ints(letters, 0, LETTERS.size())
         .mapToObj(LETTERS::get)
         .collect(Collectors.joining());
+  }
+
+  @Test
+  void readsAFileOfTheFirstForm() throws SQLException {
+    Tables.open(
+            ScopeIndex.file(folder).address(false),
+            List.of(
+                "CREATE TABLE latest (origin TEXT, entity TEXT, lsn BIGINT, PRIMARY KEY (origin, entity))",
+                "CREATE TABLE progress (replica TEXT PRIMARY KEY, since TEXT, up_to TEXT)",
+                "INSERT INTO latest VALUES ('a~1', 't|x', 7)",
+                "INSERT INTO progress VALUES ('a~1', 'AQA', 'AQEBYQEH')"))
+        .close();
+    held = held.with(A, 7);
+    try (ScopeIndex index = open(A)) {
+      assertThat(index.since(VersionVector.empty(), ALL, "", 9).orElseThrow().keys())
+          .containsExactly("t|x");
+    }
   }
 
   @Test

@@ -1,0 +1,162 @@
+package dev.converge.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.typesafe.config.ConfigFactory;
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.client.EdgeClient;
+import dev.converge.edge.client.EdgeConfig;
+import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Filter;
+import dev.converge.engine.frontier.Retention;
+import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.EntitiesConfig;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.entity.CounterType;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.wire.LogEntry;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Devices come back after every event that they had seen or missed has left the journal. */
+class LongAbsenceTest {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  /** Enough for an entity to write a checkpoint when it leaves memory. */
+  private static final int EVENTS = 120;
+
+  private static final CounterType COUNTER = new CounterType();
+
+  @TempDir static Path folder;
+  private final int port = FreePorts.row(2, new Random());
+  private final Endpoint at = new Endpoint("127.0.0.1", port);
+
+  private ConvergeNode start() throws Exception {
+    EntitiesConfig usual = EntitiesConfig.DEFAULT;
+    EntitiesConfig soonIdle =
+        new EntitiesConfig(
+            Duration.ofSeconds(1),
+            usual.maxLive(),
+            usual.askTimeout(),
+            usual.promiseInterval(),
+            usual.retention(),
+            usual.archive(),
+            usual.plugins(),
+            Map.of());
+    return ConvergeNode.start(
+        NodeConfig.builder("node-1")
+            .dataDir(folder.resolve("node"))
+            .http(at)
+            .remote(new Endpoint("127.0.0.1", port + 1))
+            .entities(soonIdle)
+            .build(),
+        ConfigFactory.empty());
+  }
+
+  private EdgeClient open(String device) {
+    return EdgeClient.open(
+        EdgeConfig.in(folder.resolve(device).toFile())
+            .device(device)
+            .type(COUNTER)
+            .gateway("http://" + at));
+  }
+
+  private static void count(ConvergeNode node, String id) {
+    var counter = node.entities().get(COUNTER.type(), id);
+    IntStream.range(0, EVENTS)
+        .mapToObj(i -> counter.run(new CounterType.Add(BigInteger.ONE)).toCompletableFuture())
+        .toList()
+        .forEach(CompletableFuture::join);
+    counter
+        .get()
+        .thenCompose(all -> counter.awaitFinal(all.version(), LIMIT))
+        .toCompletableFuture()
+        .join();
+  }
+
+  private static void awaitConfirmed(EdgeClient phone, String id, int value) {
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () -> {
+              assertThat(phone.entities()).contains(new EntityName("counter", id));
+              var view = phone.entity("counter", id).view();
+              assertThat(view.value().path("value").asInt()).isEqualTo(value);
+              assertThat(view.pending()).isZero();
+            });
+  }
+
+  @Test
+  void theyGetOnlyWhatChangedAndKeepTheirPendingWritesWithOrWithoutTheIndex() throws Exception {
+    Phone reader = new Phone("reader", Filter.all("counter", ""));
+    String checkpoint;
+    ConvergeNode first = start();
+    try {
+      count(first, "same");
+      count(first, "changed");
+      checkpoint = reader.changes(at, null, 0).from();
+      for (String device : List.of("index", "scan")) {
+        try (EdgeClient phone = open(device)) {
+          phone.want("counter", "");
+          awaitConfirmed(phone, "changed", EVENTS);
+          phone.pause();
+          phone.entity("counter", "changed").write(Json.object().put("command", "increment"));
+        }
+      }
+      count(first, "changed");
+      count(first, "new");
+      await().atMost(LIMIT).until(() -> first.entities().status().live() == 0);
+    } finally {
+      first.stop();
+    }
+    compactAll();
+
+    int expected = 2 * EVENTS;
+    for (String source : List.of("index", "scan")) {
+      ConvergeNode node = start();
+      try (EdgeClient phone = open(source)) {
+        awaitConfirmed(phone, "changed", ++expected);
+        awaitConfirmed(phone, "new", EVENTS);
+        reader.connect(at);
+        assertThat(reader.changes(at, checkpoint, 0).items())
+            .extracting(EntityState::id)
+            .containsExactly("changed", "new");
+        assertThat(Phone.metrics(at))
+            .contains("converge_sync_lookups_total{source=\"" + source + "\"}");
+      } finally {
+        node.stop();
+      }
+      Files.delete(folder.resolve("node/scope-index.db"));
+    }
+  }
+
+  /** Raises the floor and compacts, as the node does by itself after an hour and a week. */
+  private static void compactAll() {
+    try (JournalDatabase journal =
+        JournalDatabase.open(folder.resolve("node"), "node-1", () -> 1)) {
+      VersionVector all = journal.held();
+      journal.append((promise, held) -> new LogEntry.Floor(all)).toCompletableFuture().join();
+      HybridTimestamp end = new HybridTimestamp(System.currentTimeMillis() + LIMIT.toMillis(), 0);
+      assertThat(
+              journal
+                  .compact(
+                      new Retention(end, all, all, end), (id, saved, above) -> true, null, "", 10)
+                  .rows())
+          .isEqualTo(4 * EVENTS);
+    }
+  }
+}

@@ -1,0 +1,206 @@
+package dev.converge.examples.edgefleet;
+
+import dev.converge.examples.Await;
+import dev.converge.examples.ClusterOption;
+import dev.converge.examples.ExampleCluster;
+import dev.converge.examples.NodeClient;
+import dev.converge.node.cli.ExampleMain;
+import dev.converge.node.lifecycle.StartupException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** A fleet connects, all of it writes at the same moment, and a table shows the backlog drain. */
+@Command(
+    name = "edge-fleet",
+    description = "Thousands of devices, each with its own connection, write at the same moment.",
+    mixinStandardHelpOptions = true,
+    showDefaultValues = true)
+public final class EdgeFleet implements ExampleMain {
+  /** The example gives up after so long without progress. */
+  private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+  private static final Duration ROW_EVERY = Duration.ofSeconds(3);
+  private static final int CONNECTING_AT_ONCE = 100;
+  private static final int MAX_DEVICES = 50_000;
+  private static final int MAX_WRITES = 1_000;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private ClusterOption where = new ClusterOption();
+
+  @Option(
+      names = "--devices",
+      paramLabel = "N",
+      description = "How many devices; each takes a file descriptor.")
+  private int devices = 500;
+
+  @Option(names = "--writes", paramLabel = "N", description = "How many writes each device makes.")
+  private int writes = 20;
+
+  @Option(
+      names = "--stay",
+      paramLabel = "SECONDS",
+      description = "How long the devices stay online at the end, for a look at /v1/devices.")
+  private int stay;
+
+  private final Tally tally = new Tally();
+  private final List<Team> teams = new ArrayList<>();
+
+  @Override
+  public Integer call() throws StartupException, InterruptedException {
+    if (devices < 1 || devices > MAX_DEVICES || writes < 0 || writes > MAX_WRITES || stay < 0) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--devices is 1 to "
+              + MAX_DEVICES
+              + ", --writes 0 to "
+              + MAX_WRITES
+              + ", --stay 0 or more");
+    }
+    ScheduledThreadPoolExecutor thread =
+        new ScheduledThreadPoolExecutor(1, new ThreadPoolExecutor.DiscardPolicy());
+    thread.setRemoveOnCancelPolicy(true);
+    try (ExampleCluster cluster = where.open(spec.commandLine().getOut())) {
+      List<URI> nodes = cluster.nodes().stream().map(NodeClient::url).toList();
+      HttpClient http = HttpClient.newBuilder().executor(thread).build();
+      boolean isGood = connect(new FleetDevice.Shared(nodes, http, thread, tally)) && write();
+      TimeUnit.SECONDS.sleep(stay);
+      Map<String, Integer> errors = tally.errors();
+      say(
+          String.format(
+              Locale.ROOT, "Errors: %,d", errors.values().stream().mapToInt(count -> count).sum()));
+      errors.entrySet().stream()
+          .limit(10)
+          .forEach(error -> say("  " + error.getValue() + " times: " + error.getKey()));
+      teams.forEach(Team::disconnect);
+      return isGood && errors.isEmpty() ? 0 : 1;
+    } finally {
+      thread.shutdownNow();
+    }
+  }
+
+  private boolean connect(FleetDevice.Shared shared) throws InterruptedException {
+    say(
+        String.format(
+            Locale.ROOT,
+            "%,d devices connect, in teams of %d that follow each other.",
+            devices,
+            Team.SIZE));
+    long began = System.nanoTime();
+    // Fresh names, as a running cluster remembers the last fleet.
+    String fleet = Integer.toString(new Random().nextInt(1 << 30), Character.MAX_RADIX);
+    int made = 0;
+    while (made < devices && areOnline(made - CONNECTING_AT_ONCE)) {
+      teams.add(new Team(fleet + "-" + teams.size(), Math.min(Team.SIZE, devices - made), shared));
+      made += Team.SIZE;
+    }
+    boolean areAll = made >= devices && areOnline(devices);
+    say(
+        String.format(
+            Locale.ROOT, "%,d are online after %.1f s.", tally.online.get(), secondsSince(began)));
+    return areAll;
+  }
+
+  private boolean areOnline(int wanted) throws InterruptedException {
+    return Await.until(PATIENCE, tally.online::get, online -> online >= wanted) >= wanted;
+  }
+
+  private boolean write() throws InterruptedException {
+    say(
+        String.format(
+            Locale.ROOT,
+            "Each makes %,d writes. A write is confirmed when a majority of nodes has it.",
+            writes));
+    say("  time   online   backlog  confirmed    equal      p99    kB up  kB down");
+    tally.bytesUp.set(0);
+    tally.bytesDown.set(0);
+    long began = System.nanoTime();
+    Random random = new Random(1);
+    teams.forEach(team -> team.write(writes, random));
+    long all = tally.written.get();
+    long progress = 0;
+    long progressAt = System.nanoTime();
+    boolean isDone = false;
+    while (!isDone && System.nanoTime() - progressAt < PATIENCE.toNanos()) {
+      isDone =
+          Await.until(
+              ROW_EVERY, () -> tally.confirmed() == all && equal() == devices, done -> done);
+      int confirmed = tally.confirmed();
+      long equal = equal();
+      say(
+          String.format(
+              Locale.ROOT,
+              "%4.0f s %,8d %,9d %,10d %,8d %6.1f s %,8d %,8d",
+              secondsSince(began),
+              tally.online.get(),
+              all - confirmed,
+              confirmed,
+              equal,
+              tally.percentile(0.99),
+              tally.bytesUp.get() / 1_000,
+              tally.bytesDown.get() / 1_000));
+      if (confirmed + equal > progress) {
+        progress = confirmed + equal;
+        progressAt = System.nanoTime();
+      }
+    }
+    report(all, secondsSince(began));
+    return isDone;
+  }
+
+  private void report(long all, double seconds) {
+    say(String.format(Locale.ROOT, "Confirmed: %,d of %,d writes", tally.confirmed(), all));
+    say(
+        String.format(
+            Locale.ROOT,
+            "Equal: %,d of %,d devices have all that their team wrote",
+            equal(),
+            devices));
+    if (all > 0) {
+      say(
+          String.format(
+              Locale.ROOT,
+              "Time: %.1f s, %,.0f writes a second; from write to confirmation p50 %.1f s, p99 %.1f s",
+              seconds,
+              all / seconds,
+              tally.percentile(0.5),
+              tally.percentile(0.99)));
+      say(
+          String.format(
+              Locale.ROOT,
+              "Bytes a write: %d up, %d down, with WebSocket headers and the states for the whole team",
+              tally.bytesUp.get() / all,
+              tally.bytesDown.get() / all));
+      say(
+          String.format(
+              Locale.ROOT, "Back-pressure: gateways put off %,d batches", tally.slowed.get()));
+    }
+  }
+
+  private long equal() {
+    return teams.stream().mapToLong(Team::equal).sum();
+  }
+
+  private static double secondsSince(long nanos) {
+    return (System.nanoTime() - nanos) / 1e9;
+  }
+
+  private void say(String line) {
+    spec.commandLine().getOut().println(line);
+    spec.commandLine().getOut().flush();
+  }
+}

@@ -1,0 +1,88 @@
+package dev.converge.examples.edgefleet;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.Input;
+import dev.converge.node.json.Json;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * A few vans, each at another node, that follow each other. A van reports its position in a
+ * document of its own, and with every fifth write counts a delivery in the team's counter, which
+ * shows a write that is lost or counts twice.
+ */
+final class Team {
+  static final int SIZE = 3;
+
+  private static final String VAN = "profile";
+  private static final String COUNTER = "counter";
+  private static final int DELIVERY_EVERY = 5;
+
+  private final String name;
+  private final List<FleetDevice> vans = new ArrayList<>();
+  private final Map<EntityName, JsonNode> positions = new HashMap<>();
+  private long deliveries;
+
+  /** Connects the team's devices. */
+  Team(String name, int size, FleetDevice.Shared shared) {
+    this.name = name;
+    for (int i = 0; i < size; i++) {
+      FleetDevice van = new FleetDevice(name + "-" + i, i, Map.of(VAN, 1, COUNTER, 1), shared);
+      van.take(new Input.WantAll(new Area(VAN, name + "/")));
+      van.take(new Input.Want(Set.of(counter())));
+      van.take(new Input.Wake(true));
+      vans.add(van);
+    }
+  }
+
+  private EntityName counter() {
+    return new EntityName(COUNTER, name);
+  }
+
+  void write(int writesEach, Random random) {
+    for (int i = 0; i < vans.size(); i++) {
+      EntityName own = new EntityName(VAN, name + "/" + i);
+      for (int stop = 1; stop <= writesEach; stop++) {
+        if (stop % DELIVERY_EVERY == 0) {
+          vans.get(i).write(counter(), Json.object().put("command", "increment"));
+          deliveries++;
+        } else {
+          JsonNode position =
+              Json.object()
+                  .put("stop", stop)
+                  .put("x", random.nextInt(1_000))
+                  .put("y", random.nextInt(1_000));
+          vans.get(i).write(own, Json.object().put("command", "patch").set("fields", position));
+          positions.put(own, position);
+        }
+      }
+    }
+  }
+
+  /** Counts the vans whose confirmed states are exactly what the team has written. */
+  long equal() {
+    return vans.stream().filter(this::hasAll).count();
+  }
+
+  private boolean hasAll(FleetDevice van) {
+    return van.confirmed(counter())
+            .filter(state -> state.path("value").asLong() == deliveries)
+            .isPresent()
+        && positions.entrySet().stream()
+            .allMatch(
+                last ->
+                    van.confirmed(last.getKey())
+                        .filter(state -> state.path("fields").equals(last.getValue()))
+                        .isPresent());
+  }
+
+  void disconnect() {
+    vans.forEach(van -> van.take(new Input.Pause()));
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.converge.examples.edgefleet;
+
+import org.jspecify.annotations.NullMarked;
