@@ -25,6 +25,9 @@ final class SyncRoutes {
   static final String PATH = "/v1/sync";
   private static final String SESSION = "X-Session-Id";
 
+  /** A connection takes some 60 KB in Pekko HTTP; a third of the heap is left for data. */
+  private static final long HEAP_EACH = 96 << 10;
+
   private final Gateway gateway;
   private final Connections connections;
   private final int maxConnections;
@@ -40,7 +43,8 @@ final class SyncRoutes {
       Materializer materializer) {
     this.gateway = gateway;
     this.connections = connections;
-    this.maxConnections = maxConnections;
+    this.maxConnections =
+        (int) Math.min(maxConnections, Runtime.getRuntime().maxMemory() / HEAP_EACH);
     this.metrics = metrics;
     this.sockets = new SyncSocket(gateway, connections, metrics, materializer);
     this.events = new SyncEvents(gateway, metrics);
@@ -99,7 +103,7 @@ final class SyncRoutes {
     if (connections.devices() >= maxConnections) {
       throw Problem.tooMany(
           maxConnections
-              + " devices are connected to this node already; ask another, or raise converge.edge.max-connections");
+              + " devices are connected to this node already; ask another, or raise converge.edge.max-connections and the heap");
     }
   }
 
