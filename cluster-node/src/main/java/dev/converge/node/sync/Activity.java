@@ -79,6 +79,10 @@ final class Activity {
     isDisconnected = true;
   }
 
+  synchronized boolean isDisconnected() {
+    return isDisconnected;
+  }
+
   synchronized void behind(long rows) {
     behind = rows;
   }

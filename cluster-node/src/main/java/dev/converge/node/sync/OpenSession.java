@@ -122,12 +122,14 @@ final class OpenSession {
   }
 
   /** Returns false if the session has moved to another link. */
-  synchronized boolean detach(SyncLink from) {
-    if (link != from) {
-      return false;
+  boolean detach(SyncLink from) {
+    synchronized (this) {
+      if (link != from) {
+        return false;
+      }
+      link = null;
     }
-    link = null;
-    activity.disconnected();
+    announce(activity::disconnected); // a waiting poll would hold the socket's memory
     return true;
   }
 
@@ -147,7 +149,10 @@ final class OpenSession {
 
   /** Tells whether a waiting {@code got} is to be answered although no state has changed. */
   synchronized boolean hasNews() {
-    return end != null || session.hasNews() || (link == null && !changedRooms.isEmpty());
+    return end != null
+        || activity.isDisconnected()
+        || session.hasNews()
+        || (link == null && !changedRooms.isEmpty());
   }
 
   /** Completes {@code poll} when there is news; to be {@linkplain #forget forgotten} afterwards. */

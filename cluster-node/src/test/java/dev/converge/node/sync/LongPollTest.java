@@ -3,6 +3,8 @@ package dev.converge.node.sync;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.CausalContext;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
@@ -13,6 +15,7 @@ import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.sync.TagsType.Tag;
+import dev.converge.pekko.SessionToken;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 /** A question that may wait until there is something new. */
@@ -66,8 +70,7 @@ class LongPollTest {
         .toCompletableFuture();
   }
 
-  @Test
-  void whatIsWrittenWhileStatesAreLookedUpEndsTheWait() {
+  private String session() {
     Frame.Hello hello =
         new Frame.Hello(
             1,
@@ -82,7 +85,36 @@ class LongPollTest {
             0,
             0,
             0);
-    String session = ((Frame.Welcome) ask("", hello).join().get(0)).sync();
+    return ((Frame.Welcome) ask("", hello).join().get(0)).sync();
+  }
+
+  @Test
+  void aClosedSocketLeavesNoWaitThatHoldsItsMemory() {
+    SyncLink link =
+        gateway.link(Optional.of(session()), Principal.anybody(Role.WRITE), "websocket");
+    CompletionStage<List<Frame>> waiting = link.answer(new Frame.Got(1, null, List.of(), DELAY));
+    assertThat(waiting).isNotDone();
+    link.close();
+    assertThat(waiting).isCompleted();
+  }
+
+  @Test
+  void aListThatGoesOnAtALaggingNodeDoesNotPassOverWhatThatLacks() {
+    SessionToken ahead = SessionToken.of(VersionVector.empty().with(ReplicaId.of("node-1"), 1));
+    String begun =
+        new Checkpoint(SessionToken.EMPTY, new Checkpoint.Page(ahead, "tags|0", "")).text();
+    String session = session();
+    Frame.Changes last =
+        (Frame.Changes) ask(session, new Frame.Got(1, begun, List.of(), 0)).join().get(0);
+    write("a");
+    Frame.Changes next =
+        (Frame.Changes) ask(session, new Frame.Got(2, last.from(), List.of(), 0)).join().get(0);
+    assertThat(next.items()).hasSize(1);
+  }
+
+  @Test
+  void whatIsWrittenWhileStatesAreLookedUpEndsTheWait() {
+    String session = session();
     Frame.Changes first =
         (Frame.Changes) ask(session, new Frame.Got(1, null, List.of(), 0)).join().get(0);
 

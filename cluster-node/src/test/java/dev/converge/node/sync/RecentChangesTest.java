@@ -48,6 +48,15 @@ class RecentChangesTest {
   }
 
   @Test
+  void imported_rows_wake_all_who_wait_and_make_no_state_count_as_unchanged() {
+    CompletableFuture<Void> waiting = recent.next(at(10, 0), ALL);
+    assertThat(recent.isUnchanged("t|x", at(10, 0))).isTrue();
+    recent.skipTo(at(10, 5));
+    assertThat(waiting).isDone();
+    assertThat(recent.isUnchanged("t|x", at(10, 0))).isFalse();
+  }
+
+  @Test
   void tells_what_has_changed_behind_a_place() {
     row(A, 11, "t|x");
     row(B, 1, "t|y");
