@@ -280,6 +280,17 @@ class ConsoleTest {
   }
 
   @Test
+  void aCommandCanBeWrittenAsJson() throws Exception {
+    ConsolePage page = console("#/show?type=cart&id=json");
+    page.see(".composer", "any, as JSON");
+    page.each(
+        ".composer select", "(it.value = 'any, as JSON', it.dispatchEvent(new Event('change')))");
+    page.type("[name='field.body']", "{\"command\": \"add\", \"item\": \"jam\"}");
+    page.press("Write at node-3");
+    page.see("#copies", "jam 1 1 1");
+  }
+
+  @Test
   void theTourLeadsThroughACutToAgreement() throws Exception {
     ConsolePage page = console("#/");
     page.press("Take the two-minute tour");

@@ -55,7 +55,7 @@ final class Manual {
             .render(document);
     return new String(StaticFiles.resource("web/manual.html").orElseThrow(), UTF_8)
         .replace("{title}", title)
-        .replace("{body}", body)
+        .replace("{body}", body.replace("<th></th>", "<td></td>")) // No heading is empty.
         .getBytes(UTF_8);
   }
 

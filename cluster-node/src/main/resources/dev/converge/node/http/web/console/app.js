@@ -81,7 +81,7 @@ const SignIn = ({ error, enter }) =>
     h('p', { class: 'muted' }, 'This node asks for a token. ', manualLink('security.html#tokens', 'How to get one')),
     field(
       'Your token',
-      h('input', { id: 'token', name: 'token', type: 'password', autocomplete: 'current-password', required: true }),
+      h('input', { id: 'token', name: 'token', type: 'password', autocomplete: 'off', required: true }),
     ),
     problem(error),
     h('button', { type: 'submit', class: 'primary' }, 'Sign in'),

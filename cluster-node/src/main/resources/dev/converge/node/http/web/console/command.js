@@ -10,6 +10,10 @@ import { field, problem, select } from './ui.js';
 const SCHEMA_INTERVAL_MILLIS = 60_000;
 /** Keeps the names of a type's fields apart from those of the form's buttons. */
 const PREFIX = 'field.';
+/** For commands that their type does not describe, or not in full. */
+const AS_JSON = 'any, as JSON';
+/** @type {Schema} */
+const WHOLE_BODY = { properties: { body: { type: 'object' } }, required: ['body'] };
 
 /** @type {Record<string, string>} */
 const EXAMPLES = {
@@ -17,7 +21,7 @@ const EXAMPLES = {
   integer: 'whole number',
   number: 'number',
   boolean: 'true or false',
-  object: '{"title": "Plan"}',
+  object: '{"name": "value"}',
   array: '["a", "b"]',
 };
 
@@ -55,32 +59,28 @@ export function useCommand({ kind, type }) {
   const { data, error } = useAnswer(`/v1/types/${encodeURIComponent(type)}`, SCHEMA_INTERVAL_MILLIS);
   const [chosen, choose] = useState('');
   const forms = (kind === 'key' ? data?.operations : data?.commands) ?? {};
-  const name = chosen || Object.keys(forms)[0];
-  if (!name) {
-    // A type need not describe its commands.
-    return {
-      controls: data ? input('Command', { enum: ['{"command": "…"}'] }, true) : problem(error),
-      /** @param {Record<string, string>} fields */
-      body: (fields) => typed('Command', {}, fields[`${PREFIX}Command`] ?? ''),
-    };
-  }
+  const names = [...Object.keys(forms), AS_JSON];
+  const name = chosen || names[0] || AS_JSON;
   const fixed = kind === 'key' ? { type, op: name } : { command: name };
-  const { properties = {}, required = [] } = forms[name] ?? {};
+  const { properties = {}, required = [] } = forms[name] ?? WHOLE_BODY;
   const open = Object.entries(properties).filter(([key]) => !Object.hasOwn(fixed, key));
+  const controls = h(
+    'div',
+    { class: 'form-row' },
+    field(kind === 'key' ? 'Operation' : 'Command', select(names, name, choose)),
+    open.map(([key, schema]) => input(key, schema, required.includes(key))),
+  );
   return {
-    controls: h(
-      'div',
-      { class: 'form-row' },
-      field(kind === 'key' ? 'Operation' : 'Command', select(Object.keys(forms), name, choose)),
-      open.map(([key, schema]) => input(key, schema, required.includes(key))),
-    ),
+    controls: data ? controls : problem(error),
     /** @param {Record<string, string>} fields */
     body(fields) {
-      const given = open.flatMap(([key, schema]) => {
-        const text = fields[PREFIX + key];
-        return text ? [[key, typed(key, schema, text)]] : [];
-      });
-      return { ...fixed, ...Object.fromEntries(given) };
+      const given = Object.fromEntries(
+        open.flatMap(([key, schema]) => {
+          const text = fields[PREFIX + key];
+          return text ? [[key, typed(key, schema, text)]] : [];
+        }),
+      );
+      return name === AS_JSON ? given.body : { ...fixed, ...given };
     },
   };
 }

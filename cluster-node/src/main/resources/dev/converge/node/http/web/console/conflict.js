@@ -13,7 +13,7 @@ import { badge, button, colourOf, manualLink, NodeName, panel, problem, submits 
 import { Value } from './value.js';
 
 /**
- * Says what choosing a side does. Only a type's own code knows that, so it is told for the ready-made ones.
+ * Says what choosing a side does. Only a type's own code knows that, so it is told for carts alone.
  * @type {(type: string, side: Side) => string}
  */
 function outcomeOf(type, side) {

@@ -71,7 +71,7 @@ export function Header({ page, session, signOut }) {
         'div',
         { class: 'row' },
         h('span', { id: 'name', class: 'muted' }, `${session.name} (${session.role})`),
-        button('Sign out', true, signOut),
+        button('Sign out', true, signOut, 'quiet'),
       ),
   );
 }

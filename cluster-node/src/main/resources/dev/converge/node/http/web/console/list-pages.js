@@ -120,7 +120,7 @@ export function DevicesPage({ params }) {
     pageHead(
       'Devices',
       'Phones, tills and browsers that sync with any node.',
-      manualLink('devices.html', 'What to do about a device'),
+      manualLink('fleets.html', 'What to do about a device'),
     ),
     panel(
       'list',

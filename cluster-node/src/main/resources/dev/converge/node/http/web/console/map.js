@@ -11,6 +11,8 @@ import { badge, button, colourOf, field, icon, NodeName, panel, problem, select 
 
 /** With more nodes the links cross, and their buttons stand in a list below the picture. */
 const MOST_WITH_BUTTONS = 3;
+/** More nodes would overlap on a ring, and stand in two arcs. */
+const MOST_ON_A_RING = 6;
 
 /**
  * Places a node, in percent of the picture.
@@ -19,6 +21,11 @@ const MOST_WITH_BUTTONS = 3;
 function place(position, total) {
   if (total <= 2) return { x: total === 1 ? 50 : 100 * position, y: 50 };
   if (total === 3) return position === 0 ? { x: 50, y: 0 } : { x: 100 * (position - 1), y: 100 };
+  if (total > MOST_ON_A_RING) {
+    const height = Math.floor(position / 2) / (Math.ceil(total / 2) - 1);
+    const inset = 20 * (2 * height - 1) ** 2;
+    return { x: position % 2 === 0 ? inset : 100 - inset, y: 100 * height };
+  }
   const angle = (2 * Math.PI * position) / total;
   return { x: 50 - 50 * Math.sin(angle), y: 50 - 50 * Math.cos(angle) };
 }
@@ -39,7 +46,7 @@ const captionOf = ({ state, roundTripMillis }) =>
 export function ClusterMap() {
   const cluster = useCluster();
   const { nodes, links, mayCut } = cluster;
-  const { run, error } = useAction();
+  const { run, busy, error } = useAction();
   const [chosen, choose] = useState(cluster.self);
   const names = nodes.map(({ name }) => name);
   const isLarge = nodes.length > MOST_WITH_BUTTONS;
@@ -78,7 +85,12 @@ export function ClusterMap() {
       mayCut &&
         h(
           'button',
-          { type: 'button', 'aria-label': `${verb} the link between ${a} and ${b}`, onClick: toggle },
+          {
+            type: 'button',
+            'aria-label': `${verb} the link between ${a} and ${b}`,
+            'aria-disabled': busy,
+            onClick: toggle,
+          },
           icon(state === 'cut' ? 'link' : 'cut'),
           verb,
         ),

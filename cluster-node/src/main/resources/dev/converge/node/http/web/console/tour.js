@@ -130,7 +130,7 @@ export function Tour({ position, subject, copies }) {
       h(
         'h2',
         null,
-        h('span', { class: 'step' }, `${position} of ${steps.length} `),
+        h('span', { class: 'step' }, `Step ${position} of ${steps.length} `),
         step.ready ? step.title : 'Waiting for the nodes…',
       ),
       h('p', null, step.ready ? step.text : 'The tour goes on as soon as all nodes show the effect of the last step.'),

@@ -22,7 +22,7 @@ export type Visit = { session: Session; index: Index; types: Types };
 export type Schema = {
   type?: string;
   enum?: string[];
-  description?: string;
+
   required?: string[];
   properties?: Record<string, Schema>;
 };

@@ -52,7 +52,7 @@ export function Value({ value }) {
   const { rows, more } = useFields([value]);
   return h(
     'div',
-    null,
+    { class: 'stack tight' },
     h(
       'dl',
       { class: 'fields' },
