@@ -39,6 +39,8 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Tests with this tag run with -Pfull alone. -->
     <long.forms>full</long.forms>
+    <!-- For test JVMs that start nodes and wait for them: the second compiler costs them more than it gives. -->
+    <waiting.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</waiting.jvm>
 
     <!-- What the product runs on -->
     <scala.binary>2.13</scala.binary>
@@ -487,6 +489,7 @@
       <id>full</id>
       <properties>
         <long.forms>none</long.forms>
+        <waiting.jvm/>
       </properties>
     </profile>
     <profile>

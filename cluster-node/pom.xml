@@ -218,6 +218,7 @@
         <configuration>
           <!-- Many of its tests wait for nodes and processes: two JVMs use that time. -->
           <forkCount>2</forkCount>
+          <argLine>${waiting.jvm}</argLine>
         </configuration>
       </plugin>
       <plugin>

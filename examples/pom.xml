@@ -48,6 +48,7 @@
         <configuration>
           <!-- Examples wait for their nodes much of the time: two JVMs use it. -->
           <forkCount>2</forkCount>
+          <argLine>${waiting.jvm}</argLine>
           <environmentVariables>
             <!-- Nodes live for seconds here: the second compiler costs them more than it gives. -->
             <CONVERGE_JAVA_OPTS>-XX:TieredStopAtLevel=1</CONVERGE_JAVA_OPTS>

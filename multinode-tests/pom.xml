@@ -100,6 +100,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <forkedProcessTimeoutInSeconds>${longest.run}</forkedProcessTimeoutInSeconds>
+          <argLine>${waiting.jvm}</argLine>
         </configuration>
       </plugin>
     </plugins>

@@ -156,6 +156,7 @@
         <configuration>
           <!-- Many of its tests wait for processes, databases and disks: two JVMs use that time. -->
           <forkCount>2</forkCount>
+          <argLine>${waiting.jvm}</argLine>
         </configuration>
       </plugin>
     </plugins>
