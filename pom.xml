@@ -25,6 +25,7 @@
     <module>edge/protocol</module>
     <module>edge/client</module>
     <module>cluster-node</module>
+    <module>cluster-node/spring-boot-starter</module>
     <module>examples</module>
     <module>examples/distributed-data</module>
     <module>cluster-node/distribution</module>
@@ -495,6 +496,11 @@
     <profile>
       <!-- For those who want to run it: ./converge builds without checks, in half of the time. -->
       <id>run</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <enforcer.skip>true</enforcer.skip>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -56,6 +56,11 @@
         <artifactId>converge-edge-client</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>dev.converge</groupId>
+        <artifactId>converge-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 </project>

@@ -71,7 +71,7 @@ public final class ConfigLoader {
    * @throws InvalidConfigException if they say something wrong
    */
   public static LoadedConfig load(Config settings) throws InvalidConfigException {
-    return load("the settings", settings, ConfigFactory.empty());
+    return load("converge.*", settings, ConfigFactory.empty());
   }
 
   /** The document types that every local cluster has. */

@@ -1,0 +1,3 @@
+<configuration>
+  <include resource="logback-console.xml"/>
+</configuration>
