@@ -37,6 +37,7 @@
               <finalName>${archive}</finalName>
               <appendAssemblyId>false</appendAssemblyId>
               <tarLongFileMode>posix</tarLongFileMode>
+              <recompressZippedFiles>false</recompressZippedFiles>
               <descriptors>
                 <descriptor>src/assembly/archive.xml</descriptor>
               </descriptors>
@@ -64,7 +65,7 @@
                 <data>
                   <src>${project.build.directory}/${archive}/${archive}</src>
                   <type>directory</type>
-                  <excludes>bin/**,conf/**</excludes>
+                  <excludes>bin/**,conf/**,kubernetes/**,Dockerfile,.dockerignore</excludes>
                   <mapper><type>perm</type><prefix>/usr/share/converge</prefix></mapper>
                 </data>
                 <data>

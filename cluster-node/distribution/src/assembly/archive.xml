@@ -21,6 +21,17 @@
     <file>
       <source>target/parts.cdx.json</source>
     </file>
+    <file>
+      <source>src/image/Dockerfile</source>
+    </file>
+    <file>
+      <source>src/image/dockerignore</source>
+      <destName>.dockerignore</destName>
+    </file>
+    <file>
+      <source>src/image/container.conf</source>
+      <outputDirectory>conf</outputDirectory>
+    </file>
   </files>
   <fileSets>
     <fileSet>
@@ -31,8 +42,13 @@
         <include>CHANGELOG.md</include>
         <include>LICENSE</include>
         <include>NOTICE</include>
-        <include>docs/*.md</include>
+        <include>docs/**</include>
+        <include>config/**</include>
       </includes>
+    </fileSet>
+    <fileSet>
+      <directory>src/kubernetes</directory>
+      <outputDirectory>kubernetes</outputDirectory>
     </fileSet>
   </fileSets>
   <dependencySets>

@@ -1,0 +1,21 @@
+# Build in the unpacked archive, which has this file beside bin and lib: docker build -t converge .
+# BASE is any image with Java 17 or newer and a shell.
+ARG BASE=docker.io/library/eclipse-temurin:21-jre
+FROM ${BASE}
+
+COPY . /opt/converge
+# The class archive fits this Java alone, so it is made here.
+RUN ln -s /opt/converge/bin/converge /usr/local/bin/converge \
+ && converge prepare \
+ && install -d -o 10001 -g 0 -m 770 /var/lib/converge
+
+# A number, so that Kubernetes can tell that it is not root.
+USER 10001:0
+WORKDIR /var/lib/converge
+VOLUME /var/lib/converge
+# The JVM would take only a quarter of the container's memory for its heap.
+ENV CONVERGE_JAVA_OPTS=-XX:MaxRAMPercentage=60
+# HTTPS; remoting and replication between nodes.
+EXPOSE 8551 25551 25552
+ENTRYPOINT ["converge"]
+CMD ["node", "--config", "/opt/converge/conf/container.conf"]

@@ -1,0 +1,17 @@
+# Three nodes with TLS and tokens. docs/install.md says how to make the two secrets.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+namespace: converge
+resources:
+  - statefulset.yaml
+  - service.yaml
+  - service-nodes.yaml
+  - disruption-budget.yaml
+configMapGenerator:
+  - name: converge
+    files: [node.conf]
+images:
+  # Where you have pushed the image.
+  - name: converge
+    newName: registry.example/converge
+    newTag: 0.1.0

@@ -1,0 +1,9 @@
+# For clients: any node that is ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: converge
+spec:
+  selector: { app.kubernetes.io/name: converge }
+  ports:
+    - { name: https, port: 8551 }
