@@ -50,6 +50,7 @@
         <version>3.6.2</version>
         <configuration>
           <mainClass>room.ThreeNodes</mainClass>
+          <cleanupDaemonThreads>false</cleanupDaemonThreads>
         </configuration>
       </plugin>
     </plugins>

@@ -18,7 +18,7 @@ public final class Room
   public record Booked(String hour, String name, int people) {}
 
   public static final EntityType<Booked, Booked, Map<String, Booked>> TYPE =
-      EntityType.of("room", Booked.class, id -> new Room());
+      EntityType.of("room", Room::new).withStates();
 
   @Override
   public Map<String, Booked> emptyState() {

@@ -1,6 +1,9 @@
 package room;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.converge.engine.testkit.EntityLaws;
+import dev.converge.pekko.EntityTestKit;
 import org.junit.jupiter.api.Test;
 
 class RoomTest {
@@ -15,5 +18,14 @@ class RoomTest {
                     random.nextBoolean() ? "ada" : "bob",
                     1 + random.nextInt(4)))
         .check();
+  }
+
+  @Test
+  void theLargerGroupKeepsItsHourAgainstALaterBooking() {
+    var kit = EntityTestKit.of(new Room(), "a", "b");
+    kit.at("a").run(new Room.Booked("10:00", "bob", 5));
+    kit.at("b").run(new Room.Booked("10:00", "ada", 2));
+    kit.deliverAll().assertConverged();
+    assertEquals("bob", kit.at("b").state().get("10:00").name());
   }
 }

@@ -1,0 +1,17 @@
+plugins { application }
+
+repositories {
+  mavenLocal { content { includeGroup("dev.converge") } }
+  mavenCentral()
+}
+
+dependencies {
+  implementation(platform("dev.converge:converge-bom:0.1.0-SNAPSHOT"))
+  implementation("dev.converge:converge-cluster-node")
+  testImplementation("org.junit.jupiter:junit-jupiter:5.14.4")
+  testRuntimeOnly("org.junit.platform:junit-platform-launcher")
+}
+
+application { mainClass = "room.ThreeNodes" }
+
+tasks.test { useJUnitPlatform() }
