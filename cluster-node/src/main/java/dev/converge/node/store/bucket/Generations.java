@@ -9,8 +9,10 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.node.store.SequenceValue;
 import dev.converge.node.store.StoreType;
+import dev.converge.node.store.type.SequencePart;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,21 @@ final class Generations {
   /** Returns the parts of generations that were removed, in what stands under a key. */
   static List<Dot> garbage(@Nullable DotStore variant, CausalContext context) {
     return in(variant, context, SequenceValue::garbage);
+  }
+
+  /** Drops the decoded copies of a key's sequences; returns about how many bytes they had. */
+  static long forgetDecoded(DotStore variant) {
+    long bytes = 0;
+    for (StoreType<?> type : SEQUENCES) {
+      if (stored((DotMap<?, ?>) variant, type) instanceof DotFun<?> parts) {
+        boolean wasDecoded = false;
+        for (Map.Entry<Dot, ?> part : parts) {
+          wasDecoded |= ((SequencePart<?>) part.getValue()).forget();
+        }
+        bytes += wasDecoded ? SizeGuard.estimate(parts) : 0;
+      }
+    }
+    return bytes;
   }
 
   private static List<Dot> in(

@@ -26,25 +26,40 @@ final class HeapRoom implements BooleanSupplier {
 
   private static final int COLLECT_TIMES = 20;
 
+  /** The part of the heap from which on dropped caches were worth a collection. */
+  private static final double MUCH = 0.02;
+
   private final BooleanSupplier isFull;
+  private final BooleanSupplier dropCaches;
   private final Runnable collect;
   private final LongSupplier nanos;
   private volatile long nextLook;
   private volatile boolean isKnownFull;
   private long nextCollect;
 
-  /** Watches this JVM's heap. */
-  HeapRoom() {
-    this(HeapRoom::isOldFull, System::gc, System::nanoTime);
+  /**
+   * Watches this JVM's heap.
+   *
+   * @param dropCaches drops what is held softly, which the JVM counts as in use; returns its bytes
+   */
+  HeapRoom(LongSupplier dropCaches) {
+    this(
+        HeapRoom::isOldFull,
+        () -> dropCaches.getAsLong() > MUCH * Runtime.getRuntime().maxMemory(),
+        System::gc,
+        System::nanoTime);
   }
 
   /**
    * Watches an arbitrary heap.
    *
    * @param isFull whether it was full after the last collection
+   * @param dropCaches drops caches; returns whether they were large
    */
-  HeapRoom(BooleanSupplier isFull, Runnable collect, LongSupplier nanos) {
+  HeapRoom(
+      BooleanSupplier isFull, BooleanSupplier dropCaches, Runnable collect, LongSupplier nanos) {
     this.isFull = isFull;
+    this.dropCaches = dropCaches;
     this.collect = collect;
     this.nanos = nanos;
     this.nextLook = nanos.getAsLong();
@@ -61,11 +76,14 @@ final class HeapRoom implements BooleanSupplier {
     long now = nanos.getAsLong();
     boolean isNowFull = isFull.getAsBoolean();
     if (isNowFull && now - nextCollect >= 0) {
+      boolean hadCaches = dropCaches.getAsBoolean();
       collect.run();
       long took = nanos.getAsLong() - now;
       now += took;
-      nextCollect = now + Math.max(COLLECT_NANOS, COLLECT_TIMES * took);
       isNowFull = isFull.getAsBoolean();
+      // Caches may fill the heap again in a moment, and no write is to be refused for them.
+      nextCollect =
+          hadCaches && !isNowFull ? now : now + Math.max(COLLECT_NANOS, COLLECT_TIMES * took);
     }
     isKnownFull = isNowFull;
     nextLook = now + LOOK_NANOS;

@@ -4,6 +4,7 @@ import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.causal.DotConflictException;
+import dev.converge.crdt.causal.DotStore;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.Entry;
 import dev.converge.node.store.Key;
@@ -15,6 +16,7 @@ import dev.converge.node.store.Writer;
 import dev.converge.pekko.journal.IdOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -23,6 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,21 +65,21 @@ public final class LocalStore {
   /** Creates an empty store, of which keys may expire. */
   public LocalStore(
       StoreLimits limits, boolean isDurable, Subscriptions subscriptions, StoreExpiry expiry) {
-    this(limits, isDurable, subscriptions, expiry, new HeapRoom());
+    this(limits, isDurable, subscriptions, expiry, null);
   }
 
   /**
    * Creates an empty store with key expiry and a custom check for a full heap.
    *
-   * @param isFull whether there is no room in memory for more
+   * @param isFull whether there is no room in memory for more; null to ask the JVM
    */
   public LocalStore(
       StoreLimits limits,
       boolean isDurable,
       Subscriptions subscriptions,
       StoreExpiry expiry,
-      BooleanSupplier isFull) {
-    this.isFull = isFull;
+      @Nullable BooleanSupplier isFull) {
+    this.isFull = isFull != null ? isFull : new HeapRoom(this::dropCaches);
     this.idle = new IdleKeys(expiry, isDurable);
     this.contact = new Contact(expiry.peers());
     this.limits = limits;
@@ -94,6 +97,19 @@ public final class LocalStore {
 
   public boolean isDurable() {
     return isDurable;
+  }
+
+  /**
+   * Drops the decoded copies of texts and lists; returns about how many bytes they had. O(keys).
+   */
+  long dropCaches() {
+    long bytes = 0;
+    for (LocalBucket bucket : buckets) {
+      for (Map.Entry<String, DotStore> key : Buckets.store(bucket.state())) {
+        bytes += Generations.forgetDecoded(key.getValue());
+      }
+    }
+    return bytes;
   }
 
   /** Returns the last change times of keys that may expire. */

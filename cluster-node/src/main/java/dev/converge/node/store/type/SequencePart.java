@@ -101,6 +101,13 @@ public final class SequencePart<S extends Crdt<S>> {
     memory = new SoftReference<>(latest);
   }
 
+  /** Drops the remembered value; returns whether there was one. */
+  public boolean forget() {
+    boolean wasThere = memory() != null;
+    memory = null;
+    return wasThere;
+  }
+
   void write(BinaryWriter out) {
     Dot of = root;
     if (of == null) {

@@ -15,6 +15,7 @@ import dev.converge.node.store.StoreLimits;
 import dev.converge.node.store.StoreType;
 import dev.converge.node.store.Writer;
 import dev.converge.pekko.NodeClock;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -22,11 +23,16 @@ class HeapRoomTest {
   private long seconds;
   private boolean isFull;
   private boolean isGarbage;
+  private boolean hasCaches;
   private int collections;
 
   private final HeapRoom room =
       new HeapRoom(
           () -> isFull,
+          () -> {
+            isGarbage |= hasCaches;
+            return hasCaches;
+          },
           () -> {
             collections++;
             isFull &= !isGarbage;
@@ -75,5 +81,29 @@ class HeapRoomTest {
     store.update(set, (v, w) -> v.remove(Element.of("a")), writer, false);
     store.remove("set", writer, false);
     assertThat(store.size()).isEqualTo(1);
+  }
+
+  @Test
+  void cachesRefuseNoWriteHoweverOftenTheyFillTheHeap() {
+    hasCaches = true;
+    for (seconds = 1; seconds <= 5; seconds++) {
+      isFull = true;
+      assertThat(room.getAsBoolean()).isFalse();
+    }
+  }
+
+  @Test
+  void aTextIsWholeAfterItsDecodedCopyWasDropped() {
+    LocalStore store = new LocalStore(StoreLimits.DEFAULT, false, new Subscriptions(Runnable::run));
+    Writer writer = new Writer(ReplicaId.of("n1"), new NodeClock(() -> 1_000), 0);
+    String text = "x".repeat(100_000);
+    for (String more : List.of(text, "a")) {
+      store.update(Key.of("t", StoreType.TEXT), (v, w) -> v.insert(w, 0, more), writer, false);
+    }
+
+    assertThat(store.dropCaches()).isGreaterThan(text.length());
+    assertThat(store.dropCaches()).isZero();
+    assertThat(store.entry("t").flatMap(entry -> entry.get(StoreType.TEXT)).orElseThrow().content())
+        .isEqualTo("a" + text);
   }
 }
