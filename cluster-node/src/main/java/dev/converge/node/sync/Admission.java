@@ -1,6 +1,7 @@
 package dev.converge.node.sync;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.edge.protocol.Checksum;
 import dev.converge.edge.protocol.Decision;
@@ -159,7 +160,13 @@ final class Admission {
           Frame.Problem foreign = Scoped.refusal(item.type(), item.id());
           throw refused(item, foreign.code(), foreign.detail());
         }
-        Ready ready = prepare(batch, whole(sender(device, who), item));
+        String lacking = Parts.referredTo(item.command());
+        if (lacking != null) {
+          throw parts.isTooLarge(sender(device, who), lacking)
+              ? tooLarge(item)
+              : new Bad(Verdict.again(item.name(), Parts.MISSING, "its parts are not here", 0));
+        }
+        Ready ready = prepare(batch, item);
         byEntity
             .computeIfAbsent(item.type() + '|' + item.id(), key -> new ArrayList<>())
             .add(ready);
@@ -188,23 +195,24 @@ final class Admission {
     return device + ' ' + who.name();
   }
 
-  /** Puts the command that came in pieces in the place of its reference. */
-  private WriteItem whole(String sender, WriteItem item) throws Bad {
-    String sum = Parts.referredTo(item.command());
-    if (sum == null) {
-      return item;
+  /**
+   * Puts commands that came in pieces in the place of their references, before they are charged and
+   * {@linkplain #run run}. Each content serves once in a batch: a short message must not grow to
+   * hundreds of large commands.
+   */
+  List<WriteItem> withParts(String device, Principal who, List<WriteItem> items) {
+    Set<String> used = new HashSet<>();
+    List<WriteItem> whole = new ArrayList<>();
+    for (WriteItem item : items) {
+      String sum = Parts.referredTo(item.command());
+      byte[] command = sum == null || !used.add(sum) ? null : parts.whole(sender(device, who), sum);
+      try {
+        whole.add(command == null ? item : item.withCommand(FrameCodec.json(command)));
+      } catch (FrameProblem e) {
+        whole.add(item.withCommand(NullNode.instance)); // refused as no command
+      }
     }
-    byte[] command = parts.whole(sender, sum);
-    if (command == null) {
-      throw parts.isTooLarge(sender, sum)
-          ? tooLarge(item)
-          : new Bad(Verdict.again(item.name(), Parts.MISSING, "its parts are not here", 0));
-    }
-    try {
-      return item.withCommand(FrameCodec.json(command));
-    } catch (FrameProblem e) {
-      throw refused(item, "command", e.problem().detail());
-    }
+    return whole;
   }
 
   /** An item that is not run. */
@@ -233,7 +241,7 @@ final class Admission {
       throw tooLarge(item);
     }
     String sum = Checksum.of(content);
-    if (!sum.equals(item.sum())) {
+    if (!item.sum().isEmpty() && !sum.equals(item.sum())) {
       throw refused(item, Frame.Problem.BAD_CHECKSUM, "the command is not the one that was given");
     }
     try {

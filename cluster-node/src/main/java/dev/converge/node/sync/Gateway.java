@@ -46,7 +46,9 @@ public final class Gateway implements AutoCloseable {
 
   private static final Set<String> CAN =
       Set.of(
+          Capabilities.CRC,
           Capabilities.GZIP,
+          Capabilities.PARTS,
           Capabilities.PATCH,
           Capabilities.PRESENCE,
           Capabilities.WEBSOCKET,
@@ -201,6 +203,9 @@ public final class Gateway implements AutoCloseable {
     Frame.Problem lost = GivenUp.refusal(node, frame);
     if (lost != null) {
       return say(lost);
+    }
+    if (frame instanceof Frame.Piece piece) {
+      return say(upstream.piece(open, piece));
     }
     if (frame instanceof Frame.Presence presence) {
       return say(presence(open, presence));

@@ -61,6 +61,10 @@ final class Upstream {
                     .orElse(List.of(verdicts)));
   }
 
+  Frame piece(OpenSession open, Frame.Piece piece) {
+    return admission.piece(open.device(), open.who(), piece);
+  }
+
   private static boolean isPutOff(Verdict verdict) {
     return verdict.is() == Verdict.Is.WAIT
         && (Frame.Problem.OVERLOADED.equals(verdict.rule())
@@ -97,7 +101,7 @@ final class Upstream {
 
   private CompletionStage<List<Verdict>> withinQuota(
       OpenSession open, Frame.Write write, boolean isRepeat) {
-    List<WriteItem> items = write.items();
+    List<WriteItem> items = admission.withParts(open.device(), open.who(), write.items());
     Quotas.Grant grant = quotas.take(open.device(), items, node.now());
     List<Verdict> rest =
         putOff(
@@ -106,9 +110,7 @@ final class Upstream {
             "the device is over its quota (converge.edge.quotas)",
             Math.max(SHORTEST_PAUSE, grant.after()));
     Frame.Write granted =
-        rest.isEmpty()
-            ? write
-            : new Frame.Write(write.batch(), write.until(), items.subList(0, grant.items()));
+        new Frame.Write(write.batch(), write.until(), items.subList(0, grant.items()));
     long began = System.nanoTime();
     return admission
         .run(open.device(), open.record().writer(open.who()), granted)

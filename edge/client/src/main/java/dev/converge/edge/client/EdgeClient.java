@@ -349,14 +349,14 @@ public final class EdgeClient implements AutoCloseable {
         : new Handling(policy.priority(), policy.coalescer() != null, 0);
   }
 
-  Written write(EntityName name, Handling handling, Supplier<JsonNode> make) {
+  Written write(EntityName name, Handling handling, JsonNode command) {
     EngineView<?, ?, ?> type = type(name.type());
     synchronized (loop) {
       Queued needed = loop.state().queue().get(handling.needs());
       if (needed != null && needed.status() == Status.REFUSED) {
         throw new RefusedException("it needs write " + needed.seq() + ", which was refused");
       }
-      JsonNode command = make.get();
+
       long seq =
           shown.add(
               name,
@@ -369,6 +369,13 @@ public final class EdgeClient implements AutoCloseable {
           seq,
           reads.view(name),
           verdicts.computeIfAbsent(seq, number -> new CompletableFuture<>()));
+    }
+  }
+
+  /** Runs a task during which no view changes but by the task itself. */
+  <T> T locked(Supplier<T> task) {
+    synchronized (loop) {
+      return task.get();
     }
   }
 

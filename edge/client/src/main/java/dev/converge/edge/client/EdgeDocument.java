@@ -11,6 +11,7 @@ import dev.converge.node.entity.PathEdits;
 import dev.converge.node.json.Json;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -71,25 +72,26 @@ public final class EdgeDocument extends EdgeEntity {
 
   /** Makes several edits as one write. */
   public Written edit(List<PathEdit> edits) {
-    return write(editing(edits));
+    return write(Json.object().put("command", "edit").set("edits", Json.tree(edits)));
   }
 
-  /** Lets {@code change} alter a copy of the fields, and writes the difference as edits by path. */
-  public Written update(Consumer<ObjectNode> change) {
-    return writeFrom(
-        shown -> {
-          ObjectNode after = Json.object().setAll(fields(shown.path("fields").deepCopy()));
+  /**
+   * Lets {@code change} alter a copy of the fields, and writes the difference as edits by path, if
+   * there is one.
+   */
+  public Optional<Written> update(Consumer<ObjectNode> change) {
+    return client.locked(
+        () -> {
+          JsonNode before = view().value().path("fields");
+          ObjectNode after = Json.object().setAll(fields(before.deepCopy()));
           change.accept(after);
-          return editing(PathEdits.between(fields(shown.path("fields")), fields(after)));
+          List<PathEdit> edits = PathEdits.between(fields(before), fields(after));
+          return edits.isEmpty() ? Optional.empty() : Optional.of(edit(edits));
         });
   }
 
   private Written editAt(PathEdit.Op op, String path, JsonNode value) {
     return edit(List.of(new PathEdit(op, List.of(path.split("\\.", -1)), value)));
-  }
-
-  private static JsonNode editing(List<PathEdit> edits) {
-    return Json.object().put("command", "edit").set("edits", Json.tree(edits));
   }
 
   private static Map<String, JsonNode> fields(JsonNode object) {

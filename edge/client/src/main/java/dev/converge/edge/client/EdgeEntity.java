@@ -50,14 +50,14 @@ public class EdgeEntity {
    * @throws dev.converge.edge.client.store.StoreException if it cannot be stored
    */
   public Written write(JsonNode command) {
-    return client.write(name, handling, () -> command);
+    return client.write(name, handling, command);
   }
 
   /**
    * Makes a command from the value that is shown, and writes it before anything else changes that.
    */
   final Written writeFrom(UnaryOperator<JsonNode> command) {
-    return client.write(name, handling, () -> command.apply(view().value()));
+    return client.locked(() -> write(command.apply(view().value())));
   }
 
   /**

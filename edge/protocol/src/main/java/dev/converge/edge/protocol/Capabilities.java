@@ -14,6 +14,11 @@ public final class Capabilities {
   /** The gateway takes large commands in {@link Parts}. */
   public static final String PARTS = "parts";
 
+  /**
+   * The gateway takes an empty {@link WriteItem#sum}, for messages that the CRC of gzip protects.
+   */
+  public static final String CRC = "crc";
+
   /** The gateway has rooms, see {@link Frame.Presence}. */
   public static final String PRESENCE = "presence";
 

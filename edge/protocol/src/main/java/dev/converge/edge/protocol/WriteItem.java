@@ -53,4 +53,9 @@ public record WriteItem(
   public WriteItem withCommand(JsonNode other) {
     return new WriteItem(name, type, id, other, seen, own, at, how, schema, tried, sum);
   }
+
+  /** Returns this write without its checksum: see {@link Capabilities#CRC}. */
+  public WriteItem withoutSum() {
+    return new WriteItem(name, type, id, command, seen, own, at, how, schema, tried, "");
+  }
 }

@@ -30,7 +30,7 @@ final class Applier {
     long later = turn.now.steady() + verdict.after();
     switch (verdict.is()) {
       case APPLIED, CONFLICT -> {
-        SessionToken place = token(verdict.place());
+        SessionToken place = turn.tokens.parse(verdict.place());
         turn.put(
             write
                 .applied(place, seen(turn, write).covers(place), verdict.rule(), verdict.why())
@@ -105,7 +105,7 @@ final class Applier {
     if (known == null) {
       return; // not wanted any more
     }
-    SessionToken seen = token(state.seen());
+    SessionToken seen = turn.tokens.parse(state.seen());
     boolean isMore = seen.covers(known.seen());
     boolean isAllThereIs = known.time() > 0 && known.time() <= finalTo;
     if (state.gone()) {
@@ -167,9 +167,5 @@ final class Applier {
   private static SessionToken seen(Turn turn, Queued write) {
     Known known = turn.entities.get(write.entity());
     return known == null ? SessionToken.EMPTY : known.seen();
-  }
-
-  static SessionToken token(@org.jspecify.annotations.Nullable String text) {
-    return text == null || text.isEmpty() ? SessionToken.EMPTY : SessionToken.parse(text);
   }
 }

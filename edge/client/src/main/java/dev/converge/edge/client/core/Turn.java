@@ -20,6 +20,7 @@ final class Turn {
   final Settings settings;
   final Self self;
   final Moment now;
+  final Tokens tokens = new Tokens();
 
   PendingQueue queue;
   long nextSeq;

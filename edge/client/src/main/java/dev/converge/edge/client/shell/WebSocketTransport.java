@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * why a device is not let in.
  */
 public final class WebSocketTransport implements Transport {
+  /** A handshake that is given up sooner was not waited for: the application has paused. */
+  private static final long SILENT_NANOS = 2_000_000_000L;
+
   private final HttpTransport http;
   private final Map<Long, Link> links = new ConcurrentHashMap<>();
 
@@ -75,7 +78,7 @@ public final class WebSocketTransport implements Transport {
   public synchronized void close(long link) {
     Link socket = links.remove(link);
     if (socket != null) {
-      if (!socket.wasOpen) {
+      if (!socket.wasOpen && System.nanoTime() - socket.began > SILENT_NANOS) {
         silent.add(http.address(socket.gateway));
       }
       // Not on this thread: the library holds a lock while it calls the listener, who may wait for
@@ -104,6 +107,7 @@ public final class WebSocketTransport implements Transport {
     final long gateway;
     final Listener listener;
     final Wire wire = new Wire(true);
+    final long began = System.nanoTime();
     volatile boolean wasOpen;
 
     Link(long link, long gateway, Listener listener) {

@@ -5,6 +5,8 @@ import dev.converge.edge.protocol.Compression;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.Limits;
+import dev.converge.edge.protocol.WriteItem;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,6 +21,7 @@ final class Wire {
 
   private volatile @Nullable String session;
   private volatile boolean compresses;
+  private volatile boolean omitsSums;
 
   /** Begins to compress at once, or when the gateway has said that it reads gzip. */
   Wire(boolean compresses) {
@@ -31,9 +34,20 @@ final class Wire {
 
   byte[] encode(List<Frame> message) {
     byte[] plain = FrameCodec.write(message);
-    byte[] sent = compresses ? Compression.pack(plain) : plain;
+    byte[] packed = compresses ? Compression.pack(lean(message, plain)) : plain;
+    byte[] sent = Compression.isPacked(packed) ? packed : plain;
     LOG.trace("sync={} sent {} bytes as {}", session, plain.length, sent.length);
     return sent;
+  }
+
+  /** Leaves out checksums, which do not compress and would be a third of a batch. */
+  private byte[] lean(List<Frame> message, byte[] plain) {
+    if (!omitsSums || message.size() != 1 || !(message.get(0) instanceof Frame.Write write)) {
+      return plain;
+    }
+    List<WriteItem> items = new ArrayList<>(write.items());
+    items.replaceAll(WriteItem::withoutSum);
+    return FrameCodec.write(List.of(new Frame.Write(write.batch(), write.until(), items)));
   }
 
   List<Frame> decode(byte[] received) {
@@ -42,6 +56,7 @@ final class Wire {
     for (Frame frame : message) {
       if (frame instanceof Frame.Welcome welcome) {
         session = welcome.sync();
+        omitsSums = welcome.can().contains(Capabilities.CRC);
         compresses = welcome.can().contains(Capabilities.GZIP);
       }
     }

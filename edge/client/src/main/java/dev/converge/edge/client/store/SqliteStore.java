@@ -137,7 +137,7 @@ public final class SqliteStore implements DeviceStore {
       Map<EntityName, Known> entities = new HashMap<>();
       read(
           Tables.READ_ENTITIES,
-          row -> entities.put(shared.name(row.text(1), row.text(2)), shared.of(Tables.known(row))));
+          row -> entities.put(shared.name(row.text(1), row.text(2)), Tables.known(row, shared)));
       Map<Area, Boolean> areas = new HashMap<>();
       read(
           Tables.READ_AREAS,

@@ -6,8 +6,8 @@ import dev.converge.edge.client.core.Known;
 import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
+import dev.converge.edge.client.core.Tokens;
 import dev.converge.edge.protocol.WriteName;
-import dev.converge.pekko.SessionToken;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +98,7 @@ final class Tables {
 
   /** One instance for equal values: a long queue has few runs, tokens and options. */
   static final class Interner {
+    private final Tokens tokens = new Tokens();
     private final Map<Object, Object> values = new HashMap<>();
 
     @SuppressWarnings("unchecked") // equal values are of one class
@@ -117,14 +118,14 @@ final class Tables {
         row.number(1),
         new WriteName(shared.of(String.valueOf(row.text(2))), row.number(3)),
         shared.name(row.text(4), row.text(5)),
-        shared.of(token(row.text(7))),
+        shared.of(shared.tokens.parse(row.text(7))),
         (int) row.number(8),
         (int) row.number(6),
         row.number(9),
         row.number(10),
         Status.of(String.valueOf(row.text(11))),
         row.number(12) != 0,
-        row.text(13) == null ? null : token(row.text(13)),
+        row.text(13) == null ? null : shared.tokens.parse(row.text(13)),
         row.number(14),
         row.number(15),
         (int) row.number(16),
@@ -173,11 +174,8 @@ final class Tables {
   }
 
   /** Of {@link #READ_ENTITIES}. */
-  static Known known(Row row) {
-    return new Known(token(row.text(4)), row.number(5), row.number(3) != 0, row.number(6) != 0);
-  }
-
-  private static SessionToken token(@Nullable String text) {
-    return text == null || text.isEmpty() ? SessionToken.EMPTY : SessionToken.parse(text);
+  static Known known(Row row, Interner shared) {
+    return new Known(
+        shared.tokens.parse(row.text(4)), row.number(5), row.number(3) != 0, row.number(6) != 0);
   }
 }

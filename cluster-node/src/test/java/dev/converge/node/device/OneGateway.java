@@ -1,0 +1,91 @@
+package dev.converge.node.device;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import dev.converge.edge.client.EdgeClient;
+import dev.converge.edge.client.EdgeConfig;
+import dev.converge.edge.client.QueueStatistics;
+import dev.converge.node.ConvergeNode;
+import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
+import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.config.NodeConfig.OnCreateCreate;
+import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
+import dev.converge.node.config.NodeConfig.Resolver;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/** A node with the document type {@code note}, and devices for it. */
+final class OneGateway implements AutoCloseable {
+  final int port = FreePorts.row(2, new Random());
+  private final Path folder;
+  private final ConvergeNode node;
+
+  OneGateway(Path folder) throws Exception {
+    this.folder = folder;
+    node =
+        ConvergeNode.start(
+            NodeConfig.builder("node-1")
+                .dataDir(folder.resolve("node"))
+                .http(new Endpoint("127.0.0.1", port))
+                .remote(new Endpoint("127.0.0.1", port + 1))
+                .edge(new dev.converge.node.config.EdgeConfig(true, 500, 1 << 20))
+                .documents(
+                    Map.of(
+                        "note",
+                        new DocumentTypeConfig(
+                            Resolver.FIELD_MERGE,
+                            OnDeleteUpdate.UPDATE_WINS,
+                            OnCreateCreate.MERGE)))
+                .build(),
+            ConfigFactory.empty());
+  }
+
+  String url() {
+    return "http://127.0.0.1:" + port;
+  }
+
+  EdgeConfig device(String name) {
+    return EdgeConfig.in(folder.resolve(name).toFile())
+        .device(name)
+        .documents("note")
+        .gateway(url());
+  }
+
+  static EdgeClient offline(EdgeConfig config) {
+    EdgeClient device = EdgeClient.open(config);
+    device.pause();
+    return device;
+  }
+
+  /** Syncs until a sync gets through that has begun after this call and leaves nothing to send. */
+  static void settle(EdgeClient device) {
+    device.resume();
+    device.sync().orTimeout(10, TimeUnit.MINUTES).join();
+    await(
+        () -> {
+          QueueStatistics queue = device.queue().statistics();
+          return queue.pending() + queue.sending() == 0
+              && device.sync().orTimeout(10, TimeUnit.MINUTES).join().error() == null;
+        });
+  }
+
+  static void await(BooleanSupplier condition) {
+    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
+    while (!condition.getAsBoolean()) {
+      assertThat(System.nanoTime() - end).as("time left").isNegative();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+    }
+  }
+
+  @Override
+  public void close() {
+    node.stop();
+  }
+}

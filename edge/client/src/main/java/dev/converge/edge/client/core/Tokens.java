@@ -1,0 +1,29 @@
+package dev.converge.edge.client.core;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.SessionToken;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A parser whose tokens share the names of replicas, which halves the memory of each. Not
+ * thread-safe.
+ */
+public final class Tokens {
+  private final Map<ReplicaId, ReplicaId> replicas = new HashMap<>();
+
+  /** Reads a token; none or the empty text covers nothing. */
+  public SessionToken parse(@Nullable String text) {
+    if (text == null || text.isEmpty()) {
+      return SessionToken.EMPTY;
+    }
+    Map<ReplicaId, Long> positions = new HashMap<>();
+    SessionToken.parse(text)
+        .positions()
+        .forEach(
+            (replica, lsn) -> positions.put(replicas.computeIfAbsent(replica, same -> same), lsn));
+    return SessionToken.of(VersionVector.of(positions));
+  }
+}
