@@ -210,6 +210,14 @@
           <include>*.md</include>
         </includes>
       </resource>
+      <resource>
+        <directory>../edge/js</directory>
+        <targetPath>dev/converge/node/http/edge</targetPath>
+        <includes>
+          <include>client/*.js</include>
+          <include>notes/*</include>
+        </includes>
+      </resource>
     </resources>
     <plugins>
       <plugin>

@@ -265,6 +265,9 @@ class AccessOverHttpTest {
             "GET /console/{file}",
             "GET /manual/{file}",
             "GET /health/live",
+            "GET /client/{file}",
+            "GET /notes",
+            "GET /notes/{file}",
             "GET /health/ready",
             "POST /v1/session",
             "DELETE /v1/session");

@@ -98,6 +98,7 @@ public final class HttpApi {
     new MetricsRoutes(metrics).addTo(router);
     new StatusRoutes(metrics::state, cluster.faults()::cutOff, entities.names()).addTo(router);
     new RelayRoutes(system, config, access).addTo(router);
+    NotesRoutes.addTo(router);
     new TypeRoutes(hosted).addTo(router);
     if (edge.isPresent()) {
       new SyncRoutes(

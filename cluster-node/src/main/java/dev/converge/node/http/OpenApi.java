@@ -156,6 +156,7 @@ final class OpenApi {
       case "201" -> "It is created";
       case "202" -> "It is done here and not yet everywhere that was asked for";
       case "204" -> "Done";
+      case "301" -> "Moved to the address in Location";
       default -> "The answer";
     };
   }

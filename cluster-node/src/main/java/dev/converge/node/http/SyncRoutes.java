@@ -75,7 +75,7 @@ final class SyncRoutes {
             });
   }
 
-  private static boolean takesGzip(HttpRequest request) {
+  static boolean takesGzip(HttpRequest request) {
     return request.getHeader(AcceptEncoding.class).stream()
         .flatMap(header -> StreamSupport.stream(header.getEncodings().spliterator(), false))
         .filter(range -> range.matches(HttpEncodings.GZIP))

@@ -508,7 +508,7 @@ class ConfigLoaderTest {
       assertThat(node.name()).isEqualTo("node-" + n);
       assertThat(node.http().port()).isEqualTo(8550 + n);
       assertThat(node.peers()).hasSize(2);
-      assertThat(node.documents()).containsOnlyKeys("note", "profile", "contract");
+      assertThat(node.documents()).containsOnlyKeys("note", "profile", "contract", "memo");
     }
   }
 

@@ -28,7 +28,7 @@ class LocalLayoutTest {
     assertThat(node.remote()).hasToString("127.0.0.1:25552");
     assertThat(node.peers()).extracting(NodeConfig.Peer::name).containsExactly("node-1", "node-3");
     assertThat(node.faultsEnabled()).isTrue();
-    assertThat(node.documents()).containsOnlyKeys("note", "profile", "contract");
+    assertThat(node.documents()).containsOnlyKeys("note", "profile", "contract", "memo");
     assertThat(layout.urls()).contains(URI.create("http://127.0.0.1:8553"));
   }
 

@@ -1,0 +1,67 @@
+package dev.converge.node.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.edge.protocol.Compression;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.ContentEncoding;
+import org.apache.pekko.http.javadsl.model.headers.HttpEncodings;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/** The files of {@code edge/js}: the client for browsers, and the page {@code /notes/}. */
+final class NotesRoutes {
+  /** Indentation, and comments that begin a line. The client has no strings of several lines. */
+  private static final Pattern PADDING = Pattern.compile("(?m)^ *(?://.*|/\\*\\*(?s:.*?)\\*/)?");
+
+  private static final String POLICY = StaticFiles.ownOriginOnly();
+  private static final StaticFiles PAGE = StaticFiles.in("edge/notes", POLICY);
+  private static final StaticFiles PLAIN = new StaticFiles(NotesRoutes::compact, POLICY);
+  private static final StaticFiles PACKED =
+      new StaticFiles(name -> compact(name).map(Compression::pack), POLICY);
+
+  private NotesRoutes() {}
+
+  static void addTo(Router router) {
+    router.add("GET", "/client/{file}", Access.OPEN, call -> completedFuture(module(call)));
+    router.add("GET", "/notes", Access.OPEN, call -> completedFuture(page(call)));
+    PAGE.addTo(router, "/notes/{file}");
+  }
+
+  /** Redirects to the final slash, which relative links and the service worker's scope need. */
+  private static HttpResponse page(Call call) {
+    call.onlyQuery();
+    return call.request().getUri().path().endsWith("/")
+        ? PAGE.answer(call, "index.html")
+        : HttpResponse.create()
+            .withStatus(StatusCodes.MOVED_PERMANENTLY)
+            .addHeader(RawHeader.create("Location", "notes/"));
+  }
+
+  private static HttpResponse module(Call call) {
+    call.onlyQuery();
+    HttpResponse response =
+        (SyncRoutes.takesGzip(call.request()) ? PACKED : PLAIN)
+            .answer(call, call.path().getOrDefault("file", ""))
+            .addHeader(RawHeader.create("Vary", "Accept-Encoding"));
+    boolean isPacked =
+        response.entity() instanceof HttpEntity.Strict body
+            && Compression.isPacked(body.getData().toArray());
+    return isPacked ? response.addHeader(ContentEncoding.create(HttpEncodings.GZIP)) : response;
+  }
+
+  /** Reads a module without its type annotations, a quarter of its size. Line numbers stay. */
+  private static Optional<byte[]> compact(String name) {
+    return StaticFiles.resource("edge/client/" + name)
+        .map(
+            source ->
+                PADDING
+                    .matcher(new String(source, UTF_8))
+                    .replaceAll(found -> found.group().replaceAll("[^\n]", ""))
+                    .getBytes(UTF_8));
+  }
+}

@@ -1,0 +1,27 @@
+/** One tab's part in choosing the leader, by a Web Lock, which the browser passes on when its holder dies. */
+export class Election {
+  #candidacy = new AbortController();
+
+  /** @param {string} name @param {(signal: AbortSignal) => Promise<unknown>} lead runs until the signal, or a failure */
+  constructor(name, lead) {
+    this.name = name;
+    this.lead = lead;
+  }
+
+  /** Queues for the lock, or takes it from its holder. Queues again after losing it. */
+  async stand(steal = false) {
+    this.withdraw();
+    this.#candidacy = new AbortController();
+    const { signal } = this.#candidacy;
+    try {
+      await navigator.locks.request(this.name, steal ? { steal } : { signal }, () => this.lead(signal));
+    } catch (error) {
+      if (/** @type {Error} */ (error).name !== 'AbortError') throw error;
+    }
+    if (!signal.aborted) this.stand();
+  }
+
+  withdraw() {
+    this.#candidacy.abort();
+  }
+}

@@ -1,0 +1,144 @@
+/** @import { Change, Confirmed, Contents, Model, Named, View, Write } from './types.js' */
+import { frozen } from './json.js';
+import { isOnTop, keyOf, Queue } from './queue.js';
+import { NOTHING } from './tokens.js';
+
+/** A tab's copy of the database in memory, from which views come without waiting. */
+export class Mirror {
+  queue = new Queue();
+  revision = -1;
+  lastSync = 0;
+  /** @type {Map<string, Confirmed>} */
+  #states = new Map();
+  /** @type {Map<string, View>} */
+  #views = new Map();
+  /** @type {Map<string, Write>} this tab's writes on their way to the database, by name */
+  #unsaved = new Map();
+  /** @type {Map<number, Change>} changes that overtook those of another tab */
+  #early = new Map();
+
+  /** @param {Map<string, Model>} models @param {(type: string) => void} onChange */
+  constructor(models, onChange) {
+    this.models = models;
+    this.onChange = onChange;
+  }
+
+  get hasGap() {
+    return this.#early.size > 0;
+  }
+
+  /** @param {Contents} contents */
+  reset({ head, writes, states }) {
+    if (head.revision <= this.revision) return;
+    this.revision = head.revision;
+    this.lastSync = head.progress.lastSync;
+    this.queue = new Queue();
+    for (const write of writes) this.queue.put(write);
+    for (const [name, { seq }] of this.#unsaved) if (seq && seq <= head.seq) this.#unsaved.delete(name);
+    this.#states = new Map(states.map((state) => [keyOf(state), state]));
+    this.#views.clear();
+    for (const type of this.models.keys()) this.onChange(type);
+    this.#catchUp();
+  }
+
+  /** @param {number} revision @param {Change} change */
+  take(revision, change) {
+    this.#early.set(revision, change);
+    this.#catchUp();
+  }
+
+  #catchUp() {
+    for (const [revision, change] of [...this.#early].sort((a, b) => a[0] - b[0])) {
+      if (revision > this.revision + 1) return;
+      this.#early.delete(revision);
+      if (revision > this.revision) this.#apply(change);
+    }
+  }
+
+  /** @param {Change} change */
+  #apply({ added = [], writes, states, progress }) {
+    this.revision++;
+    this.lastSync = progress?.lastSync ?? this.lastSync;
+    for (const write of added) {
+      this.queue.put(write);
+      this.#touch(write, !this.#unsaved.delete(write.name));
+    }
+    for (const [seq, write] of writes ?? []) {
+      const old = this.queue.get(seq);
+      if (!old) continue;
+      write ? this.queue.put(write) : this.queue.remove(old);
+      this.#touch(old, isOnTop(old) !== (!!write && isOnTop(write)));
+    }
+    for (const [key, state] of states ?? []) {
+      const entity = state ?? this.#states.get(key);
+      state ? this.#states.set(key, state) : this.#states.delete(key);
+      if (entity) this.#touch(entity);
+    }
+  }
+
+  /** @param {Named} entity */
+  #touch(entity, isViewStale = true) {
+    if (isViewStale) this.#views.delete(keyOf(entity));
+    this.onChange(entity.type);
+  }
+
+  /** @param {string} type */
+  model(type) {
+    const model = this.models.get(type);
+    if (!model) throw new TypeError(`the type '${type}' is unknown; name it in the option documents or types`);
+    return model;
+  }
+
+  /** Shows a new write, or throws if its model refuses it. @param {Write} write */
+  stage(write) {
+    this.#views.set(keyOf(write), frozen(this.#predict(this.view(write), write)));
+    this.#unsaved.set(write.name, write);
+    this.#touch(write, false);
+  }
+
+  /** Takes back a write that could not be stored. @param {Write} write */
+  unstage(write) {
+    this.#unsaved.delete(write.name);
+    this.#touch(write);
+  }
+
+  /** @param {View} view @param {Write} write @returns {View} */
+  #predict(view, { type, command }) {
+    const value = command.command === '~decide' ? view.value : this.model(type).predict(view.value, command);
+    return { ...view, value, pending: view.pending + 1 };
+  }
+
+  /** @param {Named} entity @returns {View} */
+  view({ type, id }) {
+    const key = keyOf({ type, id });
+    let view = this.#views.get(key);
+    if (view) return view;
+    const { state, seen = NOTHING, erased } = this.#states.get(key) ?? {};
+    view = {
+      type,
+      id,
+      value: state ?? this.model(type).empty,
+      pending: 0,
+      seen,
+      isLoaded: state !== undefined || erased !== undefined,
+      erased,
+    };
+    for (const write of [...this.queue.of(view), ...this.#unsaved.values()]) {
+      try {
+        if (write.id === id && write.type === type && isOnTop(write)) view = this.#predict(view, write);
+      } catch {
+        view.pending++; // it does not fit the new state; the gateway's verdict will tell
+      }
+    }
+    this.#views.set(key, frozen(view));
+    return view;
+  }
+
+  /** Returns the views of all entities of a type that have been written. @param {string} type */
+  all(type) {
+    this.model(type);
+    const written = [...this.#states.values()].filter((it) => it.time && it.erased === undefined);
+    const entities = [...written, ...this.queue.all().filter(isOnTop), ...this.#unsaved.values()];
+    return [...new Set(entities.filter((it) => it.type === type).map((it) => this.view(it)))];
+  }
+}

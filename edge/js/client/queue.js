@@ -1,0 +1,70 @@
+/** @import { Command, Moment, Named, Write } from './types.js' */
+import { covers } from './tokens.js';
+
+/** @param {Named} entity */
+export const keyOf = ({ type, id }) => `${type}|${id}`;
+/** @param {Write} write */
+export const runOf = ({ name }) => name.slice(0, name.indexOf('.'));
+/** @param {Write} write */
+export const hasFailed = ({ status }) => status === 'refused' || status === 'asked';
+/** @param {Write} write */
+export const lacksVerdict = ({ status }) => status === 'pending' || status === 'sending';
+/** @param {Write} write */
+export const isOnTop = (write) => !hasFailed(write) && !write.isIn;
+/** @param {Write} write */
+export const isDone = (write) => hasFailed(write) || (write.status === 'safe' && write.isIn);
+/** Tells whether a write may have an event that a token does not cover. @param {Write} write @param {string} token */
+export const isBeyond = (write, token) => lacksVerdict(write) || (!!write.place && !covers(token, write.place));
+
+/** @param {Named & { name: string, command: Command, seen: string, version: number }} made @param {Moment} now @returns {Write} */
+export const newWrite = (made, now) => ({
+  ...made,
+  seq: 0,
+  status: 'pending',
+  at: now.wall,
+  steady: now.steady,
+  tried: 0,
+  tries: 0,
+  lastTry: 0,
+  notBefore: 0,
+});
+
+/** Writes in their order, all and by entity. */
+export class Queue {
+  /** @type {Map<number, Write>} */
+  #all = new Map();
+  /** @type {Map<string, Map<number, Write>>} */
+  #byEntity = new Map();
+
+  /** @param {Write} write */
+  put(write) {
+    const key = keyOf(write);
+    this.#all.set(write.seq, write);
+    this.#byEntity.set(key, (this.#byEntity.get(key) ?? new Map()).set(write.seq, write));
+  }
+
+  /** @param {Write} write */
+  remove(write) {
+    const same = this.#byEntity.get(keyOf(write));
+    this.#all.delete(write.seq);
+    if (same?.delete(write.seq) && !same.size) this.#byEntity.delete(keyOf(write));
+  }
+
+  /** @param {number} seq */
+  get(seq) {
+    return this.#all.get(seq);
+  }
+
+  /** @param {Named} entity */
+  of(entity) {
+    return [...(this.#byEntity.get(keyOf(entity))?.values() ?? [])];
+  }
+
+  all() {
+    return [...this.#all.values()];
+  }
+
+  open() {
+    return this.all().filter((write) => !isDone(write));
+  }
+}

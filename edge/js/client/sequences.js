@@ -1,0 +1,133 @@
+// States and commands of texts and lists. Positions count code points or elements.
+/** @import { Command, Json, JsonObject, Model, Piece } from './types.js' */
+import { arrange, idOf, readId } from './fugue.js';
+import { stringify } from './json.js';
+
+/** @type {WeakMap<object, Piece[]>} */
+const arranged = new WeakMap();
+
+/** @param {JsonObject} runs @returns {Piece[]} */
+const readRuns = (runs = {}) =>
+  Object.entries(runs).map(([id, { after, before, text, elements, deleted }]) => {
+    const content = deleted ? undefined : [...(text ?? elements)];
+    return { ...readId(id), length: content?.length ?? deleted, after, before, content };
+  });
+
+/** @param {string} field @param {Json[]} content */
+const packed = (field, content) => ({ [field]: field === 'text' ? content.join('') : content });
+
+/** @param {string} field @param {Piece[]} pieces */
+const writeRuns = (field, pieces) =>
+  Object.fromEntries(
+    pieces.map((it) => [
+      idOf(it),
+      { after: it.after, before: it.before, ...(it.content ? packed(field, it.content) : { deleted: it.length }) },
+    ]),
+  );
+
+/** @param {JsonObject} state */
+export function piecesOf(state) {
+  const pieces = arranged.get(state) ?? arrange(readRuns(state.runs));
+  arranged.set(state, pieces);
+  return pieces;
+}
+
+/** @param {'text' | 'elements'} field @returns {Required<Omit<Model, 'version'>>} */
+export const sequenceModel = (field) => ({
+  empty: { ...packed(field, []), runs: {} },
+  predict(state, { command, runs, deletions = {} }) {
+    if (command !== 'merge') throw new TypeError('change a text or a list with its method splice');
+    const ranges = Object.keys(deletions).map((id) => ({ ...readId(id), length: deletions[id] }));
+    const pieces = arrange([...piecesOf(state), ...readRuns(runs)], ranges);
+    const next = {
+      ...packed(
+        field,
+        pieces.flatMap((piece) => piece.content ?? []),
+      ),
+      runs: writeRuns(field, pieces),
+    };
+    arranged.set(next, pieces);
+    return next;
+  },
+  coalesce(first, second) {
+    if (first.command !== 'merge' || second.command !== 'merge' || stringify([first, second]).length > 16_000) return;
+    const runs = readRuns(first.runs);
+    const ranges = Object.entries({ ...first.deletions })
+      .concat(Object.entries({ ...second.deletions }))
+      .map(([id, length]) => ({ ...readId(id), length }));
+    if (overlap([...runs, ...readRuns(second.runs)]) || overlap(ranges)) return;
+    for (const run of readRuns(second.runs)) {
+      const last = runs.at(-1);
+      if (last && idOf(last, last.length) === idOf(run) && run.after === idOf(run, -1) && run.before === last.before) {
+        last.content = last.content?.concat(run.content);
+        last.length += run.length;
+      } else runs.push(run);
+    }
+    return { command: 'merge', runs: writeRuns(field, runs), deletions: { ...first.deletions, ...second.deletions } };
+  },
+});
+
+/** Nodes refuse a command that has an id twice. @param {Piece[]} ranges */
+const overlap = (ranges) =>
+  ranges.some((a) =>
+    ranges.some((b) => a !== b && a.author === b.author && a.start <= b.start && b.start < a.start + a.length),
+  );
+
+/** Finds the ids on both sides of a position. @param {JsonObject} state @param {number} index */
+export function neighbours(state, index) {
+  let after;
+  let left = index;
+  for (const piece of piecesOf(state)) {
+    const taken = Math.min(left, piece.content?.length ?? 0);
+    if (taken) after = idOf(piece, taken - 1);
+    left -= taken;
+    if (!left && taken < piece.length) return { after, before: idOf(piece, taken) };
+  }
+  return { after };
+}
+
+/** Returns the position behind an element, even a deleted one, or -1. @param {JsonObject} state @param {string} id */
+export function positionAfter(state, id) {
+  const { author, start } = readId(id);
+  let index = 0;
+  for (const piece of piecesOf(state)) {
+    const offset = start - piece.start;
+    if (piece.author === author && offset >= 0 && offset < piece.length)
+      return index + (piece.content ? offset + 1 : 0);
+    index += piece.content?.length ?? 0;
+  }
+  return -1;
+}
+
+/**
+ * Turns a change by position into one by ids.
+ * @param {JsonObject} state @param {number} index @param {number} count @param {Json[]} content
+ * @param {string} id the first of as many unused ids as the content needs
+ * @returns {Command}
+ */
+export function splice(state, index, count, content, id) {
+  /** @type {JsonObject} */
+  const deletions = {};
+  let at = 0;
+  for (const piece of piecesOf(state)) {
+    const length = piece.content?.length ?? 0;
+    const from = Math.max(index - at, 0);
+    const to = Math.min(index + count - at, length);
+    if (from < to) deletions[idOf(piece, from)] = to - from;
+    at += length;
+  }
+  checkRange(index, count, at);
+  const run = { ...neighbours(state, index), ...packed('text' in state ? 'text' : 'elements', content) };
+  return {
+    command: 'merge',
+    runs: content.length ? { [id]: run } : undefined,
+    deletions: count ? deletions : undefined,
+  };
+}
+
+/** @param {number} index @param {number} count @param {number} length */
+export function checkRange(index, count, length) {
+  if (![index, count, length - index - count].every((it) => Number.isInteger(it) && it >= 0)) {
+    throw new RangeError(`index ${index} and count ${count} do not fit the length of ${length}`);
+  }
+}

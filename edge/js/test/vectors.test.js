@@ -1,0 +1,72 @@
+/** @import { Json, JsonObject } from '../client/types.js' */
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { between, edited } from '../client/edits.js';
+import { decode, encode, writeName } from '../client/frames.js';
+import { canonical, checksum, frozen, parse, stringify } from '../client/json.js';
+import { modelsOf } from '../client/models.js';
+import { patched } from '../client/patches.js';
+import { matches } from '../client/query.js';
+import { covers, positions } from '../client/tokens.js';
+import { ScriptedDevice } from './scripted-device.js';
+
+const FOLDER = new URL('../../vectors/', import.meta.url);
+
+/** @type {Record<string, (vector: JsonObject) => unknown>} */
+const RUNNERS = {
+  canonical: (vector) => assert.equal(canonical(vector.json), vector.canonical),
+  checksums: async ({ type, id, command, sum }) => assert.equal(await checksum(type, id, parse(command)), sum),
+  conditions: (vector) => assert.equal(matches(vector.state, vector.where), vector.matches),
+  names: ({ write, bad, device, request }) =>
+    bad ? assert.throws(() => writeName(write)) : assert.equal(`~${device}.${writeName(write)}`, request),
+  patches: ({ base, patch, form, state }) =>
+    state
+      ? assert.deepEqual(patched(frozen(base), patch, form), state)
+      : assert.throws(() => patched(base, patch, form), /does not fit/),
+  backoff({ failures, chance, wait }) {
+    const { machine } = new ScriptedDevice();
+    machine.now.chance = chance;
+    assert.equal(machine.backoff(failures), wait);
+  },
+  tokens(vector) {
+    if (vector.bad) return assert.throws(() => positions(vector.token));
+    if (vector.other) return assert.equal(covers(vector.token, vector.other), vector.covers);
+    assert.deepEqual(
+      [...positions(vector.token)],
+      vector.positions.map((/** @type {Json[]} */ [name, life, at]) => [`${name}~${life}`, BigInt(at)]),
+    );
+  },
+  async frames({ text, message, writes, problem }) {
+    const { $repeat: length, item } = message?.[0]?.items?.[0] ?? {};
+    if (length) message[0].items = Array.from({ length }, (_, index) => ({ ...item, n: index + 1 }));
+    const read = () => decode(text ?? stringify(message));
+    if (problem) assert.throws(read, { field: undefined, ...problem });
+    else assert.equal(await encode(read()), stringify(writes ?? message));
+  },
+  edits({ before, after, edits }) {
+    assert.deepEqual(between(frozen(before), after), edits);
+    assert.deepEqual(edits.reduce(edited, before), after);
+  },
+  predictions({ type, commands, shows, refused }) {
+    const model = modelsOf({ documents: ['note'] }).get(type) ?? assert.fail(type);
+    const play = () => commands.reduce(model.predict, frozen(model.empty));
+    if (refused) return assert.throws(play, new RegExp(refused));
+    const { runs: _, ...state } = play();
+    assert.deepEqual(state, shows);
+  },
+  async sessions({ poll, steps }) {
+    const device = new ScriptedDevice(poll);
+    await device.play(...steps);
+    assert.deepEqual(device.said, []);
+  },
+};
+
+for (const file of readdirSync(FOLDER).filter((name) => name.endsWith('.json'))) {
+  const run = RUNNERS[file.replace('.json', '')] ?? assert.fail(`nothing runs ${file}`);
+  for (const vector of parse(readFileSync(new URL(file, FOLDER), 'utf8'))) {
+    test(`${file}: ${vector.name}`, async () => {
+      await run(vector);
+    });
+  }
+}
