@@ -23,6 +23,7 @@ import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.store.StoreLimits;
 import dev.converge.node.sync.DeviceRegistry;
 import dev.converge.node.sync.Edge;
+import dev.converge.node.telemetry.TelemetryService;
 import dev.converge.node.tracing.Telemetry;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
@@ -89,6 +90,7 @@ final class NodeWiring {
   final NodeMetrics metrics = new NodeMetrics(this::state);
   private final JournalDatabase database;
   private final Telemetry telemetry;
+  private final Optional<TelemetryService> readings;
   private final NodeConfig config;
   private final LongSupplier wallMillis;
   private final StartedParts parts;
@@ -127,6 +129,7 @@ final class NodeWiring {
         new ArrayList<>(
             ReadyMadeTypes.with(config.documents(), Plugins.in(config.entities().plugins())));
     served.addAll(setup.servedTypes());
+    TelemetryService.addType(served, setup.ownTypes());
     hosted = CrdtTypes.addedTo(served, setup.ownTypes(), config.entities());
     List<EntityType<?, ?, ?>> types = new ArrayList<>(setup.ownTypes());
     hosted.forEach(type -> types.add(type.type()));
@@ -163,9 +166,15 @@ final class NodeWiring {
     AddressExchange addresses =
         AddressExchange.start(replication.link(), connections, addressesEnded);
     parts.add("addresses", addresses::close);
+    readings = TelemetryService.start(config, hosted, entities, database, wallMillis, ended);
+    readings.ifPresent(service -> parts.add("telemetry", service::close));
     Housekeeping housekeeping =
         Housekeeping.start(
-            replication, entities, config.entities().retention(), config.entities().archive());
+            replication,
+            entities,
+            config.entities().retention(),
+            config.entities().archive(),
+            (key, position) -> readings.map(it -> it.release(key, position)).orElse(true));
     parts.add("housekeeping", housekeeping::close);
 
     store =
@@ -260,6 +269,7 @@ final class NodeWiring {
                     replication.replicas()::level,
                     wallMillis)),
             edge,
+            readings,
             metrics,
             telemetry.api(),
             takesTraffic,

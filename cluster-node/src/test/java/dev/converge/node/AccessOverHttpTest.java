@@ -200,7 +200,7 @@ class AccessOverHttpTest {
     JsonNode document = Json.read(body("operator", "/v1/openapi.json").getBytes(UTF_8));
     List<Route> routes = new ArrayList<>();
     for (Map.Entry<String, JsonNode> path : document.get("paths").properties()) {
-      if (path.getKey().matches("/v1/entities/\\w+(/.*)?")) {
+      if (path.getKey().matches("/v1/entities/[\\w.]+(/.*)?")) {
         continue; // The same routes again, with the commands of one type.
       }
       for (Map.Entry<String, JsonNode> operation : path.getValue().properties()) {

@@ -18,7 +18,8 @@ class ExamplesTest {
           "pekko-cluster",
           "plug-in",
           "replicated-counter",
-          "take-over");
+          "take-over",
+          "edge-telemetry");
 
   @Test
   void everyExampleHasANameAndALineAndThoseThatSpeakHttpTakeAUrl() {

@@ -12,6 +12,7 @@ import java.util.List;
  * @param writesPerMinute the quota of each device at this node; 0 for none
  * @param bytesPerDay the same in bytes of commands
  * @param enrollers the names of tokens that may enrol devices, besides those of operators
+ * @param telemetry where and how long readings are kept
  */
 public record EdgeConfig(
     boolean enabled,
@@ -20,7 +21,8 @@ public record EdgeConfig(
     int maxConnections,
     int writesPerMinute,
     long bytesPerDay,
-    List<String> enrollers) {
+    List<String> enrollers,
+    TelemetryConfig telemetry) {
   /** What {@code reference-converge.conf} says. */
   public static final EdgeConfig DEFAULT = new EdgeConfig(true, 500, 256 << 10);
 
@@ -37,6 +39,39 @@ public record EdgeConfig(
     this(enabled, maxWrites, maxWriteBytes, 10_000, 0, 0, List.of());
   }
 
+  /** Creates settings with the default tiers of telemetry. */
+  public EdgeConfig(
+      boolean enabled,
+      int maxWrites,
+      int maxWriteBytes,
+      int maxConnections,
+      int writesPerMinute,
+      long bytesPerDay,
+      List<String> enrollers) {
+    this(
+        enabled,
+        maxWrites,
+        maxWriteBytes,
+        maxConnections,
+        writesPerMinute,
+        bytesPerDay,
+        enrollers,
+        TelemetryConfig.DEFAULT);
+  }
+
+  /** Returns these settings with other tiers of telemetry. */
+  public EdgeConfig withTelemetry(TelemetryConfig tiers) {
+    return new EdgeConfig(
+        enabled,
+        maxWrites,
+        maxWriteBytes,
+        maxConnections,
+        writesPerMinute,
+        bytesPerDay,
+        enrollers,
+        tiers);
+  }
+
   /** Reads it from {@code converge.edge}. */
   static EdgeConfig of(Section edge) {
     Section quotas = edge.section("quotas");
@@ -51,7 +86,8 @@ public record EdgeConfig(
             quotas.number(
                 "writes-per-minute", 0, 1_000_000, "must be a whole number from 0 to 1000000"),
             quotas.bytes("bytes-per-day", 0, 1L << 40, "must be a size from 0 to 1 TiB"),
-            edge.texts("enrollers", name -> !name.isEmpty(), "must be a list of names of tokens"));
+            edge.texts("enrollers", name -> !name.isEmpty(), "must be a list of names of tokens"),
+            TelemetryConfig.of(edge.section("telemetry")));
     quotas.finish();
     return config;
   }

@@ -26,7 +26,7 @@ import org.apache.pekko.util.ByteString;
  */
 final class HistoryExport {
   private static final int PAGE = 500;
-  private static final ContentType NDJSON =
+  static final ContentType NDJSON =
       ContentTypes.create(MediaTypes.applicationWithFixedCharset("x-ndjson", HttpCharsets.UTF_8));
 
   /** Where the rows of an entity are read, see {@code ReplicaLog}. Blocks on the database. */

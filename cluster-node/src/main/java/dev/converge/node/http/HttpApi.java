@@ -9,6 +9,7 @@ import dev.converge.node.store.DistributedData;
 import dev.converge.node.sync.Conflicts;
 import dev.converge.node.sync.Edge;
 import dev.converge.node.sync.Gateway;
+import dev.converge.node.telemetry.TelemetryService;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.Replicas;
@@ -51,6 +52,7 @@ public final class HttpApi {
    * @param log the journal, for exports; without it there are none
    * @param backup of all that the node has
    * @param edge serves devices; without it there are no routes for them
+   * @param readings devices' telemetry; without it there is no route for it
    * @param metrics what {@code /metrics} tells, and where requests are counted
    * @param telemetry where spans of requests go
    * @param ready whether the node takes requests, for its health
@@ -69,6 +71,7 @@ public final class HttpApi {
       Optional<ReplicaLog> log,
       Optional<NodeBackup> backup,
       Optional<Edge> edge,
+      Optional<TelemetryService> readings,
       NodeMetrics metrics,
       OpenTelemetry telemetry,
       BooleanSupplier ready,
@@ -100,6 +103,7 @@ public final class HttpApi {
     new RelayRoutes(system, config, access).addTo(router);
     NotesRoutes.addTo(router);
     new TypeRoutes(hosted).addTo(router);
+    readings.ifPresent(it -> new TelemetryRoutes(it, blocking).addTo(router));
     if (edge.isPresent()) {
       new SyncRoutes(
               edge.get().gateway(),

@@ -47,6 +47,7 @@ final class FuzzedRequests {
           "/v1/replicas/introduce",
           "/v1/backup",
           "/v1/openapi.json",
+          "/v1/telemetry/d",
           "/health/live",
           "/metrics",
           "/@/@");

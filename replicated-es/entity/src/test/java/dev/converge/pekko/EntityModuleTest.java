@@ -32,6 +32,7 @@ class EntityModuleTest {
                 "dev.converge.crdt..",
                 "dev.converge.engine..",
                 "dev.converge.pekko..",
+                "dev.converge.telemetry",
                 "dev.converge.node.."))
         .check(TYPES);
   }

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +42,7 @@ public final class Housekeeping implements AutoCloseable {
   private final JournalDatabase database;
   private final Entities entities;
   private final Duration retention;
+  private final BiPredicate<String, Long> release;
   private final LongSupplier wallMillis = System::currentTimeMillis;
   private final @Nullable JournalArchive archive;
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
@@ -50,7 +52,12 @@ public final class Housekeeping implements AutoCloseable {
   private String last = "";
 
   private Housekeeping(
-      Replication replication, Entities entities, Duration retention, Optional<Path> archive) {
+      Replication replication,
+      Entities entities,
+      Duration retention,
+      Optional<Path> archive,
+      BiPredicate<String, Long> release) {
+    this.release = release;
     this.replication = replication;
     this.database = replication.home().database();
     this.entities = entities;
@@ -70,7 +77,23 @@ public final class Housekeeping implements AutoCloseable {
    */
   public static Housekeeping start(
       Replication replication, Entities entities, Duration retention, Optional<Path> archive) {
-    Housekeeping housekeeping = new Housekeeping(replication, entities, retention, archive);
+    return start(replication, entities, retention, archive, (key, position) -> true);
+  }
+
+  /**
+   * Begins, with a veto over compaction.
+   *
+   * @param release asked with an entity's key and a position before rows up to there leave; may
+   *     block
+   */
+  public static Housekeeping start(
+      Replication replication,
+      Entities entities,
+      Duration retention,
+      Optional<Path> archive,
+      BiPredicate<String, Long> release) {
+    Housekeeping housekeeping =
+        new Housekeeping(replication, entities, retention, archive, release);
     housekeeping.timer.repeat(STEP, STEP, housekeeping::step);
     return housekeeping;
   }
@@ -108,18 +131,19 @@ public final class Housekeeping implements AutoCloseable {
             frontier.floor(),
             new HybridTimestamp(keep, 0));
     CompactionReport report =
-        database.compact(lets, Housekeeping::mayStartFrom, archive, last, ENTITIES_A_STEP);
+        database.compact(lets, this::mayStartFrom, archive, last, ENTITIES_A_STEP);
     last = report.last().orElse("");
     if (report.rows() > 0) {
       LOG.info("{} rows of {} entities have left the journal", report.rows(), report.compacted());
     }
   }
 
-  private static boolean mayStartFrom(
+  private boolean mayStartFrom(
       String persistenceId, StoredCheckpoint checkpoint, List<Dot> aboveFloor) {
     try {
       VersionVector dropped = CheckpointHeader.read(checkpoint.bytes()).dropped();
-      return aboveFloor.stream().noneMatch(dropped::contains);
+      return aboveFloor.stream().noneMatch(dropped::contains)
+          && release.test(persistenceId, checkpoint.position());
     } catch (WireException e) {
       LOG.warn("a checkpoint of {} cannot be read: {}", persistenceId, e.getMessage());
       return false;

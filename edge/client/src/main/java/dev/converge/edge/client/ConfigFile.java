@@ -74,6 +74,7 @@ final class ConfigFile {
             type(config, type.getKey(), Fields.of("type '" + type.getKey() + "'", type.getValue()));
       }
     }
+    part(all, "telemetry"); // read by TelemetryOptions
     all.end();
     return config;
   }

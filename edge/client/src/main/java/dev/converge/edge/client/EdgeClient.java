@@ -40,6 +40,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -152,6 +153,11 @@ public final class EdgeClient implements AutoCloseable {
   /** 48 bits by chance: two are the same once in a lifetime of a fleet. */
   private static String name() {
     return new BigInteger(NAME_BITS, new SecureRandom()).toString(NAME_BASE);
+  }
+
+  /** Returns the cluster's time in milliseconds since 1970, while the device has a session. */
+  public OptionalLong clusterTime() {
+    return loop.state().clusterTime(loop.now());
   }
 
   /** The name of this device. */

@@ -4,6 +4,7 @@ import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Parts;
 import dev.converge.pekko.SessionToken;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -170,5 +171,10 @@ public record DeviceState(
     Known known = entities.get(name);
     return (known != null && !known.seen().equals(SessionToken.EMPTY))
         || queue.of(name).stream().anyMatch(Queued::isOnTop);
+  }
+
+  /** Returns the cluster's time, if there is a session. */
+  public OptionalLong clusterTime(Moment now) {
+    return session == null ? OptionalLong.empty() : OptionalLong.of(session.time(now));
   }
 }

@@ -1,10 +1,13 @@
 package dev.converge.edge.client.store;
 
+import org.jspecify.annotations.Nullable;
+
 /** There is no room on the disk: nothing was stored, and nothing is shown. */
 public final class StorageFullException extends StoreException {
   private static final long serialVersionUID = 1L;
 
-  StorageFullException(String message, Throwable cause) {
+  /** Creates the exception, with advice in its message. */
+  public StorageFullException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 }

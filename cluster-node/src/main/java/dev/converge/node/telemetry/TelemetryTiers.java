@@ -1,0 +1,98 @@
+package dev.converge.node.telemetry;
+
+import dev.converge.node.config.TelemetryConfig;
+import dev.converge.telemetry.ReadingMigrator;
+import dev.converge.telemetry.ReadingSchemas;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The movement of readings from the journal to files, and out of them. Every node archives from its
+ * own journal, so that each can answer a query alone. Blocks; thread-safe.
+ */
+final class TelemetryTiers {
+  private static final Logger LOG = LoggerFactory.getLogger(TelemetryTiers.class);
+
+  private final HotSegments.Journal journal;
+  private final Path root;
+  private final TelemetryConfig config;
+  private final ReadingMigrator migrator;
+  private final LongSupplier wallMillis;
+  private final Set<Pin> pins = ConcurrentHashMap.newKeySet();
+
+  /**
+   * An open query. It is stale once the manifest has moved on: its rows must stay in the journal
+   * then.
+   */
+  private record Pin(String device, AtomicBoolean isStale) {}
+
+  TelemetryTiers(
+      HotSegments.Journal journal,
+      Path root,
+      TelemetryConfig config,
+      ReadingSchemas schemas,
+      LongSupplier wallMillis) {
+    this.journal = journal;
+    this.root = root;
+    this.config = config;
+    this.migrator = new ReadingMigrator(schemas, LOG::warn);
+    this.wallMillis = wallMillis;
+  }
+
+  ReadingCursor open(TelemetryQuery query) throws IOException {
+    Pin pin = new Pin(query.device(), new AtomicBoolean());
+    pins.add(pin);
+    try {
+      return new ReadingCursor(
+          query,
+          new ColdFolder(root, query.device()),
+          journal,
+          forgottenBefore(),
+          migrator,
+          () -> pins.remove(pin));
+    } catch (IOException | RuntimeException e) {
+      pins.remove(pin);
+      throw e;
+    }
+  }
+
+  /**
+   * Archives the segments that are old enough or not after a position, and forgets old files.
+   *
+   * @return whether the journal may drop the rows up to the position
+   */
+  synchronized boolean archive(String device, long position) throws IOException {
+    ColdFolder cold = new ColdFolder(root, device);
+    Manifest manifest = cold.manifest();
+    cold.forget(manifest, forgottenBefore());
+    HotSegments hot = new HotSegments(journal, device, manifest);
+    long hotSince = wallMillis.getAsLong() - config.hot().toMillis();
+    while (hot.hasNext() && (hot.nextPosition() <= position || hot.nextReceived() <= hotSince)) {
+      if (Thread.currentThread().isInterrupted()) {
+        return false;
+      }
+      cold.archive(manifest, hot);
+      pinsOf(device).forEach(pin -> pin.isStale().set(true));
+    }
+    return pinsOf(device).noneMatch(pin -> pin.isStale().get());
+  }
+
+  synchronized void erase(String device) throws IOException {
+    new ColdFolder(root, device).erase();
+  }
+
+  private Stream<Pin> pinsOf(String device) {
+    return pins.stream().filter(pin -> pin.device().equals(device));
+  }
+
+  private long forgottenBefore() {
+    return config.forget().isZero() ? 0 : wallMillis.getAsLong() - config.forget().toMillis();
+  }
+}

@@ -1,0 +1,5 @@
+/** Devices' readings at a node: hot in the journal, cold in files, and queries over both. */
+@NullMarked
+package dev.converge.node.telemetry;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,39 @@
+package dev.converge.edge.client.store;
+
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+
+/** File operations that survive a loss of power. */
+public final class DurableFiles {
+  private DurableFiles() {}
+
+  /** Replaces a file: after a crash it has the old content or the new. */
+  public static void replace(Path file, byte[] content) throws IOException {
+    Path part = file.resolveSibling(file.getFileName() + ".part");
+    try (FileOutputStream out = new FileOutputStream(part.toFile())) {
+      out.write(content);
+      out.getFD().sync();
+    }
+    Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+    syncName(file);
+  }
+
+  /** Makes the entry of a file or folder in its parent durable. */
+  public static void syncName(Path file) {
+    // An interrupt would close the channel before it has synced.
+    boolean wasInterrupted = Thread.interrupted();
+    try (FileChannel folder = FileChannel.open(file.toAbsolutePath().resolveSibling("."))) {
+      folder.force(true);
+    } catch (IOException e) {
+      // Windows and some file systems cannot sync folders.
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package dev.converge.examples.edgetelemetry;
+
+import dev.converge.examples.Await;
+import dev.converge.examples.NodeClient;
+import dev.converge.examples.NodesInJvm;
+import dev.converge.node.json.Json;
+import dev.converge.telemetry.Reading;
+import dev.converge.telemetry.TelemetrySummary;
+import dev.converge.telemetry.TelemetryType;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * The steps of the example, each with its check. Only the gateways' addresses depend on the
+ * transport.
+ */
+record TwoSensors(List<NodeClient> nodes, HttpClient http, PrintWriter out) {
+  private static final Duration LIMIT = Duration.ofSeconds(90);
+
+  /** Plays the steps, and returns whether all numbers fit. */
+  boolean run(URI roofGateway, URI cellarGateway) throws IOException, InterruptedException {
+    Path folder = Files.createTempDirectory("converge-sensors-");
+    try (Cable cable = new Cable(cellarGateway);
+        Sensor roof = new Sensor("roof", folder, roofGateway.toString());
+        Sensor cellar = new Sensor("cellar", folder, cable.address())) {
+      out.println("1. Two sensors take 1000 readings each. The one in the cellar raises an alarm.");
+      roof.measure(1_000);
+      cellar.measure(1_000);
+      UUID alarm = cellar.raise("door open");
+      boolean fits = hasArrived(roof) && hasArrived(cellar);
+
+      out.println(
+          "2. The cellar loses its network. Both take 2500 more; the cellar clears its alarm and raises two others.");
+      cable.unplug();
+      int before = cellar.taken.size();
+      roof.measure(2_500);
+      cellar.measure(2_500);
+      cellar.telemetry.remove(alarm);
+      cellar.raise("water on the floor");
+      cellar.raise("battery low");
+      fits &= hasArrived(roof) && expect(cellar, before, Set.of(alarm));
+
+      out.println("3. The network is back.");
+      cable.plug();
+      cellar.telemetry.client().networkChanged(true);
+      fits &= hasArrived(cellar);
+
+      String query = "cellar?type=alarm&format=csv&fields=text";
+      out.println("4. GET /v1/telemetry/" + query);
+      query(nodes.get(0), query).forEach(line -> out.println("   " + line));
+      out.println(
+          fits ? "The numbers fit: none missing, none doubled." : "The numbers do NOT fit.");
+      return fits;
+    } finally {
+      NodesInJvm.delete(folder);
+    }
+  }
+
+  private boolean hasArrived(Sensor sensor) throws InterruptedException {
+    return expect(sensor, sensor.taken.size(), sensor.telemetry.activeIds());
+  }
+
+  /** Waits until each node has so many readings, and compares them with the sensor's. */
+  private boolean expect(Sensor sensor, int count, Set<UUID> alarms) throws InterruptedException {
+    List<String> expected = contents(sensor.taken.stream().limit(count));
+    StringBuilder line = new StringBuilder("   " + sensor.name + " took " + sensor.taken.size());
+    boolean fits = true;
+    for (NodeClient node : nodes) {
+      TelemetrySummary summary =
+          Await.until(LIMIT, () -> summary(node, sensor), now -> now.count() >= count);
+      List<String> found =
+          contents(
+              query(node, sensor.name)
+                  .map(json -> Reading.of(Json.read(json.getBytes(StandardCharsets.UTF_8)))));
+      fits &= found.equals(expected) && summary.activeIds().equals(alarms);
+      line.append(
+          "; node-%s has %s (alarms: %s)"
+              .formatted(nodes.indexOf(node) + 1, found.size(), summary.activeIds().size()));
+    }
+    out.println(line);
+    return fits;
+  }
+
+  private static List<String> contents(Stream<Reading> readings) {
+    return readings.map(one -> one.eventId() + " " + one.fields()).sorted().toList();
+  }
+
+  private static TelemetrySummary summary(NodeClient node, Sensor sensor) {
+    return node.get("/v1/entities/" + TelemetryType.NAME + "/" + sensor.name)
+        .thenApply(entity -> TelemetrySummary.of(entity.path("state")))
+        .exceptionally(notYet -> new TelemetrySummary())
+        .join();
+  }
+
+  private Stream<String> query(NodeClient node, String query) {
+    HttpRequest request =
+        HttpRequest.newBuilder(node.url().resolve("/v1/telemetry/" + query)).timeout(LIMIT).build();
+    return http.sendAsync(request, BodyHandlers.ofString()).join().body().lines();
+  }
+}

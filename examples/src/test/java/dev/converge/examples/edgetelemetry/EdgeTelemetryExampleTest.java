@@ -1,0 +1,20 @@
+package dev.converge.examples.edgetelemetry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.examples.Run;
+import org.junit.jupiter.api.Test;
+
+class EdgeTelemetryExampleTest {
+  @Test
+  void bothNodesHaveEachReadingOnceThoughASensorLostItsNetwork() {
+    Run run = Run.of(new EdgeTelemetryExample());
+
+    assertThat(run.lines())
+        .containsSubsequence(
+            "   roof took 3500; node-1 has 3500 (alarms: 0); node-2 has 3500 (alarms: 0)",
+            "   cellar took 3503; node-1 has 1001 (alarms: 1); node-2 has 1001 (alarms: 1)",
+            "   cellar took 3503; node-1 has 3503 (alarms: 2); node-2 has 3503 (alarms: 2)");
+    assertThat(run.exit()).isZero();
+  }
+}

@@ -1,0 +1,53 @@
+package dev.converge.telemetry;
+
+import dev.converge.node.json.Json;
+import dev.converge.pekko.StateCodec;
+import dev.converge.pekko.wire.WireException;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** The state of a telemetry entity: a frozen {@link TelemetrySummary}. */
+public final class TelemetryState {
+  static final StateCodec<TelemetryState> CODEC =
+      new StateCodec<>() {
+        @Override
+        public byte[] encode(TelemetryState state) {
+          return Json.show(state.frozen.json());
+        }
+
+        @Override
+        public TelemetryState decode(byte[] bytes) {
+          try {
+            return of(TelemetrySummary.of(Json.read(bytes)));
+          } catch (RuntimeException e) {
+            throw new WireException("not a state of telemetry: " + e.getMessage(), e);
+          }
+        }
+      };
+
+  private final TelemetrySummary frozen;
+
+  private TelemetryState(TelemetrySummary frozen) {
+    this.frozen = frozen;
+  }
+
+  static TelemetryState of(TelemetrySummary summary) {
+    return new TelemetryState(summary.copy());
+  }
+
+  /** Returns a summary that the caller may change. */
+  public TelemetrySummary summary() {
+    return frozen.copy();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof TelemetryState state
+        && Arrays.equals(CODEC.encode(this), CODEC.encode(state));
+  }
+
+  @Override
+  public int hashCode() {
+    return Long.hashCode(frozen.count());
+  }
+}

@@ -1,0 +1,108 @@
+package dev.converge.telemetry;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.json.BadInputException;
+import dev.converge.node.json.Fields;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.EntityType;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * The entity type that holds telemetry, one entity for each device. Every node has it. To give a
+ * node migrations, serve an instance with schemas, or name a subclass in a plug-in.
+ */
+public class TelemetryType implements HostedType<TelemetryCommand, TelemetryEvent, TelemetryState> {
+  /** The type's name; qualified, as users may have a type {@code telemetry} of their own. */
+  public static final String NAME = "converge.telemetry";
+
+  /** The rule of {@link #isDevice}, in words. */
+  public static final String DEVICE_RULE = "a device's name has 1 to 40 characters of [A-Za-z0-9-]";
+
+  /** The type, for use in Java. */
+  public static final EntityType<TelemetryCommand, TelemetryEvent, TelemetryState> TYPE =
+      new EntityType<TelemetryCommand, TelemetryEvent, TelemetryState>(
+              NAME, new TelemetryEventCodec(), TelemetryEntity::new)
+          .withStates(TelemetryState.CODEC);
+
+  private final ReadingSchemas schemas;
+
+  /** Creates the type, with the schemas by which queries migrate readings. */
+  public TelemetryType(ReadingSchemas schemas) {
+    this.schemas = schemas;
+  }
+
+  /** Returns whether an id can be that of a telemetry entity. */
+  public static boolean isDevice(String id) {
+    return id.matches("[A-Za-z0-9-]{1,40}");
+  }
+
+  /** Returns the schemas. */
+  public final ReadingSchemas schemas() {
+    return schemas;
+  }
+
+  @Override
+  public final EntityType<TelemetryCommand, TelemetryEvent, TelemetryState> type() {
+    return TYPE;
+  }
+
+  @Override
+  public final List<String> commands() {
+    return Arrays.asList("append", "remove");
+  }
+
+  @Override
+  public final TelemetryCommand command(String name, Fields fields) {
+    return switch (name) {
+      case "append" -> append(fields.text("segment"), fields.text("sha256"));
+      case "remove" -> remove(fields.text("eventId"));
+      default -> throw HostedType.unknownCommand(NAME, name, String.join(", ", commands()));
+    };
+  }
+
+  private static TelemetryCommand append(String base64, String sha256) {
+    Segment segment;
+    try {
+      segment = new Segment(Base64.getDecoder().decode(base64));
+    } catch (IllegalArgumentException e) {
+      throw new BadInputException("'segment' must be Base64", "segment");
+    }
+    if (!segment.sha256().equals(sha256)) {
+      throw new BadInputException("'sha256' is not the hash of the segment's bytes", "sha256");
+    }
+    return new TelemetryCommand.Append(segment);
+  }
+
+  private static TelemetryCommand remove(String id) {
+    try {
+      return new TelemetryCommand.Remove(UUID.fromString(id));
+    } catch (IllegalArgumentException e) {
+      throw new BadInputException("'eventId' must be a UUID", "eventId");
+    }
+  }
+
+  @Override
+  public final JsonNode state(TelemetryState state) {
+    return state.summary().json();
+  }
+
+  @Override
+  public final JsonNode event(TelemetryEvent event) {
+    if (event instanceof TelemetryEvent.Removed removed) {
+      return Json.object().put("event", "removed").put("eventId", removed.id().toString());
+    }
+    Segment segment = ((TelemetryEvent.Appended) event).segment();
+    List<Reading> readings = segment.readings();
+    Reading first = readings.get(0);
+    return Json.object()
+        .put("event", "appended")
+        .put("run", first.run().toString())
+        .put("first", first.sequence())
+        .put("last", first.sequence() + readings.size() - 1)
+        .put("sha256", segment.sha256());
+  }
+}
