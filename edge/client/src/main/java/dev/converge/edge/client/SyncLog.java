@@ -22,12 +22,12 @@ final class SyncLog {
   void welcomed(Frame.Welcome welcome) {
     session = welcome.sync();
     node = welcome.node();
-    LOG.info("{} connected", this);
+    LOG.debug("{} connected", this);
   }
 
   void told(News news) {
     if (news instanceof News.Synced synced && synced.error() != null) {
-      LOG.info("{} interrupted: {}", this, Json.text(synced.error()));
+      LOG.debug("{} interrupted: {}", this, Json.text(synced.error()));
     } else if (news instanceof News.Synced synced) {
       LOG.debug(
           "{} up={} down={} conflicts={} refused={} convergence_timestamp={}",
