@@ -311,7 +311,7 @@ final class NodeWiring {
     }
   }
 
-  /** For metrics; without the set of replicas if that does not answer soon. */
+  /** Collects the state for metrics, omitting the replica set if it does not answer quickly. */
   private CompletionStage<NodeState> state() {
     return replication
         .replicas()

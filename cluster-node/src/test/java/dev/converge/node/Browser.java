@@ -42,7 +42,7 @@ final class Browser implements AutoCloseable {
     this.socket = HTTP.newWebSocketBuilder().buildAsync(debugger, new Answers()).join();
   }
 
-  /** Where one is installed, if it is. */
+  /** Returns the path of an installed browser, if any. */
   static Optional<Path> installed() {
     return Stream.of("chromium", "chromium-browser", "google-chrome", "chrome")
         .flatMap(
@@ -119,7 +119,7 @@ final class Browser implements AutoCloseable {
     return seen;
   }
 
-  /** What an expression of JavaScript comes to in the page, as text. */
+  /** Evaluates a JavaScript expression in the page and returns the result as text. */
   String evaluate(String expression) throws Exception {
     JsonNode result = call("Runtime.evaluate", Map.of("expression", "String(" + expression + ")"));
     return result.at("/result/result/value").asText(result.toString());
@@ -144,7 +144,9 @@ final class Browser implements AutoCloseable {
     return taken;
   }
 
-  /** The last that an expression came to, when it contained the text or the time was over. */
+  /**
+   * Polls an expression until it contains the text or time runs out, and returns its last value.
+   */
   String await(String expression, String text) throws Exception {
     return until(() -> evaluate(expression), value -> value.contains(text));
   }

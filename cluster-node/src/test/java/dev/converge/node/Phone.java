@@ -45,7 +45,7 @@ final class Phone {
     this.want = List.of(want);
   }
 
-  /** A message as it is, in a session or in none. */
+  /** Posts a raw message, with or without a session. */
   static HttpResponse<byte[]> post(Endpoint at, @Nullable String session, byte[] message)
       throws Exception {
     HttpRequest.Builder request =
@@ -82,7 +82,7 @@ final class Phone {
         answer.stream().filter(frame -> frame instanceof Frame.Verdicts).findFirst().orElse(null);
   }
 
-  /** A write that was never sent, made from {@code seen} and on top of others. */
+  /** Returns a write that was never sent, made from {@code seen} and on top of others. */
   WriteItem item(String type, String id, String command, String seen, WriteItem... own) {
     JsonNode json = Json.read(command.replace('\'', '"').getBytes(UTF_8));
     return new WriteItem(
@@ -99,7 +99,7 @@ final class Phone {
         Checksum.of(type, id, json));
   }
 
-  /** The same write, sent before, with no answer. */
+  /** Returns the write marked as sent before without an answer. */
   static WriteItem tried(WriteItem item, long until) {
     return new WriteItem(
         item.name(),
@@ -131,14 +131,14 @@ final class Phone {
     return verdicts == null ? List.of() : verdicts.items();
   }
 
-  /** What the node tells of itself. */
+  /** Fetches the node's metrics. */
   static String metrics(Endpoint at) throws Exception {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://" + at + "/metrics")).GET().build();
     return HTTP.send(request, BodyHandlers.ofString()).body();
   }
 
-  /** What has changed since a checkpoint. */
+  /** Fetches the changes since a checkpoint. */
   Frame.Changes changes(Endpoint at, @Nullable String from, long delay, Filter... behind)
       throws Exception {
     if (!sessions.containsKey(at)) {

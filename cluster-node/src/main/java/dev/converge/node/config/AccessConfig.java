@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Who may ask a node what. Immutable.
+ * A node's access control settings. Immutable.
  *
  * @param tokensFile who has which token; empty for none
  * @param jwt whose JSON Web Tokens are taken; empty for nobody's
@@ -18,30 +18,30 @@ public record AccessConfig(
     WithoutToken withoutToken,
     Exposed exposed,
     AuditLevel audit) {
-  /** What {@code reference-converge.conf} says. */
+  /** The defaults of {@code reference-converge.conf}. */
   public static final AccessConfig DEFAULT =
       new AccessConfig(Optional.empty(), WithoutToken.AUTO, Exposed.WARN);
 
-  /** With the tokens of a file alone. */
+  /** Creates settings with a tokens file only. */
   public AccessConfig(Optional<Path> tokensFile, WithoutToken withoutToken, Exposed exposed) {
     this(tokensFile, Optional.empty(), withoutToken, exposed, AuditLevel.OPERATE);
   }
 
-  /** What those may do who show no token. */
+  /** The permissions of callers without a token. */
   public enum WithoutToken {
     /** Everything while nobody has a token; nothing otherwise. */
     AUTO,
     /** Nothing. */
     NONE,
-    /** What the role {@code read} may. */
+    /** The permissions of the role {@code read}. */
     READ,
-    /** What the role {@code write} may. */
+    /** The permissions of the role {@code write}. */
     WRITE,
     /** Everything. */
     OPERATE
   }
 
-  /** What a node does that takes commands from a network without a token. */
+  /** A node's reaction to accepting commands from a network without a token. */
   public enum Exposed {
     /** Starts, and says so in its log. */
     WARN,
@@ -49,19 +49,19 @@ public record AccessConfig(
     REFUSE
   }
 
-  /** Which requests are written down. Refusals are with each level but the second. */
+  /** The requests to record in the audit log. Every level but the second includes refusals. */
   public enum AuditLevel {
-    /** Those that take the role {@code operate}. */
+    /** Requests that need the role {@code operate}. */
     OPERATE,
     /** None. */
     NONE,
-    /** Those that take {@code write} or more. */
+    /** Requests that need {@code write} or more. */
     WRITE,
     /** All that take a role. */
     READ
   }
 
-  /** Whether somebody can be known by a token. */
+  /** Returns whether token authentication is configured. */
   public boolean hasTokens() {
     return tokensFile.isPresent() || jwt.isPresent();
   }

@@ -74,7 +74,7 @@ public final class ConfigLoader {
     return load("converge.*", settings, ConfigFactory.empty());
   }
 
-  /** The document types that every local cluster has. */
+  /** Returns the document types that every local cluster has. */
   public static Map<String, DocumentTypeConfig> localDocuments() throws InvalidConfigException {
     Config local =
         ConfigFactory.parseResources(ConfigLoader.class.getClassLoader(), LOCAL_CLUSTER)
@@ -82,7 +82,7 @@ public final class ConfigLoader {
     return load(LOCAL_CLUSTER, local, ConfigFactory.empty()).node().documents();
   }
 
-  /** As {@link #load(Path)}, from what is parsed already. */
+  /** Works like {@link #load(Path)} on an already parsed configuration. */
   static LoadedConfig load(String source, Config said, Config overrides)
       throws InvalidConfigException {
     Config raw;
@@ -118,9 +118,9 @@ public final class ConfigLoader {
   }
 
   /**
-   * What {@code properties} say of the node. Settings stand in sections; a plain value directly
-   * under {@code converge}, such as the seed of a test, is meant for somebody else in this process,
-   * and {@code converge.log.level} for the log.
+   * Extracts the node's settings from {@code properties}. Settings stand in sections; a plain value
+   * directly under {@code converge}, such as the seed of a test, is meant for somebody else in this
+   * process, and {@code converge.log.level} for the log.
    */
   static Config overrides(Config properties) {
     Config result = ConfigFactory.empty();
@@ -271,7 +271,7 @@ public final class ConfigLoader {
     return new Endpoint(host, section.port("port"));
   }
 
-  /** The nodes in the list of peers, in which this one may be. */
+  /** Returns the nodes in the list of peers, in which this one may be. */
   private static List<Peer> nodes(Section converge, String self, Endpoint http, Endpoint remote) {
     List<Peer> peers = new ArrayList<>();
     Set<String> names = new HashSet<>();
@@ -304,7 +304,10 @@ public final class ConfigLoader {
     return peers;
   }
 
-  /** This node's entry in the list may listen on a wildcard of its own, but on no other port. */
+  /**
+   * Reports this node's entry in the peer list if it has another port; the node may still bind to a
+   * wildcard host.
+   */
   private static void disagreement(Section entry, String key, Endpoint listed, Endpoint own) {
     if (listed.port() != own.port()) {
       entry.problem(

@@ -21,17 +21,16 @@ public record DatabaseConfig(
   public static final DatabaseConfig H2_FILE =
       new DatabaseConfig(Kind.H2, "", "", "", Durability.PROCESS);
 
-  /** Which database. */
   public enum Kind {
     /** Files of H2 in the data folder, in the node's own process. */
     H2,
-    /** The same of SQLite; takes over what H2 has there. */
+    /** SQLite files in the data folder; existing H2 data there is taken over. */
     SQLITE,
     /** A server, with a database for this node alone. */
     POSTGRESQL
   }
 
-  /** What an acknowledged write survives. */
+  /** The failures that an acknowledged write survives. */
   public enum Durability {
     /** The death of the process: the operating system has it. */
     PROCESS,
@@ -39,7 +38,7 @@ public record DatabaseConfig(
     POWER
   }
 
-  /** Without what is secret. */
+  /** Describes the database without secrets. */
   @Override
   public String toString() {
     return switch (kind) {

@@ -23,7 +23,7 @@ public record EdgeConfig(
     long bytesPerDay,
     List<String> enrollers,
     TelemetryConfig telemetry) {
-  /** What {@code reference-converge.conf} says. */
+  /** The defaults of {@code reference-converge.conf}. */
   public static final EdgeConfig DEFAULT = new EdgeConfig(true, 500, 256 << 10);
 
   private static final int MOST_WRITES = 10_000;

@@ -70,11 +70,11 @@ public record EntitiesConfig(
    * @param read local, majority, or session: of a request that says what it has seen, else local
    */
   public record Levels(String write, String read) {
-    /** What the contract of the API says. */
+    /** The default levels of the API contract. */
     public static final Levels LOCAL = new Levels("local", "local");
   }
 
-  /** What {@code reference-converge.conf} says. */
+  /** The defaults of {@code reference-converge.conf}. */
   public static final EntitiesConfig DEFAULT =
       new EntitiesConfig(
           Duration.ofMinutes(1),
@@ -86,7 +86,7 @@ public record EntitiesConfig(
           Path.of("plugins"),
           Map.of());
 
-  /** The same with plug-ins elsewhere. */
+  /** Returns a copy with another plug-in folder. */
   public EntitiesConfig withPlugins(Path folder) {
     return new EntitiesConfig(
         idleTime,

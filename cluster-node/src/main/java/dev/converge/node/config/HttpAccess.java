@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Who may ask a node over HTTP, and how many at once. Immutable.
+ * The allowed origins, host names and limits of a node's HTTP API. Immutable.
  *
  * @param maxStreams how many streams of changes are served at once; beyond it the answer is 429
  * @param origins whose pages may use the API from a browser, such as {@code https://shop.example};
@@ -16,21 +16,20 @@ import java.util.Set;
  * @param rates how often each may ask
  */
 public record HttpAccess(int maxStreams, Set<String> origins, Set<String> names, RateConfig rates) {
-  /** What {@code reference-converge.conf} says. */
+  /** The defaults of {@code reference-converge.conf}. */
   public static final HttpAccess DEFAULT = new HttpAccess(4_096, Set.of(), Set.of());
 
-  /** Copies the collections. */
   public HttpAccess {
     origins = Set.copyOf(origins);
     names = Set.copyOf(names);
   }
 
-  /** With rates as they are by default. */
+  /** Creates settings with the default rates. */
   public HttpAccess(int maxStreams, Set<String> origins, Set<String> names) {
     this(maxStreams, origins, names, RateConfig.DEFAULT);
   }
 
-  /** With one more name, that of this node in the list of its cluster. */
+  /** Returns a copy that also accepts this node's host name from the cluster's list. */
   HttpAccess knownAs(String host) {
     Set<String> all = new HashSet<>(names);
     all.add(host.toLowerCase(Locale.ROOT));

@@ -31,7 +31,7 @@ public final class InvalidConfigException extends Exception {
     this.problems = List.of();
   }
 
-  /** What is wrong, key by key; empty where the file could not be read or parsed at all. */
+  /** Returns the problems by key; empty where the file could not be read or parsed at all. */
   public List<Problem> problems() {
     return problems;
   }

@@ -4,7 +4,7 @@ import java.net.URI;
 import java.util.Optional;
 
 /**
- * Whose JSON Web Tokens a node takes. Immutable.
+ * The settings for accepting JSON Web Tokens. Immutable.
  *
  * @param issuer what their {@code iss} says, and where the issuer's discovery document is
  * @param audience what their {@code aud} names

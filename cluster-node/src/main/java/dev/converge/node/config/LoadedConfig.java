@@ -13,7 +13,7 @@ import java.time.Duration;
  *     of {@code converge} behind: put it in front of the settings of Pekko
  */
 public record LoadedConfig(NodeConfig node, Duration stopTimeout, Config raw) {
-  /** Without {@code raw}, in which there are secrets. */
+  /** Omits {@code raw}, which contains secrets. */
   @Override
   public String toString() {
     return node.toString();

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a node is told at its start. Immutable.
+ * A node's start-up configuration. Immutable.
  *
  * @param name the node's configured name, such as {@code node-1}; valid as a {@link
  *     dev.converge.crdt.clock.ReplicaId#name()}
@@ -55,10 +55,9 @@ public record NodeConfig(
     AccessConfig access,
     TracingConfig tracing,
     Duration drainTime) {
-  /** What {@code maxValueBytes} is by default: 32 MiB. */
+  /** The default of {@code maxValueBytes}: 32 MiB. */
   public static final int MAX_VALUE_BYTES = 32 << 20;
 
-  /** Copies the collections. */
   public NodeConfig {
     storeExpiry = List.copyOf(storeExpiry);
     peers = List.copyOf(peers);
@@ -70,7 +69,10 @@ public record NodeConfig(
    */
   public record Expiry(String prefix, Duration after) {}
 
-  /** With HTTP and devices as by default, values as large, and no upgrade held back. */
+  /**
+   * Creates a configuration with defaults for HTTP, devices and value size, and no upgrade held
+   * back.
+   */
   public NodeConfig(
       String name,
       Path dataDir,
@@ -107,7 +109,7 @@ public record NodeConfig(
         Duration.ZERO);
   }
 
-  /** With entities, database and store as they are by default. */
+  /** Creates a configuration with defaults for entities, database and store. */
   public NodeConfig(
       String name,
       Path dataDir,
@@ -132,22 +134,22 @@ public record NodeConfig(
         List.of());
   }
 
-  /** All as by default, but for what is said to the builder. */
+  /** Returns a builder that starts from the defaults. */
   public static NodeConfigBuilder builder(String name) {
     return new NodeConfigBuilder(name);
   }
 
-  /** For a configuration that differs from this one in some parts. */
+  /** Returns a builder that starts from this configuration. */
   public NodeConfigBuilder toBuilder() {
     return new NodeConfigBuilder(this);
   }
 
-  /** The same with entities kept as {@code other} says. */
+  /** Returns a copy with other entity settings. */
   public NodeConfig withEntities(EntitiesConfig other) {
     return toBuilder().entities(other).build();
   }
 
-  /** The same with HTTP for whom {@code other} says. */
+  /** Returns a copy with other HTTP access settings. */
   public NodeConfig withHttpAccess(HttpAccess other) {
     return toBuilder().httpAccess(other).build();
   }
@@ -159,7 +161,7 @@ public record NodeConfig(
    * @param port 1 to 65,535
    */
   public record Endpoint(String host, int port) {
-    /** Whether only programs on this machine reach it. */
+    /** Returns whether only programs on this machine reach it. */
     public boolean isLoopback() {
       InetSocketAddress address = new InetSocketAddress(host, port);
       return !address.isUnresolved() && address.getAddress().isLoopbackAddress();
@@ -190,7 +192,7 @@ public record NodeConfig(
   public record DocumentTypeConfig(
       Resolver resolver, OnDeleteUpdate onDeleteUpdate, OnCreateCreate onCreateCreate) {}
 
-  /** How concurrent writes of the same document are judged. */
+  /** The policy for concurrent writes to one document. */
   public enum Resolver {
     /** The last writer's version of the whole document stands. */
     LAST_WRITER_WINS,
@@ -202,7 +204,7 @@ public record NodeConfig(
     LAST_EDIT_WINS
   }
 
-  /** Who wins between a delete and a concurrent update. */
+  /** The policy for a delete that is concurrent with an update. */
   public enum OnDeleteUpdate {
     /** The document is deleted. */
     DELETE_WINS,
@@ -210,7 +212,7 @@ public record NodeConfig(
     UPDATE_WINS
   }
 
-  /** What two concurrent creations of one document become. */
+  /** The policy for two concurrent creations of one document. */
   public enum OnCreateCreate {
     /** One document with the fields of both. */
     MERGE,

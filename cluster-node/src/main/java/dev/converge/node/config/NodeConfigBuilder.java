@@ -70,19 +70,19 @@ public final class NodeConfigBuilder {
     this.drainTime = from.drainTime();
   }
 
-  /** The folder of the node's own database; {@code data/NAME} if nothing is said. */
+  /** Sets the folder of the node's own database; {@code data/NAME} by default. */
   public NodeConfigBuilder dataDir(Path folder) {
     this.dataDir = folder;
     return this;
   }
 
-  /** Where the HTTP API listens. */
+  /** Sets where the HTTP API listens. */
   public NodeConfigBuilder http(Endpoint where) {
     this.http = where;
     return this;
   }
 
-  /** Where Pekko remoting listens; the host is also what peers are told to connect to. */
+  /** Sets where Pekko remoting listens; the host is also what peers are told to connect to. */
   public NodeConfigBuilder remote(Endpoint where) {
     this.remote = where;
     return this;
@@ -94,7 +94,7 @@ public final class NodeConfigBuilder {
         .remote(new Endpoint(remote.host(), remotePort));
   }
 
-  /** The nodes of the cluster; the list can be the same at each, a node leaves itself out. */
+  /** Sets the nodes of the cluster; the list can be the same at each, a node leaves itself out. */
   public NodeConfigBuilder peers(List<Peer> nodes) {
     List<Peer> others = new ArrayList<>(nodes);
     others.removeIf(node -> node.name().equals(name));
@@ -102,82 +102,82 @@ public final class NodeConfigBuilder {
     return this;
   }
 
-  /** The largest HTTP request body taken. */
+  /** Sets the largest HTTP request body taken. */
   public NodeConfigBuilder maxBodyBytes(long bytes) {
     this.maxBodyBytes = bytes;
     return this;
   }
 
-  /** Whether tests may cut links by {@code /v1/faults}. */
+  /** Sets whether tests may cut links by {@code /v1/faults}. */
   public NodeConfigBuilder faultsEnabled(boolean areThere) {
     this.faultsEnabled = areThere;
     return this;
   }
 
-  /** The declared document types by name. */
+  /** Sets the declared document types by name. */
   public NodeConfigBuilder documents(Map<String, DocumentTypeConfig> types) {
     this.documents = types;
     return this;
   }
 
-  /** How entities are kept. */
+  /** Sets how entities are kept. */
   public NodeConfigBuilder entities(EntitiesConfig how) {
     this.entities = how;
     return this;
   }
 
-  /** Where entities and store are kept. */
+  /** Sets where entities and store are kept. */
   public NodeConfigBuilder database(DatabaseConfig where) {
     this.database = where;
     return this;
   }
 
-  /** Whether the store of CRDTs is kept in the database too. */
+  /** Sets whether the store of CRDTs is kept in the database too. */
   public NodeConfigBuilder storeDurable(boolean isDurable) {
     this.isStoreDurable = isDurable;
     return this;
   }
 
-  /** Which keys of the store are removed when nobody writes them. */
+  /** Sets which keys of the store are removed when nobody writes them. */
   public NodeConfigBuilder storeExpiry(List<Expiry> rules) {
     this.storeExpiry = rules;
     return this;
   }
 
-  /** Who may ask over HTTP, and how many at once. */
+  /** Sets the allowed origins, host names and limits of the HTTP API. */
   public NodeConfigBuilder httpAccess(HttpAccess who) {
     this.httpAccess = who;
     return this;
   }
 
-  /** Whether all nodes go on writing what the version before reads. */
+  /** Sets whether all nodes go on writing what the version before reads. */
   public NodeConfigBuilder holdsUpgrade(boolean holds) {
     this.holdsUpgrade = holds;
     return this;
   }
 
-  /** How large a value of the store may grow, in bytes of its binary form. */
+  /** Sets how large a value of the store may grow, in bytes of its binary form. */
   public NodeConfigBuilder maxValueBytes(int bytes) {
     this.maxValueBytes = bytes;
     return this;
   }
 
-  /** What devices may send. */
+  /** Sets the limits for devices. */
   public NodeConfigBuilder edge(EdgeConfig limits) {
     this.edge = limits;
     return this;
   }
 
   /**
-   * The files that encrypt all connections. Certificates of the hosts named in this configuration
-   * are nodes'.
+   * Sets the files that encrypt all connections. Certificates of the hosts named in this
+   * configuration are nodes'.
    */
   public NodeConfigBuilder tls(TlsConfig files) {
     this.tls = Optional.of(files);
     return this;
   }
 
-  /** Who may ask what. */
+  /** Sets the access control. */
   public NodeConfigBuilder access(AccessConfig who) {
     this.access = who;
     return this;
@@ -189,13 +189,13 @@ public final class NodeConfigBuilder {
     return this;
   }
 
-  /** What spans of requests say. */
+  /** Sets the content of request spans. */
   public NodeConfigBuilder tracing(TracingConfig what) {
     this.tracing = what;
     return this;
   }
 
-  /** What has been said, checked where it is used: by {@code ConvergeNode.start}. */
+  /** Builds the configuration, which {@code ConvergeNode.start} validates. */
   public NodeConfig build() {
     return new NodeConfig(
         name,

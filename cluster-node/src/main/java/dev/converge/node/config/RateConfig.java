@@ -1,14 +1,14 @@
 package dev.converge.node.config;
 
 /**
- * How often somebody may ask a node over HTTP. Immutable.
+ * The per-caller rate limits of the HTTP API. Immutable.
  *
  * @param rate requests a second of each token, and of each address without one; 0 for any number
  * @param burst how many of them may come at once
  * @param maxStreams how many streams of changes each token may have open at once
  */
 public record RateConfig(int rate, int burst, int maxStreams) {
-  /** What {@code reference-converge.conf} says. */
+  /** The defaults of {@code reference-converge.conf}. */
   public static final RateConfig DEFAULT = new RateConfig(0, 100, 100);
 
   private static final int MOST = 1_000_000;

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * nobody asked for. Single-threaded.
  */
 final class Section {
-  /** Whose values appear in no message. A URL may have a password in it. */
+  /** The keys whose values never appear in messages. A URL may have a password in it. */
   private static final Set<String> SECRET = Set.of("secret", "password", "url");
 
   private final ConfigObject object;
@@ -42,7 +42,7 @@ final class Section {
     this.problems = problems;
   }
 
-  /** The object under {@code key}; an empty one where it is absent or something else. */
+  /** Returns the object under {@code key}; an empty one where it is absent or something else. */
   Section section(String key) {
     ConfigValue value = value(key);
     if (value == null) {
@@ -51,7 +51,7 @@ final class Section {
     return sectionOf(value, at(key));
   }
 
-  /** The objects of the list under {@code key}. */
+  /** Returns the objects of the list under {@code key}. */
   List<Section> sections(String key) {
     ConfigValue value = value(key);
     List<Section> sections = new ArrayList<>();
@@ -74,7 +74,7 @@ final class Section {
     return new Section(ConfigValueFactory.fromMap(Map.of()), where, new ArrayList<>());
   }
 
-  /** The keys of this object, for objects whose keys are names; each counts as known. */
+  /** Returns the keys of this object, for objects whose keys are names; each counts as known. */
   Set<String> names() {
     known.addAll(object.keySet());
     return object.keySet().stream()
@@ -82,7 +82,7 @@ final class Section {
         .collect(java.util.stream.Collectors.toCollection(LinkedHashSet::new));
   }
 
-  /** A text that {@code allowed} accepts. */
+  /** Reads a text that {@code allowed} accepts. */
   String text(String key, Predicate<String> allowed, String description, String standIn) {
     return scalar(
         key,
@@ -94,7 +94,7 @@ final class Section {
         });
   }
 
-  /** A list of texts that {@code allowed} accepts; one text alone is a list of one. */
+  /** Reads a list of texts that {@code allowed} accepts; one text alone is a list of one. */
   List<String> texts(String key, Predicate<String> allowed, String description) {
     ConfigValue value = value(key);
     List<?> said =
@@ -112,12 +112,12 @@ final class Section {
     return texts;
   }
 
-  /** A port number. */
+  /** Reads a port number. */
   int port(String key) {
     return number(key, 1, 65_535, "must be a port, a whole number from 1 to 65535");
   }
 
-  /** A whole number within bounds. */
+  /** Reads a whole number within bounds. */
   int number(String key, int least, int most, String description) {
     return scalar(
         key,
@@ -131,7 +131,7 @@ final class Section {
         });
   }
 
-  /** A number of bytes with or without a unit, within bounds. */
+  /** Reads a number of bytes with or without a unit, within bounds. */
   long bytes(String key, long least, long most, String description) {
     return scalar(
         key,
@@ -143,7 +143,7 @@ final class Section {
         });
   }
 
-  /** A duration with a unit, within bounds. */
+  /** Reads a duration with a unit, within bounds. */
   Duration duration(String key, Duration least, Duration most, String description) {
     return scalar(
         key,
@@ -156,13 +156,13 @@ final class Section {
         });
   }
 
-  /** On or off. */
+  /** Reads an on/off setting. */
   boolean flag(String key) {
     return scalar(
         key, "must be on or off", false, config -> config.getBoolean(ConfigUtil.joinPath(key)));
   }
 
-  /** One of the constants, written in lower case with hyphens; the first is the default. */
+  /** Reads one of the constants, written in lower case with hyphens; the first is the default. */
   <E extends Enum<E>> E choice(String key, E[] constants) {
     if (value(key) == null) {
       return constants[0];
@@ -213,12 +213,12 @@ final class Section {
     return standIn;
   }
 
-  /** The path of a folder. */
+  /** Reads the path of a folder. */
   Path folder(String key) {
     return path(key, "must be the path of a folder");
   }
 
-  /** The path of something. */
+  /** Reads a path. */
   Path path(String key, String description) {
     String characters = System.getProperty("sun.jnu.encoding", "UTF-8");
     String rule = description;
@@ -236,7 +236,7 @@ final class Section {
     }
   }
 
-  /** Whether {@code key} is there; it counts as known from now on. */
+  /** Returns whether {@code key} is there; it counts as known from now on. */
   boolean has(String key) {
     return value(key) != null;
   }
@@ -287,7 +287,7 @@ final class Section {
     return text.length() <= 80 ? text : text.substring(0, 77) + "...";
   }
 
-  /** File and line, without the path when the parser gives a URL. */
+  /** Formats file and line, without the path when the parser gives a URL. */
   private static String origin(ConfigOrigin origin) {
     String name = origin.filename() != null ? origin.filename() : origin.description();
     return origin.filename() != null && origin.lineNumber() > 0

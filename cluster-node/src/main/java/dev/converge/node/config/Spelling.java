@@ -8,8 +8,8 @@ final class Spelling {
   private Spelling() {}
 
   /**
-   * The word nearest to {@code typed}, or null if none is near: at most a third of its letters may
-   * differ (two for short words). O(words · length²).
+   * Returns the word nearest to {@code typed}, or null if none is near: at most a third of its
+   * letters may differ (two for short words). O(words · length²).
    */
   static @Nullable String nearest(String typed, Collection<String> words) {
     String best = null;
@@ -24,7 +24,10 @@ final class Spelling {
     return best;
   }
 
-  /** Levenshtein's distance; upper and lower case and the separators {@code -_.} are alike. */
+  /**
+   * Computes the Levenshtein distance; upper and lower case and the separators {@code -_.} are
+   * alike.
+   */
   static int distance(String left, String right) {
     String a = plain(left);
     String b = plain(right);

@@ -70,7 +70,7 @@ final class StorageKeys {
         crdtTypes);
   }
 
-  /** Which types there are is known later, with the plug-ins. */
+  /** Reads the levels by type name. The types are not known until the plug-ins are loaded. */
   private static Map<String, EntitiesConfig.Levels> levels(Section section) {
     Map<String, EntitiesConfig.Levels> levels = new HashMap<>();
     for (String type : section.names()) {
@@ -97,7 +97,7 @@ final class StorageKeys {
     return levels;
   }
 
-  /** At least what one write may bring. */
+  /** Reads the value size limit, which must hold at least one write. */
   static int maxValue(Section store) {
     return (int) store.bytes("max-value", 1 << 20, 1 << 30, "must be a size from 1 MiB to 1 GiB");
   }

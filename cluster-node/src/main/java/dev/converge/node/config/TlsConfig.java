@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Where a node's certificate is, and whose certificates are nodes'. Immutable.
+ * The location of a node's certificate, and the names that identify nodes' certificates. Immutable.
  *
  * @param certificate a PEM file with the node's certificate, and intermediate ones if there are any
  * @param key a PEM file with its private key
@@ -22,12 +22,11 @@ import java.util.Set;
  */
 public record TlsConfig(
     Path certificate, Path key, Path authorities, Duration reload, Set<String> nodes) {
-  /** Copies the names. */
   public TlsConfig {
     nodes = Set.copyOf(nodes);
   }
 
-  /** The same with these nodes, too. */
+  /** Returns a copy that also accepts these hosts as nodes. */
   TlsConfig knowing(List<String> hosts) {
     Set<String> all = new HashSet<>(nodes);
     hosts.forEach(host -> all.add(host.toLowerCase(Locale.ROOT)));
@@ -63,7 +62,7 @@ public record TlsConfig(
     return tls.path(key, "must be the path of a PEM file");
   }
 
-  /** As settings, for what knows nothing of a node but these. */
+  /** Converts to settings, for components that see only the raw configuration. */
   public Config toSettings() {
     return ConfigFactory.parseMap(
         Map.of(

@@ -1,13 +1,13 @@
 package dev.converge.node.config;
 
 /**
- * What spans of requests say. Whether there are any, and where they go, is said by OpenTelemetry's
- * own variables. Immutable.
+ * The content of request spans. OpenTelemetry's own variables control whether and where they are
+ * exported. Immutable.
  *
  * @param showsIds whether they name entities, keys and paths
  */
 public record TracingConfig(boolean showsIds) {
-  /** What {@code reference-converge.conf} says. */
+  /** The defaults of {@code reference-converge.conf}. */
   public static final TracingConfig DEFAULT = new TracingConfig(false);
 
   /** Reads it from {@code converge.tracing}. */

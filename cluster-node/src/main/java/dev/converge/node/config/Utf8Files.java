@@ -33,7 +33,7 @@ record Utf8Files(@Nullable ConfigIncluder parser) implements ConfigIncluder, Con
   private static final String BYTE_ORDER_MARK = "\uFEFF";
 
   /**
-   * What the file says.
+   * Parses a configuration file.
    *
    * @throws ConfigException if it, or one that it includes, is not UTF-8 or not understood
    */

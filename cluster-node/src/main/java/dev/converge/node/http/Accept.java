@@ -4,15 +4,15 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** What a client takes, of the header {@code Accept} (RFC 9110, 12.5.1). */
+/** Content negotiation by the {@code Accept} header (RFC 9110, 12.5.1). */
 final class Accept {
   private static final String JSON = "application/json";
 
   private Accept() {}
 
   /**
-   * Whether a client wants {@code media} where there is JSON too. It has to name it: whoever takes
-   * anything gets JSON.
+   * Returns whether a client prefers {@code media} to JSON. It must name the type: a wildcard gets
+   * JSON.
    *
    * @param header the header's value; empty if there is none
    */

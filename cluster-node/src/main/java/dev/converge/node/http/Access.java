@@ -4,15 +4,15 @@ import dev.converge.node.security.access.Role;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Who may ask a route. */
+/** The callers allowed on a route. */
 enum Access {
   /** Everybody: health, the console's files, and what tells somebody how to sign in. */
   OPEN(null),
-  /** Who has the role {@code read}. */
+  /** Callers with the role {@code read}. */
   READ(Role.READ),
-  /** Who has the role {@code write}. */
+  /** Callers with the role {@code write}. */
   WRITE(Role.WRITE),
-  /** Who has the role {@code operate}. */
+  /** Callers with the role {@code operate}. */
   OPERATE(Role.OPERATE),
   /** Other nodes. Without TLS nobody can be told from one. */
   NODE(null);
@@ -23,7 +23,7 @@ enum Access {
     this.role = role;
   }
 
-  /** The role that it takes; empty if it takes none. */
+  /** Returns the required role; empty if none is required. */
   Optional<Role> role() {
     return Optional.ofNullable(role);
   }

@@ -45,7 +45,7 @@ final class AccessGuard {
 
   private static final Principal NODE = Principal.anybody(Role.OPERATE);
 
-  /** Whoever asks what is open. No data is for him. */
+  /** The principal for open routes, which has access to no data. */
   private static final CompletableFuture<Principal> STRANGER =
       CompletableFuture.completedFuture(
           new Principal("", Role.READ, new Scopes(List.of(), List.of()), Optional.empty()));
@@ -58,7 +58,7 @@ final class AccessGuard {
   private final SignIns signIns;
 
   /**
-   * A guard.
+   * Creates a guard.
    *
    * @param credentials who is known; empty if nobody is asked who he is
    * @param withoutToken what those may do who show nothing; empty for nothing
@@ -111,7 +111,7 @@ final class AccessGuard {
         new SignIns(node.http().port()));
   }
 
-  /** What those may do who show nothing; empty for nothing. */
+  /** Returns the role of callers without credentials; empty if they may do nothing. */
   static Optional<Role> withoutToken(AccessConfig config) {
     return switch (config.withoutToken()) {
       case AUTO -> config.hasTokens() ? Optional.empty() : Optional.of(Role.OPERATE);
@@ -131,13 +131,13 @@ final class AccessGuard {
     return tls.isPresent();
   }
 
-  /** Whether somebody can be known here, and so cease to be. */
+  /** Returns whether credentials are configured, so that a caller's access can be revoked. */
   boolean knowsSome() {
     return credentials.isPresent();
   }
 
   /**
-   * Who makes a request.
+   * Authenticates and authorizes a request.
    *
    * @param known is told who it is, also if he may not
    * @return fails with a {@link Problem} if he may not: 401 if nobody knows him, 403 otherwise
@@ -175,7 +175,7 @@ final class AccessGuard {
     return signIns;
   }
 
-  /** Whose a token is with which somebody wants to sign in. Fails as {@link #admit}. */
+  /** Returns the principal of a token presented for sign-in. Fails as {@link #admit}. */
   CompletionStage<Principal> whose(HttpRequest request, String token) {
     if (credentials.isEmpty()) {
       throw Problem.badRequest("this node knows no tokens, and asks nobody for one");
@@ -230,8 +230,9 @@ final class AccessGuard {
   }
 
   /**
-   * What a path names is named alike everywhere, so that no route can forget it. What an operator
-   * does without naming any data, such as a backup, is about all of it.
+   * Checks the caller's scopes against the path's parameters, which are named alike on all routes
+   * so that none can omit the check. An operator action that names no data, such as a backup,
+   * concerns all data.
    */
   private static void checkScopes(Principal who, Router.Match match) {
     if (who.scopes().isAll()) {
@@ -251,7 +252,8 @@ final class AccessGuard {
   }
 
   /**
-   * Who that is, whatever he asks. Fails with a {@link Problem} 401 if nobody knows him (any more).
+   * Authenticates the caller, regardless of the route. Fails with a 401 {@link Problem} if the
+   * credentials are unknown or no longer valid.
    */
   CompletionStage<Principal> who(HttpRequest request) {
     Optional<String> token = shown(request);
@@ -331,7 +333,7 @@ final class AccessGuard {
     return unknown(detail, " error=\"invalid_token\"");
   }
 
-  /** After RFC 6750. */
+  /** Builds a 401 problem with the challenge of RFC 6750. */
   private static Problem unknown(String detail, String error) {
     return new Problem(ProblemType.UNAUTHORIZED, detail)
         .withHeader(RawHeader.create("WWW-Authenticate", "Bearer" + error));

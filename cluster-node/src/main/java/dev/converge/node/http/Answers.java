@@ -12,7 +12,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** The answers that are no problems. */
 final class Answers {
-  /** What a client has seen; opaque to it. */
+  /** The header with a client's opaque session token. */
   static final String CONTEXT_HEADER = "Converge-Context";
 
   static final String SESSION_HEADER = "Converge-Session";
@@ -28,26 +28,26 @@ final class Answers {
         .withEntity(ContentTypes.APPLICATION_JSON, Json.show(body));
   }
 
-  /** 204 for a client that prefers it, else {@code body}. */
+  /** Returns 204 for a client that prefers it, else {@code body}. */
   static HttpResponse afterWrite(Call call, JsonNode body) {
     return call.wantsMinimal() ? noContent().addHeader(MINIMAL) : json(body);
   }
 
-  /** The header that tells a client what it has seen now. */
+  /** Returns the header that tells a client what it has seen now. */
   static HttpHeader context(SessionToken token) {
     return RawHeader.create(CONTEXT_HEADER, token.text());
   }
 
   /**
-   * What a client has seen: of this entity; and, if it said what it had seen before, all that and
-   * this together, for its next request about any entity.
+   * Adds the entity's context token and, if the client sent one, the merged token for its next
+   * request about any entity.
    */
   static HttpResponse seen(Call call, HttpResponse response, SessionToken token) {
     HttpResponse answer = response.addHeader(context(token));
     return ClientContext.of(call).map(before -> joined(answer, before.with(token))).orElse(answer);
   }
 
-  /** The same of keys of the store. */
+  /** Adds the context tokens for keys of the store. */
   static HttpResponse seen(Call call, HttpResponse response, StoreSession here) {
     HttpResponse answer = response.addHeader(context(here));
     return ClientContext.of(call)
@@ -55,7 +55,10 @@ final class Answers {
         .orElse(answer);
   }
 
-  /** The same where this node has got all that the client had seen of them. */
+  /**
+   * Adds the context tokens for store keys, after this node has caught up with all that the client
+   * had seen of them.
+   */
   static HttpResponse caughtUp(Call call, HttpResponse response, StoreSession here) {
     HttpResponse answer = response.addHeader(context(here));
     return ClientContext.of(call)

@@ -36,7 +36,7 @@ final class ApiTable {
       List<String> answers,
       String summary) {}
 
-  /** What a parameter is. */
+  /** A parameter's type and description. */
   record Parameter(String type, String description) {}
 
   private static final ApiTable TABLE = read();
@@ -139,7 +139,7 @@ final class ApiTable {
     return schema.put("additionalProperties", any);
   }
 
-  /** The schema of a type as the table writes it. */
+  /** Returns the schema of a type as the table writes it. */
   static ObjectNode type(String type) {
     String inner = type.substring(1, Math.max(1, type.length() - 1));
     return switch (type.charAt(0)) {

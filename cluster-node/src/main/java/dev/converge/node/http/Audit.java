@@ -32,7 +32,7 @@ final class Audit {
   private final boolean isOn;
   private final Consumer<String> log;
 
-  /** Of each caller: a stranger could push all else out of the log. */
+  /** A per-caller limit on logged refusals, so that an unknown caller cannot flood the log. */
   private final RateLimit refusals = new RateLimit(Duration.ofSeconds(1), MOST_REFUSALS);
 
   Audit(AuditLevel level) {

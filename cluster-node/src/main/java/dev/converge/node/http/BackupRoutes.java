@@ -29,7 +29,7 @@ final class BackupRoutes {
   /** Shorter than the journal waits with compaction for whoever reads all of it. */
   private static final Duration SLOWEST = Duration.ofMinutes(2);
 
-  /** So many pieces of {@link #PIECE_BYTES} wait for the client. */
+  /** The number of chunks of {@link #PIECE_BYTES} buffered for the client. */
   private static final int PIECES = 4;
 
   private static final int PIECE_BYTES = 256 << 10;

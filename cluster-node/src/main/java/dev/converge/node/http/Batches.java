@@ -9,7 +9,9 @@ import java.util.List;
 final class Batches {
   private Batches() {}
 
-  /** The elements of the one field of the body, an array with at most {@code most} of them. */
+  /**
+   * Returns the elements of the one field of the body, an array with at most {@code most} of them.
+   */
   static List<JsonNode> of(Call call, String field, int most) {
     Fields fields = call.fields();
     JsonNode elements = fields.any(field);

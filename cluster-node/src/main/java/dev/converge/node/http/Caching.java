@@ -25,7 +25,7 @@ final class Caching {
 
   private Caching() {}
 
-  /** Names a document; who sends one in pieces says it himself. */
+  /** Returns the header that identifies a document; a route that sends chunks sets it itself. */
   static HttpHeader tag(String id) {
     return RawHeader.create(TAG, '"' + id + '"');
   }

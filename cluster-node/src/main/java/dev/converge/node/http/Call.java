@@ -46,22 +46,22 @@ record Call(
     this(request, path, query, body, who, Set.of());
   }
 
-  /** The same where somebody else reads a query parameter. */
+  /** Returns a copy that accepts a query parameter which is read elsewhere. */
   Call knowing(String parameter) {
     return new Call(request, path, query, body, who, Set.of(parameter));
   }
 
-  /** A key or id in the path: 1 to 512 bytes of UTF-8. */
+  /** Returns a key or id in the path: 1 to 512 bytes of UTF-8. */
   String key(String name) {
     return checkKey(name, path.getOrDefault(name, ""));
   }
 
-  /** A key or id from anywhere: 1 to 512 bytes of UTF-8. */
+  /** Validates a key or id: 1 to 512 bytes of UTF-8. */
   static String checkKey(String name, String key) {
     return check(name, key, Key::check);
   }
 
-  /** The same of what may come into being. */
+  /** Validates a key or id that may be newly created. */
   static String checkNewKey(String name, String key) {
     return check(name, key, Key::checkNew);
   }
@@ -75,12 +75,12 @@ record Call(
     }
   }
 
-  /** The body as the fields of a JSON object. */
+  /** Returns the body as the fields of a JSON object. */
   Fields fields() {
     return Fields.of("the body", json());
   }
 
-  /** The body as JSON. */
+  /** Returns the body as JSON. */
   JsonNode json() {
     JsonNode json = Json.read(body);
     Numbers.check(json);
@@ -102,12 +102,15 @@ record Call(
     }
   }
 
-  /** A query parameter, or {@code ifAbsent}. */
+  /** Returns a query parameter, or {@code ifAbsent}. */
   String query(String name, String ifAbsent) {
     return query.getOrDefault(name, ifAbsent);
   }
 
-  /** A whole number in the query between {@code least} and {@code most}, or {@code ifAbsent}. */
+  /**
+   * Returns a whole number in the query between {@code least} and {@code most}, or {@code
+   * ifAbsent}.
+   */
   int number(String name, int ifAbsent, int least, int most) {
     String text = query.get(name);
     if (text == null) {
@@ -134,12 +137,12 @@ record Call(
             + "'");
   }
 
-  /** A time in the query, or {@code ifAbsent}; see {@link #duration(String)}. */
+  /** Returns a time in the query, or {@code ifAbsent}; see {@link #duration(String)}. */
   Duration duration(String name, Duration ifAbsent) {
     return duration(name).orElse(ifAbsent);
   }
 
-  /** A time in the query, such as {@code 2s} or {@code 500ms}, up to a minute. */
+  /** Returns a time in the query, such as {@code 2s} or {@code 500ms}, up to a minute. */
   Optional<Duration> duration(String name) {
     String text = query.get(name);
     if (text == null) {
@@ -168,7 +171,7 @@ record Call(
             + "'");
   }
 
-  /** A header's value; several lines are one list, as RFC 9110 has it. */
+  /** Returns a header's value; several lines are one list, as RFC 9110 has it. */
   Optional<String> header(String name) {
     String all = null;
     for (HttpHeader header : request.getHeaders()) {
@@ -179,12 +182,12 @@ record Call(
     return Optional.ofNullable(all);
   }
 
-  /** Whether the client wants {@code media} where there is JSON too. */
+  /** Returns whether the client wants {@code media} where there is JSON too. */
   boolean prefers(String media) {
     return Accept.prefers(header("Accept").orElse(""), media);
   }
 
-  /** Whether the client wants no body back. */
+  /** Returns whether the client wants no body back. */
   boolean wantsMinimal() {
     return header("Prefer")
         .map(value -> value.replace(" ", "").contains("return=minimal"))

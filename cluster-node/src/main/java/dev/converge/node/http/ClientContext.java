@@ -5,14 +5,14 @@ import dev.converge.pekko.SessionToken;
 import java.util.Optional;
 
 /**
- * What a client has seen, of the entities and of the store: the request header {@code
- * Converge-Context}, one token or several with commas between them.
+ * A client's session for entities and store: the request header {@code Converge-Context}, one token
+ * or several with commas between them.
  */
 record ClientContext(SessionToken entities, StoreSession store) {
   /** The most tokens in a header; what is behind that is no token. */
   private static final int MAX_TOKENS = 256;
 
-  /** What the request says; empty if it says nothing. */
+  /** Parses the request's context; empty if it has none. */
   static Optional<ClientContext> of(Call call) {
     return call.header(Answers.CONTEXT_HEADER).map(ClientContext::parse);
   }
@@ -39,7 +39,7 @@ record ClientContext(SessionToken entities, StoreSession store) {
     return new ClientContext(entities.merge(token), store);
   }
 
-  /** For the next request. */
+  /** Returns the header value for the next request. */
   String text() {
     if (store.isEmpty()) {
       return entities.text();

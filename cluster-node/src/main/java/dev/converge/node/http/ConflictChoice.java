@@ -17,7 +17,7 @@ final class ConflictChoice {
   private ConflictChoice() {}
 
   /**
-   * What a person, or a device's rule, has chosen.
+   * Parses the choice made by a person or by a device's rule.
    *
    * @throws Problem 400 if that is no choice here
    */
@@ -48,7 +48,7 @@ final class ConflictChoice {
             + choose);
   }
 
-  /** The same for devices. */
+  /** Returns the conflict naming and choice parsing for devices. */
   static Conflicts forDevices(EntityJson json) {
     return new Conflicts() {
       @Override

@@ -47,7 +47,10 @@ final class ConflictRoutes {
         .add("POST", "/v1/conflicts/{id}", Access.WRITE, this::decide);
   }
 
-  /** A page of whole entities; those of types without an HTTP form, or of others, are left out. */
+  /**
+   * Returns a page of whole entities; those of types without an HTTP form, or outside the caller's
+   * scopes, are left out.
+   */
   private CompletionStage<HttpResponse> list(Call call) {
     call.onlyQuery("after", "limit");
     int limit = call.number("limit", 100, 1, MAX_PAGE);

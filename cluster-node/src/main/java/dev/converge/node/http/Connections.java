@@ -30,7 +30,7 @@ import org.apache.pekko.util.ByteString;
  * <p>A stream counts from when it begins, so some more than allowed may begin at the same moment.
  */
 final class Connections {
-  /** To a client of a WebSocket; an event stream has its own. */
+  /** The notice that tells a WebSocket client to move; event streams have their own. */
   private static final Message MOVING = TextMessage.create("{\"moving\":true}");
 
   private static final Duration WRITING = Duration.ofMillis(200);
@@ -46,20 +46,20 @@ final class Connections {
 
   private final AtomicInteger deviceRequests = new AtomicInteger();
 
-  /** Of those who have a name; whoever has none is not in it. */
+  /** The counts by caller name; anonymous callers are not included. */
   private final Map<String, Integer> byName = new ConcurrentHashMap<>();
 
   private final LastWord.Open openStreams = new LastWord.Open();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  /** When a stream ended for the last time; 0 if none has. */
+  /** The time at which a stream last ended; 0 if none has. */
   private volatile long lastEnd;
 
   private volatile boolean isLeaving;
   private volatile boolean isEnding;
 
   /**
-   * Connections.
+   * Creates the connection tracker.
    *
    * @param watch ends streams whose followers may not any more
    */
@@ -69,13 +69,13 @@ final class Connections {
     this.watch = watch;
   }
 
-  /** What passes over one connection, for as long as it speaks HTTP. */
+  /** Tracks a connection's flow for as long as it speaks HTTP. */
   <I, O> Flow<I, O, NotUsed> connection(Flow<I, O, NotUsed> flow) {
     return counted(flow, this::opened);
   }
 
   /**
-   * What passes over a WebSocket.
+   * Tracks a WebSocket's flow.
    *
    * @param call by which it begins
    * @param reason is told why it ends, if that is because who follows it may not any more
@@ -134,7 +134,7 @@ final class Connections {
   }
 
   /**
-   * An answer, which may be a stream of events.
+   * Tracks a response, which may be an event stream.
    *
    * @param request what it answers
    * @param who has asked
@@ -170,7 +170,7 @@ final class Connections {
         : response;
   }
 
-  /** From now on clients give their connections back with the next answer. */
+  /** Makes clients close their connections after the next response; the node keeps serving. */
   void leave() {
     isLeaving = true;
   }
@@ -207,8 +207,8 @@ final class Connections {
   }
 
   /**
-   * Once the ends of streams have gone out. Pekko does not tell, and cuts off what is on its way
-   * when the server stops.
+   * Completes once the ends of streams have had time to go out. Pekko gives no signal for that, and
+   * cuts off pending data when the server stops.
    */
   private CompletableFuture<Void> written() {
     long left = lastEnd == 0 ? 0 : WRITING.toNanos() - (System.nanoTime() - lastEnd);
@@ -217,7 +217,7 @@ final class Connections {
         : new CompletableFuture<Void>().completeOnTimeout(null, left, TimeUnit.NANOSECONDS);
   }
 
-  /** Whether a stream that ends does so because the node stops. */
+  /** Returns whether a stream that ends does so because the node stops. */
   boolean isLeaving() {
     return isLeaving;
   }

@@ -7,7 +7,10 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Iterator;
 
-/** What tells a document from others, as an event and as the answer to a GET. Not thread-safe. */
+/**
+ * A fingerprint that identifies a document, both as an event and as a GET response. Not
+ * thread-safe.
+ */
 final class DocumentId {
   private static final int BYTES = 12;
 
@@ -29,7 +32,7 @@ final class DocumentId {
     return id;
   }
 
-  /** How many bytes the document has. */
+  /** Returns the document's size in bytes. */
   long length() {
     return length;
   }
@@ -40,7 +43,7 @@ final class DocumentId {
     return this;
   }
 
-  /** The id; all is added. */
+  /** Returns the id, once all content is added. */
   String text() {
     return Base64.getUrlEncoder()
         .withoutPadding()

@@ -11,7 +11,7 @@ import dev.converge.pekko.RunOptions;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** What the routes need of a node's entities: in a node, {@link Entities}. */
+/** The routes' view of a node's entities: in a node, {@link Entities}. */
 interface EntityHost {
   <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id);
 
@@ -20,7 +20,7 @@ interface EntityHost {
 
   ReplicaNames names();
 
-  /** Those in which a conflict waits for a person, sorted. */
+  /** Returns the entities with a conflict that awaits a human decision, sorted. */
   List<EntityKey> conflicted();
 
   CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id);
@@ -28,7 +28,7 @@ interface EntityHost {
   CompletionStage<Erasure> erase(
       EntityType<?, ?, ?> type, String id, String reason, RunOptions options);
 
-  /** From memory. */
+  /** Returns whether an entity is erased, without accessing the database. */
   boolean isErased(EntityType<?, ?, ?> type, String id);
 
   static EntityHost of(Entities entities) {

@@ -42,7 +42,7 @@ final class EntityJson {
     return answer.parked() == 0 ? node : node.put("parked", answer.parked());
   }
 
-  /** A page of a history. */
+  /** Renders a page of a history. */
   <E> ObjectNode history(HostedType<?, E, ?> type, HistoryPage<E> page) {
     ObjectNode node = Json.object();
     ArrayNode events = node.putArray("events");
@@ -96,7 +96,7 @@ final class EntityJson {
     return node;
   }
 
-  /** A final event of any entity. */
+  /** Renders a final event of any entity. */
   <E> ObjectNode feed(HostedType<?, E, ?> type, String cursor, FinalEvent<E> event) {
     ObjectNode node =
         Json.object().put("cursor", cursor).put("type", event.type()).put("id", event.id());
@@ -119,7 +119,7 @@ final class EntityJson {
     return decision instanceof Decision.Replace<?> ? "replaced" : "escalated";
   }
 
-  /** A conflict; each side has the name by which it is chosen. */
+  /** Renders a conflict; each side has the name by which it is chosen. */
   <E> ObjectNode conflict(HostedType<?, E, ?> type, OpenConflict<E> conflict) {
     Escalation escalation = conflict.escalation();
     ObjectNode node =
@@ -138,12 +138,12 @@ final class EntityJson {
     return node.put("context", conflict.token().text());
   }
 
-  /** {@code node-1:3}. */
+  /** Formats a side's name, such as {@code node-1:3}. */
   String sideName(Dot dot) {
     return names.display(dot.replica()) + ":" + dot.sequence();
   }
 
-  /** That an entity is erased: all that is told of it. */
+  /** Renders an erasure, which is all that is shown of an erased entity. */
   static ObjectNode erased(Erasure erasure) {
     return Json.object()
         .put("time", erasure.time().toString())
@@ -152,7 +152,7 @@ final class EntityJson {
         .put("reason", erasure.reason());
   }
 
-  /** The same in the feed, in the place of an event. */
+  /** Renders an erasure for the feed, in place of an event. */
   ObjectNode feed(FeedErasure one) {
     Erasure erasure = one.erasure();
     ObjectNode node =

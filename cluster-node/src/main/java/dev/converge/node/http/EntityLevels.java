@@ -15,16 +15,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request about entities asks for besides its command: the levels {@code ?write=} and {@code
- * ?consistency=}, or those that the configuration has for the type, {@code ?timeout=}, the session
- * in {@code Converge-Context}, and the {@code Idempotency-Key}.
+ * The options of an entity request: the levels {@code ?write=} and {@code ?consistency=}, or those
+ * that the configuration has for the type, {@code ?timeout=}, the session in {@code
+ * Converge-Context}, and the {@code Idempotency-Key}.
  */
 final class EntityLevels {
   private static final String KEY_HEADER = "Idempotency-Key";
 
   private EntityLevels() {}
 
-  /** How the command is to be run, and for whom, but for what its author had seen. */
+  /** Returns a command's options and author, without the author's context. */
   static RunOptions write(Call call, Levels defaults) {
     RunOptions options =
         RunOptions.DEFAULT
@@ -35,8 +35,8 @@ final class EntityLevels {
   }
 
   /**
-   * With the name that the client gave to the request, if it did: then another command under that
-   * name is refused. One that is spelled another way is the same.
+   * Adds the client's idempotency key, if any, so that a different command under that key is
+   * refused. Commands are compared in canonical form.
    *
    * @param command as the client sent it
    */
@@ -62,12 +62,12 @@ final class EntityLevels {
     }
   }
 
-  /** The request's {@code Idempotency-Key}, if it has one. */
+  /** Returns the request's {@code Idempotency-Key}, if it has one. */
   static Optional<OriginId> request(Call call) {
     return call.header(KEY_HEADER).map(key -> request("header '" + KEY_HEADER + "'", key));
   }
 
-  /** The key as it is; in quotes, as a structured field has it, it is the same key. */
+  /** Parses an idempotency key; the quoted form of a structured field means the same key. */
   static OriginId request(String where, String key) {
     boolean quoted = key.length() >= 2 && key.startsWith("\"") && key.endsWith("\"");
     String name = quoted ? key.substring(1, key.length() - 1) : key;
@@ -115,14 +115,14 @@ final class EntityLevels {
     return call.duration("timeout").orElse(null);
   }
 
-  /** What the client has seen of entities, if it says what it has seen. */
+  /** Returns the client's entity session, if it sent a context. */
   static Optional<SessionToken> session(Call call) {
     return ClientContext.of(call).map(ClientContext::entities);
   }
 
   /**
-   * Whether the command is to count as made by somebody who had seen what the session names and no
-   * more: what came since is concurrent with it.
+   * Returns whether the command is to count as made by somebody who had seen what the session names
+   * and no more: what came since is concurrent with it.
    */
   static boolean seesOnlySession(Call call) {
     String seen = call.query("seen", "all");

@@ -118,9 +118,9 @@ final class EntityRoutes {
   }
 
   /**
-   * The first event is the entity as it is, with all that the client's session has seen; a slow
-   * client gets the newest, not each. An erased one is refused at once: in a stream, a browser
-   * would take it for a break, and ask for ever.
+   * Streams an entity's changes, starting with a state that covers the client's session; a slow
+   * client gets only the newest. An erased entity is refused up front, since a browser would take
+   * an error in the stream for a disconnect and retry for ever.
    */
   private <C, E, S> CompletionStage<HttpResponse> changes(Call call, HostedType<C, E, S> type) {
     call.onlyQuery("timeout");

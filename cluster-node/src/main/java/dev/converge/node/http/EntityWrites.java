@@ -40,7 +40,7 @@ final class EntityWrites {
   }
 
   /**
-   * What a command came to.
+   * The result of a command.
    *
    * @param shown the entity, or the problem
    * @param answer the entity; null for a problem by which nothing was done
@@ -48,9 +48,9 @@ final class EntityWrites {
    */
   private record Done(ObjectNode shown, @Nullable EntityAnswer<?> answer, boolean late) {}
 
-  /** How the commands of a request are run. */
+  /** The options for running a request's commands. */
   private record How(RunOptions options, Optional<SessionToken> session, boolean seesOnlySession) {
-    /** The command sees all that is here, or what its author has seen and no more. */
+    /** Runs a command with either the full local context or only its author's. */
     <C, S> CompletionStage<EntityAnswer<S>> run(
         EntityRef<C, ?, S> ref, C command, RunOptions named) {
       if (session.isEmpty()) {
@@ -89,7 +89,7 @@ final class EntityWrites {
     return command;
   }
 
-  /** What a command or a decision has come to, for its client. */
+  /** Converts the result of a command or decision to a response. */
   <S> CompletionStage<HttpResponse> answered(
       Call call, HostedType<?, ?, S> type, CompletionStage<EntityAnswer<S>> written) {
     return written.handle(
@@ -107,7 +107,9 @@ final class EntityWrites {
         });
   }
 
-  /** What a command came to here that is at too few replicas; null for another failure. */
+  /**
+   * Returns the local result of a command that reached too few replicas; null for other failures.
+   */
   @SuppressWarnings("unchecked") // the failure is that of a command to this type
   private static <S> @Nullable EntityAnswer<S> late(Throwable error) {
     Throwable cause = Failures.cause(error);
@@ -117,8 +119,8 @@ final class EntityWrites {
   }
 
   /**
-   * Many commands, each with a name of its own: those to one entity one after the other, those to
-   * several side by side. What one cannot do, the next still tries.
+   * Runs a batch of commands, each with its own idempotency key: in order for one entity, in
+   * parallel across entities. A failure does not stop later commands.
    */
   <C, E, S> CompletionStage<HttpResponse> batch(Call call, HostedType<C, E, S> type) {
     How how = how(call, type);
@@ -178,12 +180,15 @@ final class EntityWrites {
         });
   }
 
-  /** With what who sees it has seen: the header is that of all. */
+  /** Renders an answer with its own context token, since the header covers the whole batch. */
   private <S> ObjectNode seen(HostedType<?, ?, S> type, EntityAnswer<S> answer) {
     return json.answer(type, answer).put("context", answer.token().text());
   }
 
-  /** Who wants no body gets one all the same if there is a problem in it. */
+  /**
+   * Builds the batch response. If it contains a problem, the body is sent even to a client that
+   * wants none.
+   */
   private static HttpResponse together(Call call, List<Done> results) {
     ObjectNode body = Json.object();
     ArrayNode shown = body.putArray("results");

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class EventStream {
   static final ContentType CONTENT_TYPE = ContentTypes.create(MediaTypes.TEXT_EVENT_STREAM);
 
-  /** For nginx, which collects an answer before it passes it on. */
+  /** The header that stops nginx from buffering the response. */
   private static final HttpHeader UNBUFFERED = RawHeader.create("X-Accel-Buffering", "no");
 
   /** The last event of a stream that a node ends: the client had better connect to another. */
@@ -66,7 +66,7 @@ final class EventStream {
       return data == null ? null : data.tree();
     }
 
-    /** No client shows it, and the next connection begins there. */
+    /** Returns an event without data, which clients do not show but resume from. */
     static Event place(String id) {
       return new Event("", id, null);
     }
@@ -75,7 +75,7 @@ final class EventStream {
       return new Event(other, id, data);
     }
 
-    /** In pieces if it is large. */
+    /** Encodes the event, in chunks if it is large. */
     private Source<ByteString, NotUsed> bytes(boolean isNumbersAsText) {
       String head = (name.isEmpty() ? "" : "event: " + name + "\n") + "id: " + id + "\n";
       if (data == null) {
@@ -95,38 +95,38 @@ final class EventStream {
     }
   }
 
-  /** A document whose id is made of all that it says. */
+  /** Returns an event whose id is derived from the whole document. */
   static Event event(JsonNode json) {
     return event(json, json);
   }
 
-  /** The same, of any size. */
+  /** Returns an event for a document of any size, with an id derived from all of it. */
   static Event event(LazyJson json) {
     return new Event("", DocumentId.of(json, false).text(), json);
   }
 
-  /** A document that is another one if {@code identity} is. */
+  /** Returns an event whose id is derived from {@code identity}. */
   static Event event(JsonNode json, JsonNode identity) {
     return new Event(DocumentId.of(Json.show(identity)), json);
   }
 
-  /** An entity, with what who sees it has seen. */
+  /** Returns an event with an entity and its context token. */
   static <S> Event event(EntityJson json, HostedType<?, ?, S> type, EntityAnswer<S> answer) {
     ObjectNode shown = json.answer(type, answer);
     return event(shown.deepCopy().put("context", answer.token().text()), shown);
   }
 
-  /** Whether the client wants events, where a path has a document too. */
+  /** Returns whether the client wants events, where a path has a document too. */
   static boolean isWanted(Call call) {
     return call.prefers("text/event-stream");
   }
 
-  /** What the client saw last; empty if it says nothing. */
+  /** Returns the client's {@code Last-Event-ID}; empty if it sent none. */
   static String lastSeen(Call call) {
     return call.header("Last-Event-ID").orElse("");
   }
 
-  /** Whatever {@code events} give, but for what the client has. */
+  /** Streams {@code events}, skipping any that the client already has. */
   static HttpResponse of(Call call, Source<Event, NotUsed> events) {
     String seen = lastSeen(call);
     boolean isNumbersAsText = NumbersAsText.isWanted(call);
@@ -144,7 +144,7 @@ final class EventStream {
             .flatMapConcat(event -> event));
   }
 
-  /** Each of {@code events}. */
+  /** Streams every one of {@code events}. */
   static HttpResponse each(Call call, Source<Event, NotUsed> events) {
     boolean isNumbersAsText = NumbersAsText.isWanted(call);
     return bytes(events.flatMapConcat(event -> event.bytes(isNumbersAsText)));
@@ -166,20 +166,20 @@ final class EventStream {
                     .keepAlive(HEARTBEAT_EVERY, () -> HEARTBEAT)));
   }
 
-  /** Whether a piece of a stream is the last of an event, or a heartbeat. */
+  /** Returns whether a piece of a stream is the last of an event, or a heartbeat. */
   static boolean endsEvent(ByteString piece) {
     int size = piece.size();
     return size > 1 && piece.apply(size - 1) == '\n' && piece.apply(size - 2) == '\n';
   }
 
-  /** Whether an answer is a stream. */
+  /** Returns whether an answer is a stream. */
   static boolean isOne(HttpResponse answer) {
     return answer.entity().getContentType().equals(CONTENT_TYPE);
   }
 
   /**
-   * The same stream through a flow, and over when that is. Pekko's own way to do it waits for the
-   * end of what comes in.
+   * Passes a streaming response through a flow, and ends it when the flow ends. Pekko's own method
+   * waits for the input to end.
    */
   static HttpResponse through(HttpResponse stream, Flow<ByteString, ByteString, NotUsed> flow) {
     return stream.withEntity(

@@ -6,7 +6,7 @@ import dev.converge.node.security.access.Role;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Whether a node takes commands from a network without asking whose they are. */
+/** A check for whether a node accepts unauthenticated commands from a network. */
 public final class Exposure {
   private static final Logger LOG = LoggerFactory.getLogger(Exposure.class);
 

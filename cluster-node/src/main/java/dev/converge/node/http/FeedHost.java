@@ -4,7 +4,7 @@ import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.feed.FeedCursor;
 import java.util.concurrent.CompletionStage;
 
-/** What the routes need of the feed: in a node, {@link FinalFeed}. */
+/** The routes' view of the feed: in a node, {@link FinalFeed}. */
 interface FeedHost {
   CompletionStage<FinalFeed.Page> page(FeedCursor from, int limit);
 

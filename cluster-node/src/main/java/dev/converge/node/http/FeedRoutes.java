@@ -73,7 +73,8 @@ final class FeedRoutes {
   }
 
   /**
-   * That events are gone is the answer to the request: told in a stream, a browser asks for ever.
+   * Fails the request up front if the cursor's events are gone; after an error in the stream a
+   * browser would retry for ever.
    */
   private CompletionStage<?> checked(FeedCursor from) {
     return feed.page(from, 1)
@@ -142,7 +143,7 @@ final class FeedRoutes {
     return json.feed(type, cursor, (FinalEvent<E>) event);
   }
 
-  /** Where a stream is. */
+  /** A stream's position in the feed. */
   private record Place(FeedCursor cursor, CompletionStage<Void> more) {}
 
   private HttpResponse stream(Call call, FeedCursor from, Predicate<EntityKey> only) {
@@ -157,7 +158,7 @@ final class FeedRoutes {
             : events);
   }
 
-  /** Nothing is asked before a client has taken the last page. */
+  /** Fetches the next page, only after the client has consumed the previous one. */
   private CompletionStage<Optional<Pair<Place, List<EventStream.Event>>>> next(
       Place place, Predicate<EntityKey> only) {
     return place
@@ -175,7 +176,10 @@ final class FeedRoutes {
             });
   }
 
-  /** Where the page ends is told even if nothing there is shown: the next connection goes on so. */
+  /**
+   * Returns a page's events, and its end position even if none is shown, so that a reconnect
+   * resumes there.
+   */
   private List<EventStream.Event> streamed(FeedCursor from, Page page, Predicate<EntityKey> only) {
     List<EventStream.Event> shown = shownEvents(page, only);
     String last = shown.isEmpty() ? from.text() : shown.get(shown.size() - 1).id();

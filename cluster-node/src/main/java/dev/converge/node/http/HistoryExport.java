@@ -29,7 +29,7 @@ final class HistoryExport {
   static final ContentType NDJSON =
       ContentTypes.create(MediaTypes.applicationWithFixedCharset("x-ndjson", HttpCharsets.UTF_8));
 
-  /** Where the rows of an entity are read, see {@code ReplicaLog}. Blocks on the database. */
+  /** The source of an entity's rows; see {@code ReplicaLog}. Blocks on the database. */
   interface Rows {
     List<LogRow> entityRows(String key, long afterPosition, int maxRows);
   }
@@ -43,7 +43,7 @@ final class HistoryExport {
   }
 
   /**
-   * What has been sent.
+   * The progress of an export.
    *
    * @param position of the last row
    * @param events how many
@@ -51,7 +51,10 @@ final class HistoryExport {
    */
   private record Sent(long position, long events, boolean isOver) {}
 
-  /** A failure of the first page is a problem; after it, the end of the stream. */
+  /**
+   * Streams an entity's history. A failure on the first page becomes a problem response; a later
+   * one ends the stream.
+   */
   CompletionStage<HttpResponse> of(String type, String id, String key) {
     return page(key, 0)
         .thenApply(

@@ -42,12 +42,12 @@ final class HostedTypes {
     }
   }
 
-  /** The levels of a type. */
+  /** Returns the levels of a type. */
   Levels levels(HostedType<?, ?, ?> type) {
     return levels.getOrDefault(type.type().name(), Levels.LOCAL);
   }
 
-  /** Their names, sorted. */
+  /** Returns the type names, sorted. */
   Set<String> names() {
     return types.keySet();
   }
@@ -56,12 +56,12 @@ final class HostedTypes {
     return Optional.ofNullable(types.get(name));
   }
 
-  /** The type that the path names. */
+  /** Returns the type that the path names. */
   HostedType<?, ?, ?> of(Call call) {
     return named(call.path().getOrDefault("type", ""));
   }
 
-  /** The type of that name. */
+  /** Returns the type of that name. */
   HostedType<?, ?, ?> named(String name) {
     return find(name)
         .orElseThrow(

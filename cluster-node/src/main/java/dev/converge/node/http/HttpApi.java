@@ -130,7 +130,7 @@ public final class HttpApi {
     return new HttpApi(server, connections, edge.map(Edge::gateway), blocking);
   }
 
-  /** How many connections the server has to take, for the setting of Pekko HTTP. */
+  /** Returns the connection limit to configure in Pekko HTTP. */
   public static int connections(NodeConfig config) {
     return Limits.connections(config.httpAccess().maxStreams()) + config.edge().maxConnections();
   }
@@ -140,7 +140,7 @@ public final class HttpApi {
     return ConflictChoice.forDevices(new EntityJson(entities.names()));
   }
 
-  /** From now on clients give their connections back with the next answer; all goes on. */
+  /** Makes clients close their connections after the next response; the node keeps serving. */
   public void leave() {
     connections.leave();
   }

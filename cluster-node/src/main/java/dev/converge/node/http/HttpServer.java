@@ -101,7 +101,7 @@ public final class HttpServer {
     }
   }
 
-  /** What is known of a request so far; of one thread after the other. */
+  /** The facts gathered about a request so far; used by one thread at a time. */
   private static final class Visit {
     private volatile Router.@Nullable Match match;
     private volatile @Nullable Principal who;

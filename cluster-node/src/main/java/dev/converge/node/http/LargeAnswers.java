@@ -15,14 +15,14 @@ import org.apache.pekko.util.ByteString;
  * there is a limit to what is under way. Thread-safe.
  */
 final class LargeAnswers {
-  /** Up to so many characters a document is made whole. */
+  /** The largest document, in characters, that is built in one piece. */
   static final long WHOLE = 256 << 10;
 
   private final long mostUnderWay;
   private final AtomicLong underWay = new AtomicLong();
 
   /**
-   * At a node.
+   * Creates the instance for a node.
    *
    * @param mostUnderWay bytes of large documents; one is always possible
    */
@@ -30,13 +30,13 @@ final class LargeAnswers {
     this.mostUnderWay = mostUnderWay;
   }
 
-  /** As much as this JVM's heap carries. */
+  /** Creates an instance sized for this JVM's heap. */
   static LargeAnswers ofHeap() {
     return new LargeAnswers(Runtime.getRuntime().maxMemory() / 4);
   }
 
   /**
-   * An answer with all of {@code document}.
+   * Returns an answer with all of {@code document}.
    *
    * @throws Problem 429 if too much is under way
    */
@@ -58,7 +58,7 @@ final class LargeAnswers {
                 ContentTypes.APPLICATION_JSON, length, body(document, isNumbersAsText, length)));
   }
 
-  /** Bytes of the large documents that somebody reads just now. */
+  /** Returns the bytes of the large documents that somebody reads just now. */
   long underWay() {
     return underWay.get();
   }

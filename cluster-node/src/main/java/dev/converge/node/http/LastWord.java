@@ -15,8 +15,8 @@ import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 
 /**
- * What passes over one stream, until the node ends it: then a last word is said, and the stream is
- * over. The word is left out where a message is half sent, or nobody reads.
+ * A stage that passes a stream through until the node ends it, then emits a final message and
+ * completes. The message is omitted if another is half sent or there is no demand.
  *
  * @param <T> messages, or pieces of them
  */
@@ -33,7 +33,7 @@ final class LastWord<T> extends GraphStage<FlowShape<T, T>> {
     private final Set<AsyncCallback<NotUsed>> ends = ConcurrentHashMap.newKeySet();
     private volatile boolean isOver;
 
-    /** Each, to be called where it is to end. */
+    /** Returns the callbacks that end the open streams. */
     Set<AsyncCallback<NotUsed>> each() {
       return Set.copyOf(ends);
     }
@@ -113,8 +113,8 @@ final class LastWord<T> extends GraphStage<FlowShape<T, T>> {
     }
 
     /**
-     * The stream is over once the word was taken: whoever waits for all ends closes the connections
-     * then, and would cut off what is still on its way.
+     * Ends the stream only after the final message is consumed, because connections are closed once
+     * all streams end, which would cut it off.
      */
     private void end() {
       if (isLastWordSaid) {

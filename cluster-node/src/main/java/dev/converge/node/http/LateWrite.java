@@ -13,7 +13,7 @@ final class LateWrite {
 
   private LateWrite() {}
 
-  /** Whether it is no problem for this client. */
+  /** Returns whether the client accepts a write that missed its level. */
   static boolean isAccepted(Call call) {
     String wanted = call.query(PARAMETER, "");
     if (!wanted.isEmpty() && !wanted.equals("accept")) {
@@ -23,12 +23,12 @@ final class LateWrite {
     return !wanted.isEmpty();
   }
 
-  /** What the write came to here, marked. */
+  /** Returns a copy of the local result, marked as late. */
   static ObjectNode marked(ObjectNode result) {
     return result.deepCopy().put(PARAMETER, true);
   }
 
-  /** 202, with {@code result} for who wants a body. */
+  /** Returns 202, with {@code result} if the client wants a body. */
   static HttpResponse accepted(Call call, ObjectNode result) {
     HttpResponse answer = Answers.afterWrite(call, marked(result));
     return answer.withStatus(StatusCodes.ACCEPTED);

@@ -4,8 +4,8 @@ import com.typesafe.config.Config;
 import dev.converge.node.config.HttpAccess;
 
 /**
- * How the connections of a node are shared out. A connection carries one request at a time, and
- * beyond their number nobody gets an answer, not even a 429: so all else ends below it.
+ * The allocation of a node's connections. A connection carries one request at a time, and beyond
+ * their number nobody gets an answer, not even a 429: so all else ends below it.
  *
  * @param streams how many may follow changes
  * @param each how many streams one token may have
@@ -15,7 +15,7 @@ record Limits(int streams, int each, int underWay) {
   /** Connections for what is no stream. */
   private static final int ORDINARY = 4_096;
 
-  /** How many connections a node takes that serves so many streams. */
+  /** Returns the connection limit of a node that serves {@code maxStreams} streams. */
   static int connections(int maxStreams) {
     return maxStreams + ORDINARY;
   }

@@ -22,7 +22,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/** What is about the node itself: cluster, faults, health, and the question of its peers. */
+/** The routes about the node itself: cluster, faults, health, and its peers' probe. */
 final class NodeRoutes {
   private final ClusterRuntime cluster;
   private final List<String> types;
@@ -73,7 +73,7 @@ final class NodeRoutes {
     }
   }
 
-  /** Without query parameters. */
+  /** Wraps a handler to reject query parameters. */
   private static Router.Handler plain(Router.Handler handler) {
     return call -> {
       call.onlyQuery();

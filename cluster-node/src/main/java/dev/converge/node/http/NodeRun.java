@@ -34,7 +34,7 @@ final class NodeRun {
             });
   }
 
-  /** The answer, which says who gave it. */
+  /** Marks a response with the run that produced it. */
   HttpResponse signed(HttpResponse response) {
     return response.addHeader(header);
   }

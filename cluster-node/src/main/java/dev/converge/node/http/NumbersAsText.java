@@ -21,13 +21,13 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 final class NumbersAsText {
   static final String PARAMETER = "numbers";
 
-  /** Where an answer holds what users have written. */
+  /** The response fields that hold user data. */
   private static final Set<String> VALUES =
       Set.of("value", "shadowed", "state", "event", "replacement");
 
   private NumbersAsText() {}
 
-  /** Whether the client wants it; looked at before anything is done. */
+  /** Returns whether the client wants numbers as text; checked before the request is executed. */
   static boolean isWanted(Call call) {
     String wanted = call.query().get(PARAMETER);
     if (wanted != null && !wanted.equals("text")) {
@@ -37,14 +37,14 @@ final class NumbersAsText {
     return wanted != null;
   }
 
-  /** What the route answers, as the client wants it. */
+  /** Runs a route and converts its response if the client asks for that. */
   static CompletionStage<HttpResponse> answer(Call call, Router.Handler route) {
     boolean isWanted = isWanted(call);
     CompletionStage<HttpResponse> answer = route.handle(call.knowing(PARAMETER));
     return isWanted ? answer.thenApply(NumbersAsText::converted) : answer;
   }
 
-  /** What is made in pieces is so already. */
+  /** Converts a strict JSON response; chunked ones are already converted. */
   private static HttpResponse converted(HttpResponse answer) {
     if (answer.entity() instanceof HttpEntity.Strict body
         && body.getContentType().equals(ContentTypes.APPLICATION_JSON)) {
@@ -54,12 +54,12 @@ final class NumbersAsText {
     return answer;
   }
 
-  /** A message of the API. */
+  /** Converts an API message. */
   static String converted(String json) {
     return new String(Json.show(converted(Json.read(json.getBytes(UTF_8)))), UTF_8);
   }
 
-  /** A document of the API, which is changed. */
+  /** Converts an API document in place. */
   static JsonNode converted(JsonNode node) {
     if (node instanceof ObjectNode object) {
       for (Map.Entry<String, JsonNode> field : object.properties()) {

@@ -42,7 +42,7 @@ final class OpenApi {
     return CompletableFuture.completedFuture(Answers.json(document(router, types)));
   }
 
-  /** Of what this node has: without {@code /v1/faults} where that is off. */
+  /** Builds the document for this node's routes, without {@code /v1/faults} if that is off. */
   static ObjectNode document(Router router, HostedTypes types) {
     ObjectNode document = Json.object().put("openapi", "3.0.3");
     document
@@ -83,7 +83,7 @@ final class OpenApi {
     return document;
   }
 
-  /** An operation on any entity, as that on an entity of one type. */
+  /** Specializes a generic entity operation for one type. */
   private static Operation of(String type, Operation any) {
     return new Operation(
         any.id().replaceAll("[A-Z].*", "") + TypeForms.className(type),

@@ -14,9 +14,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a slow reader has not taken yet: of each subject only the newest, in the order in which they
- * changed first; and a few messages of which none may be left out. So its size is bounded by the
- * number of subjects, however slow the reader is. Thread-safe; O(1), where nothing else is said.
+ * A buffer for a slow reader: the newest message of each subject, in order of first change, and a
+ * few messages that must not be skipped. So its size is bounded by the number of subjects, however
+ * slow the reader is. Thread-safe; O(1), where nothing else is said.
  *
  * @param <K> subjects, told apart by their equality
  * @param <T> what is read
@@ -27,17 +27,17 @@ final class Outbox<K, T> {
   private @Nullable CompletableFuture<Optional<T>> reader;
   private boolean closed;
 
-  /** In place of what waits for the subject. */
+  /** Replaces the subject's pending message. */
   void put(K subject, T value) {
     change(() -> newest.put(subject, value));
   }
 
-  /** Behind the other messages of its kind, before all subjects. */
+  /** Queues a message that must not be skipped, ahead of all subjects. */
   void add(T value) {
     change(() -> each.add(value));
   }
 
-  /** Behind what waits of these subjects, of which nothing more comes. O(subjects that wait). */
+  /** Queues a final message after the pending messages of these subjects. O(subjects that wait). */
   void addLast(Predicate<K> subjects, T value) {
     change(
         () -> {
@@ -52,17 +52,17 @@ final class Outbox<K, T> {
         });
   }
 
-  /** Nothing more of these subjects. O(subjects that wait). */
+  /** Drops the pending messages of these subjects. O(subjects that wait). */
   synchronized void drop(Predicate<K> subjects) {
     newest.keySet().removeIf(subjects);
   }
 
-  /** How many messages wait that were {@linkplain #add added}. */
+  /** Returns the number of pending {@linkplain #add added} messages. */
   synchronized int waiting() {
     return each.size();
   }
 
-  /** Nothing more comes; the reader still gets what waits. */
+  /** Ends the input; the reader still gets the pending messages. */
   void close() {
     change(() -> closed = true);
   }
@@ -93,7 +93,7 @@ final class Outbox<K, T> {
     return Optional.empty();
   }
 
-  /** The next, once there is one; empty at the end. One reader at a time. */
+  /** Returns the next message once there is one; empty at the end. One reader at a time. */
   synchronized CompletionStage<Optional<T>> next() {
     Optional<T> value = poll();
     if (value.isPresent() || closed) {
@@ -104,7 +104,7 @@ final class Outbox<K, T> {
     return waits;
   }
 
-  /** All that comes, as fast as it is taken. */
+  /** Returns all messages as a back-pressured source. */
   Source<T, NotUsed> read() {
     return Source.unfoldAsync(
         this, from -> from.next().thenApply(next -> next.map(one -> Pair.create(from, one))));

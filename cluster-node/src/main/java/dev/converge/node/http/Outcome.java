@@ -6,14 +6,14 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request that writes came to.
+ * The outcome of a write request.
  *
  * @param answer for its client
  * @param again for the same request when it comes again: waits for the nodes that have not
  *     confirmed the write in time, and writes nothing; null if none are missing
  */
 record Outcome(HttpResponse answer, @Nullable Function<Call, CompletionStage<Outcome>> again) {
-  /** Of a write that is where it was to be. */
+  /** Returns the outcome of a write that reached its level. */
   static Outcome done(HttpResponse answer) {
     return new Outcome(answer, null);
   }

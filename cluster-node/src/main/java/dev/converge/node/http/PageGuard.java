@@ -26,7 +26,7 @@ final class PageGuard {
   private static final Set<String> SAFE = Set.of("GET", "HEAD");
   private static final Pattern ADDRESS = Pattern.compile("[0-9.]+");
 
-  /** What a page of a configured origin may do and see: everything, without cookies. */
+  /** The CORS headers for configured origins: everything is allowed, without cookies. */
   private static final List<HttpHeader> SHARED =
       List.of(
           RawHeader.create("Access-Control-Allow-Methods", "*"),
@@ -98,12 +98,12 @@ final class PageGuard {
         .isPresent();
   }
 
-  /** Somebody follows a link to here. */
+  /** Returns whether the request is a browser navigation. */
   private static boolean isVisit(HttpRequest request) {
     return header(request, "Sec-Fetch-Dest").filter("document"::equals).isPresent();
   }
 
-  /** Whether this node's own page says {@code origin}, by itself or through a proxy. */
+  /** Returns whether {@code origin} is this node's own, directly or through a proxy. */
   private static boolean isOwn(HttpRequest request, String origin) {
     int authority = origin.indexOf("://") + 3;
     String port = origin.startsWith("https:") ? ":443" : ":80";
@@ -121,7 +121,8 @@ final class PageGuard {
   }
 
   /**
-   * Names that no stranger can have: addresses, those without a dot, those kept for private use.
+   * Returns whether no outsider can own the name: it is an address, has no dot, or is reserved for
+   * private use.
    */
   private boolean isOwnName(String name) {
     return name.indexOf('.') < 0
@@ -131,7 +132,7 @@ final class PageGuard {
         || names.contains(name);
   }
 
-  /** The host without its port, in lower case. */
+  /** Returns the host without its port, in lower case. */
   private static String name(String host) {
     int port = host.indexOf(':', host.indexOf(']') + 1);
     return (port < 0 ? host : host.substring(0, port)).toLowerCase(Locale.ROOT);

@@ -68,18 +68,18 @@ final class Problem extends RuntimeException {
     this.title = title;
   }
 
-  /** A problem that is no more than its status says. */
+  /** Returns a problem that is no more than its status says. */
   static Problem plain(StatusCode status, String detail) {
     return new Problem("about:blank", status.intValue(), status.reason(), detail);
   }
 
-  /** With one more member in the document. */
+  /** Adds a member to the document. */
   Problem with(String name, JsonNode value) {
     extensions.set(name, value);
     return this;
   }
 
-  /** With one more header. */
+  /** Adds a header. */
   Problem withHeader(HttpHeader header) {
     headers.add(header);
     return this;
@@ -97,7 +97,7 @@ final class Problem extends RuntimeException {
     return new Problem(ProblemType.BAD_REQUEST, detail);
   }
 
-  /** A parameter of the query, or a part of the path, is not what it should be. */
+  /** Returns the problem for an invalid query parameter or path segment. */
   static Problem badParameter(String name, String detail) {
     return badRequest(detail).with("parameter", TextNode.valueOf(name));
   }
@@ -110,30 +110,30 @@ final class Problem extends RuntimeException {
     return new Problem(ProblemType.CONFLICT, detail);
   }
 
-  /** Worth another try soon. */
+  /** Returns the problem for a failure that is worth retrying soon. */
   static Problem unavailable(String detail) {
     return new Problem(ProblemType.UNAVAILABLE, detail).withHeader(RETRY_SOON);
   }
 
   /**
-   * A write that is done and will spread, though fewer nodes than asked for have it. There is no
-   * time to retry after: whoever did would write twice.
+   * Returns the problem for a write that took effect and will replicate, but reached fewer nodes
+   * than requested. It has no retry time, since a retry would write twice.
    */
   static Problem levelNotReached(String detail) {
     return new Problem(ProblemType.LEVEL_NOT_REACHED, detail).with("stands", BooleanNode.TRUE);
   }
 
-  /** The node does not take requests yet, or not any more. */
+  /** Returns the problem for a node that does not accept requests yet, or any more. */
   static Problem starting(String detail) {
     return new Problem(ProblemType.STARTING, detail).withHeader(RETRY_SOON);
   }
 
-  /** Too much at once; nothing was done. */
+  /** Returns the problem for a request rejected, without effect, because of overload. */
   static Problem tooMany(String detail) {
     return new Problem(ProblemType.TOO_MANY_REQUESTS, detail).withHeader(RETRY_SOON);
   }
 
-  /** What {@code error} means to a client. */
+  /** Maps an error to the problem that the client sees. */
   static Problem of(Throwable error) {
     Throwable e = Failures.cause(error);
     if (e instanceof Problem problem) {

@@ -8,17 +8,17 @@ import java.util.Locale;
  */
 enum ProblemType {
   BAD_REQUEST(400, "Bad request"),
-  /** Nobody knows who asks, or he shows something that is not good (any more). */
+  /** The credentials are missing, invalid or no longer valid. */
   UNAUTHORIZED(401, "Unauthorized"),
-  /** Who asks is known, and may not do this, or not with this data. */
+  /** The caller is known, but lacks permission for this action or data. */
   FORBIDDEN(403, "Forbidden"),
   /** The page of another origin asks, and may not. */
   FOREIGN_ORIGIN(403, "Page of another origin"),
   /** The name in {@code Host} is none of this node's. */
   UNKNOWN_HOST(403, "Unknown host name"),
-  /** What only programs on the node's own machine may do. */
+  /** The action is restricted to programs on the node's own machine. */
   LOCAL_ONLY(403, "From this machine only"),
-  /** What only nodes ask of each other. */
+  /** The request is restricted to other nodes. */
   NODES_ONLY(403, "For nodes only"),
   NOT_FOUND(404, "Not found"),
   METHOD_NOT_ALLOWED(405, "Method not allowed"),
@@ -28,7 +28,7 @@ enum ProblemType {
   DONE_ALREADY(409, "Done already"),
   ERASED(410, "Erased"),
   /**
-   * What a cursor of the feed points to has left the journal, or what a client saw was given up.
+   * A feed cursor's events have left the journal, or the history that a client saw was abandoned.
    */
   GONE(410, "Gone"),
   /** The node has started again since the run that the request is for; see {@link NodeRun}. */
@@ -52,7 +52,7 @@ enum ProblemType {
   STARTING(503, "Not available now"),
   /** The write is done here and will spread; fewer nodes than asked for have it so far. */
   LEVEL_NOT_REACHED(503, "Not available now"),
-  /** Nobody knows yet what came of the request. */
+  /** The outcome of the request is not yet known. */
   NO_ANSWER(503, "No answer in time"),
   DAMAGED(503, "Entity damaged at this node"),
   STORE_FULL(507, "Store full");
@@ -73,7 +73,7 @@ enum ProblemType {
     return title;
   }
 
-  /** What the document says as its {@code type}. */
+  /** Returns the document's {@code type}. */
   String uri() {
     return "/problems/" + name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

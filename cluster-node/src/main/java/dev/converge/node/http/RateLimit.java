@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * How often each may do something. One number for each: when his credit is whole again (the generic
- * cell rate algorithm, ITU-T I.371). Thread-safe.
+ * A per-caller rate limit. It stores one number per caller: the time at which the credit is full
+ * again (the generic cell rate algorithm, ITU-T I.371). Thread-safe.
  */
 final class RateLimit {
   private static final int MOST = 10_000;
@@ -16,7 +16,7 @@ final class RateLimit {
   private final Map<String, Long> whole = new ConcurrentHashMap<>();
 
   /**
-   * A limit.
+   * Creates a limit.
    *
    * @param each how long one takes to come back
    * @param burst how many there are at once
@@ -47,7 +47,7 @@ final class RateLimit {
     return Duration.ofNanos(wait[0]);
   }
 
-  /** Those whose credit is whole are as if they had never come. */
+  /** Drops callers with full credit, which are equivalent to new ones. */
   private void forget(long now) {
     whole.values().removeIf(time -> time - now <= 0);
     if (whole.size() >= MOST) {
@@ -55,7 +55,7 @@ final class RateLimit {
     }
   }
 
-  /** How many are remembered. */
+  /** Returns the number of callers tracked. */
   int size() {
     return whole.size();
   }

@@ -10,7 +10,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.jspecify.annotations.Nullable;
 
-/** How often somebody may ask, and how often an address may show wrong tokens. Thread-safe. */
+/** The rate limits on a caller's requests and on an address's invalid tokens. Thread-safe. */
 final class Rates {
   private static final int WRONG_TOKENS = 10;
   private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -28,7 +28,9 @@ final class Rates {
                 new RateLimit(Duration.ofSeconds(1).dividedBy(config.rate()), config.burst()));
   }
 
-  /** The address of a request's client, or of the proxy between; empty if it is not known. */
+  /**
+   * Returns the address of a request's client, or of the proxy between; empty if it is not known.
+   */
   static String address(HttpRequest request) {
     return request
         .getAttribute(AttributeKeys.remoteAddress)
@@ -37,7 +39,7 @@ final class Rates {
         .orElse("");
   }
 
-  /** Whoever has no name is counted by his address. */
+  /** Returns the rate-limit key: the caller's name, or the address if anonymous. */
   static String caller(HttpRequest request, @Nullable Principal who) {
     return who == null || who.isAnybody() ? "from " + address(request) : "by " + who.name();
   }

@@ -2,7 +2,7 @@ package dev.converge.node.http;
 
 import java.util.Optional;
 
-/** Who is asked for a read: {@code ?read=}, for which {@code ?consistency=} is another name. */
+/** The read level parameter: {@code ?read=}, or its alias {@code ?consistency=}. */
 final class ReadParameter {
   private ReadParameter() {}
 
@@ -17,7 +17,7 @@ final class ReadParameter {
     return Optional.ofNullable(read == null ? consistency : read);
   }
 
-  /** By which name this client calls it. */
+  /** Returns the parameter name that this client uses. */
   static String name(Call call) {
     return call.query().containsKey("consistency") ? "consistency" : "read";
   }

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletionStage;
 
-/** What the routes need of a node's part in the set of replicas: in a node, {@link Replicas}. */
+/** The routes' view of a node's part in the set of replicas: in a node, {@link Replicas}. */
 interface ReplicaHost {
   CompletionStage<ReplicasStatus> status();
 

@@ -48,7 +48,7 @@ final class ReplicaRoutes {
     return replicas.status().thenApply(status -> Answers.json(shown(status, names)));
   }
 
-  /** A node that is in no configuration here says where it is, so that it can join. */
+  /** Registers the address of a node that is not configured here, so that it can join. */
   private CompletionStage<HttpResponse> introduce(Call call) {
     call.onlyQuery();
     Fields fields = call.fields();
@@ -78,7 +78,7 @@ final class ReplicaRoutes {
         .thenCompose(set -> view());
   }
 
-  /** The ids of members, which were named as they are shown, or as they are configured. */
+  /** Returns the ids of members, which were named as they are shown, or as they are configured. */
   private Set<String> members(ReplicasStatus status, List<String> wanted) {
     Set<String> found = new TreeSet<>();
     for (String name : wanted) {

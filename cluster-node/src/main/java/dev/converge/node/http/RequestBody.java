@@ -23,10 +23,10 @@ import org.apache.pekko.util.ByteString;
  * would lose the answer.
  */
 final class RequestBody {
-  /** How long a body may take to come in. */
+  /** The time limit for receiving a body. */
   private static final Duration TIME = Duration.ofSeconds(10);
 
-  /** How much is read of a body only to be dropped. */
+  /** The most bytes read from a body that is being discarded. */
   private static final long DROPPED = 64L << 20;
 
   private final ActorSystem<?> system;
@@ -38,7 +38,7 @@ final class RequestBody {
     this.max = max;
   }
 
-  /** The whole body. Fails with a {@link Problem}. */
+  /** Returns the whole body. Fails with a {@link Problem}. */
   CompletionStage<byte[]> read(HttpRequest request) {
     return bytes(request, max).thenApply(bytes -> unpacked(request, bytes));
   }

@@ -26,8 +26,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What requests with an {@code Idempotency-Key} came to, for when they come again: for the store,
- * whose operations leave no trace of who sent them. In this node's memory, for some minutes; the
+ * A cache of the outcomes of requests with an {@code Idempotency-Key}, for retries of store
+ * operations, which leave no trace of their sender. In this node's memory, for some minutes; the
  * oldest go first when there are too many, and their answers before them when these are large.
  * Requests that did nothing are not remembered; one whose write stands and was not at enough nodes
  * waits for them again when it comes again. Thread-safe; O(1).
@@ -38,7 +38,7 @@ final class RequestMemory {
   /** More than a node takes while a client goes on trying. */
   static final int MAX_REQUESTS = 100_000;
 
-  /** Of answers, beside the requests themselves. */
+  /** The byte limit for cached responses, apart from the requests themselves. */
   static final long MAX_BYTES = 32L << 20;
 
   /**
@@ -56,7 +56,7 @@ final class RequestMemory {
       @Nullable Function<Call, CompletionStage<Outcome>> again,
       long nanos,
       long bytes) {
-    /** A write to wait for is kept with what it wrote. */
+    /** Records the outcome; a write that is still awaited is kept with its data. */
     Known ended(Call call, Outcome with) {
       long size = with.again() == null ? 0 : call.body().length;
       if (with.answer().entity() instanceof HttpEntity.Strict body) {
@@ -80,7 +80,7 @@ final class RequestMemory {
 
   private final LongSupplier nanoTime;
 
-  /** By key, in the order in which they came; guarded by this. */
+  /** The requests by key, in arrival order; guarded by this. */
   private final Map<String, Known> known = new LinkedHashMap<>();
 
   /** The keys of those with an answer, in the order in which they ended; guarded by this. */
@@ -196,7 +196,7 @@ final class RequestMemory {
     return known.size();
   }
 
-  /** How long to wait, and what an answer looks like, makes no other request. */
+  /** Fingerprints a request, ignoring the timeout and response format parameters. */
   private static String fingerprint(Call call) {
     SortedMap<String, String> query = new TreeMap<>(call.query());
     query.keySet().removeAll(Set.of("timeout", LateWrite.PARAMETER, NumbersAsText.PARAMETER));

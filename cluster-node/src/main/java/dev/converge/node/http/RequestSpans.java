@@ -47,7 +47,7 @@ final class RequestSpans {
     this.showsIds = showsIds;
   }
 
-  /** What {@code answer} gives, with a span around it. */
+  /** Runs {@code answer} within a span. */
   CompletionStage<HttpResponse> around(
       HttpRequest request, Router.Route route, Supplier<CompletionStage<HttpResponse>> answer) {
     if (telemetry == OpenTelemetry.noop()) {

@@ -108,7 +108,7 @@ final class Router {
     return this;
   }
 
-  /** Who may ask a route; empty if there is none. */
+  /** Returns a route's access rule; empty if there is no such route. */
   Optional<Access> access(String method, String pattern) {
     return routes().stream()
         .filter(route -> route.method().equals(method) && route.pattern().equals(pattern))
@@ -121,7 +121,7 @@ final class Router {
   }
 
   /**
-   * The first route that fits; for OPTIONS one that says which methods do.
+   * Returns the first route that fits; for OPTIONS one that says which methods do.
    *
    * @throws Problem 404 if no pattern does, 405 if one does for another method
    */

@@ -52,7 +52,10 @@ final class SessionRoutes {
             .addHeader(access.signIns().end(call.request(), isEncrypted(call.request()))));
   }
 
-  /** By the node, or by a proxy in front of it: then the browser says so. */
+  /**
+   * Returns whether the node or a proxy in front of it uses TLS; the browser's origin reveals the
+   * latter.
+   */
   private boolean isEncrypted(HttpRequest request) {
     return access.isEncrypted()
         || request

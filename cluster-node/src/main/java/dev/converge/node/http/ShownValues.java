@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Which values the answer to writes carries: that after each of them, while they are short
+ * The selection of values in a write response: the value after each write, while they are short
  * together; else the last one of each key; else none. So an answer, and what it takes to make it,
  * is bounded, however large the values are.
  */
@@ -19,12 +19,12 @@ final class ShownValues {
   /** Stands in a result whose value is left out, as {@code true}. */
   static final String OMITTED = "valueOmitted";
 
-  /** Of all values in an answer, in characters or so. */
+  /** The approximate character limit for all values in a response. */
   static final long MOST = 1 << 20;
 
   private ShownValues() {}
 
-  /** What each came to, with the values that the client gets. O({@link #MOST} + writes). */
+  /** Returns each write's result, with the selected values. O({@link #MOST} + writes). */
   static List<ObjectNode> results(Call call, List<WriteDone> all) {
     if (call.wantsMinimal()) {
       return all.stream().map(WriteDone::result).toList();
@@ -44,7 +44,7 @@ final class ShownValues {
     return results;
   }
 
-  /** The places of the writes whose values are shown. */
+  /** Returns the places of the writes whose values are shown. */
   private static Set<Integer> shown(List<WriteDone> all) {
     Set<Integer> each = new HashSet<>(IntStream.range(0, all.size()).boxed().toList());
     if (areShort(all, each)) {

@@ -19,9 +19,9 @@ import org.apache.pekko.http.javadsl.model.headers.HttpCookiePair;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Who has signed in with a browser, which can put no header on a WebSocket. The cookie is 256
- * random bits, by which this node finds the token: what becomes of that counts at once, and nobody
- * can make a cookie of his own. They end with the node. Thread-safe.
+ * The sessions of browsers, which cannot set headers on a WebSocket. The cookie is 256 random bits
+ * by which this node looks up the token, so changes to the token apply at once and cookies cannot
+ * be forged. Sessions end with the node. Thread-safe.
  */
 final class SignIns {
   private static final Duration LONGEST = Duration.ofHours(12);
@@ -35,7 +35,7 @@ final class SignIns {
   private record SignIn(String token, Instant end) {}
 
   /**
-   * Of a node.
+   * Creates the instance for a node.
    *
    * @param port where it listens. Browsers give the cookies of one node to all on the same host
    */
@@ -43,7 +43,7 @@ final class SignIns {
     this.cookie = "converge-" + port;
   }
 
-  /** The token of whoever makes a request with a cookie. */
+  /** Returns the token behind a request's cookie. */
   Optional<String> token(HttpRequest request) {
     return id(request).flatMap(id -> find(id, Instant.now()));
   }
@@ -66,13 +66,13 @@ final class SignIns {
         .map(SignIns::hashed);
   }
 
-  /** So that the time of a look tells nothing of others' cookies. */
+  /** Hashes a cookie, so that look-up timing reveals nothing about other cookies. */
   private static ByteBuffer hashed(String id) {
     return ByteBuffer.wrap(Token.hash(id));
   }
 
   /**
-   * Somebody signs in. The oldest goes if there are too many.
+   * Starts a session, evicting the oldest if there are too many.
    *
    * @return what sets the cookie
    */

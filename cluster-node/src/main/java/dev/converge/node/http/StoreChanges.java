@@ -20,7 +20,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * /v1/data?prefix=} with {@code Accept: text/event-stream} is the same for many keys.
  */
 final class StoreChanges {
-  /** What {@code present} waits under, beside the keys: none is empty. */
+  /** The outbox subject of the {@code present} event; no key is empty. */
   private static final String ALL = "";
 
   private final DistributedData store;
@@ -39,9 +39,9 @@ final class StoreChanges {
   }
 
   /**
-   * Of all keys with a prefix: each that is there, an event {@code present}, then each change of
-   * one. Of a key that changes faster than a client reads it gets the newest value, so what waits
-   * is bounded by the keys.
+   * Streams the keys with a prefix: each existing key, an event {@code present}, then each change.
+   * Of a key that changes faster than a client reads it gets the newest value, so what waits is
+   * bounded by the keys.
    */
   HttpResponse ofPrefix(Call call, String prefix) {
     return EventStream.each(
@@ -59,7 +59,10 @@ final class StoreChanges {
                                     .named("present")))));
   }
 
-  /** What is told is put into JSON when the client takes it: most of what waits is replaced. */
+  /**
+   * Streams a subscription, rendering JSON only on demand, since most pending messages are
+   * replaced.
+   */
   private static Source<EventStream.Event, NotUsed> following(
       Function<Outbox<String, Supplier<EventStream.Event>>, Subscription> subscribe) {
     return Source.lazySource(
@@ -79,9 +82,9 @@ final class StoreChanges {
   }
 
   /**
-   * What goes with the word that all keys of a prefix were told: what is true of the key that is
-   * the prefix itself, mostly that it is not there. So a client that does not look at the names of
-   * events, and takes this for a change, learns nothing wrong.
+   * Builds the data of the {@code present} event: the state of the key that equals the prefix,
+   * which is usually absent. So a client that does not look at the names of events, and takes this
+   * for a change, learns nothing wrong.
    */
   static ObjectNode present(DistributedData store, String prefix) {
     return store.keys(prefix, "", 1).stream()
@@ -91,7 +94,7 @@ final class StoreChanges {
         .orElseGet(() -> absent(prefix));
   }
 
-  /** What a GET answers, or that there is nothing. */
+  /** Renders a change like a GET response, or as absent. */
   static LazyJson shown(Change change) {
     return change
         .entry()
@@ -99,7 +102,7 @@ final class StoreChanges {
         .orElseGet(() -> LazyJson.of(absent(change.key())));
   }
 
-  /** Where a GET answers with a problem, that stands in the place of the value. */
+  /** Renders an entry, with a problem in place of the value where a GET would fail. */
   static LazyJson shown(Entry entry) {
     try {
       return StoreRoutes.shown(entry);

@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
-/** What the store's failures mean to a client. */
+/** A mapping from store failures to client problems. */
 final class StoreProblems {
   private StoreProblems() {}
 
@@ -19,7 +19,7 @@ final class StoreProblems {
   }
 
   /**
-   * How a write has failed that stands here and was not at enough nodes in time; null if there is
+   * Returns the failure of a write that took effect locally but missed its level; null if there is
    * no error.
    *
    * @throws Problem for any other error
@@ -56,7 +56,7 @@ final class StoreProblems {
     return Problem.of(e);
   }
 
-  /** The answer {@code success} makes, or the problem. */
+  /** Returns the answer {@code success} makes, or the problem. */
   static <T> BiFunction<@Nullable T, @Nullable Throwable, HttpResponse> orElse(
       Function<T, HttpResponse> success) {
     return (value, error) -> {

@@ -105,7 +105,7 @@ final class StoreRoutes {
     return large.of(call, shown(entry.orElseThrow(() -> StoreProblems.noKey(key))));
   }
 
-  /** The first value has all that the client's session has seen, if it says so. */
+  /** Streams changes; the first value covers the client's session, if it sent one. */
   private CompletionStage<HttpResponse> changes(Call call) {
     call.onlyQuery("timeout");
     String key = call.key("key");
@@ -155,12 +155,12 @@ final class StoreRoutes {
     return Json.object().put("key", entry.key()).put("type", entry.type());
   }
 
-  /** How long to wait for other nodes. */
+  /** Returns how long to wait for other nodes. */
   static Duration timeout(Call call) {
     return call.duration("timeout", DEFAULT_TIMEOUT);
   }
 
-  /** The level that {@code parameter} says. */
+  /** Returns the level that {@code parameter} says. */
   static Consistency consistency(Call call, String parameter, String level) {
     Duration timeout = timeout(call);
     return switch (level) {
@@ -181,8 +181,8 @@ final class StoreRoutes {
   }
 
   /**
-   * {@code {"key","type","value"}}, and {@code "shadowed"} by type where the key was created with
-   * several.
+   * Renders {@code {"key","type","value"}}, and {@code "shadowed"} by type where the key was
+   * created with several.
    */
   static LazyJson shown(Entry entry) {
     Map<String, LazyJson> fields = new LinkedHashMap<>();

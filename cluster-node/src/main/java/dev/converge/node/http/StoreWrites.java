@@ -56,7 +56,10 @@ final class StoreWrites {
     return delete(call.key("key"), consistency).thenApply(done -> answer(call, done));
   }
 
-  /** For keys whose names no path can have, which others may have made. */
+  /**
+   * Deletes a key named in the query, for keys that others may have created and that no path can
+   * express.
+   */
   CompletionStage<Outcome> deleteNamed(Call call) {
     call.onlyQuery("key", "write", "timeout", LateWrite.PARAMETER, NumbersAsText.PARAMETER);
     Consistency consistency = asked(call);
@@ -100,9 +103,9 @@ final class StoreWrites {
   }
 
   /**
-   * In order. What one cannot do, the next still tries. An operation that waits for other nodes is
-   * through before the next starts; those that do not are saved together, as a transaction each
-   * would take most of the time.
+   * Runs operations in order; a failure does not stop later ones. An operation that waits for other
+   * nodes finishes before the next starts; the others are saved together, since a transaction each
+   * would dominate the time.
    */
   CompletionStage<Outcome> batch(Call call) {
     Consistency consistency = level(call);
@@ -146,7 +149,10 @@ final class StoreWrites {
     return result.exceptionally(error -> WriteDone.problem(StoreProblems.of(error)));
   }
 
-  /** Who wants no body gets one all the same if there is a problem in it. */
+  /**
+   * Builds the batch response. If it contains a problem, the body is sent even to a client that
+   * wants none.
+   */
   private Outcome answer(Call call, List<WriteDone> results) {
     ObjectNode body = Json.object();
     ArrayNode shown = body.putArray("results");
@@ -178,7 +184,7 @@ final class StoreWrites {
     return isProblem ? StoreProblems.of(done.late()).json() : LateWrite.marked(result);
   }
 
-  /** All at once: the order is settled. */
+  /** Waits again for all writes in parallel, since their order is already fixed. */
   private static CompletionStage<List<WriteDone>> again(Call call, List<WriteDone> results) {
     return all(results.stream().map(done -> done.again(call).toCompletableFuture()).toList());
   }

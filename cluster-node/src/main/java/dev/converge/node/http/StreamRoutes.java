@@ -100,7 +100,7 @@ final class StreamRoutes {
     return goesOn;
   }
 
-  /** The whole message; empty if it is none for this node, which is said at the end. */
+  /** Returns the whole message; empty if it is none for this node, which is said at the end. */
   private CompletionStage<Optional<String>> text(Message message, WebSocketEnd end) {
     if (!message.isText()) {
       end.because(WebSocketEnd.NOT_TEXT, "messages are texts");

@@ -20,9 +20,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one connection of {@code /v1/stream} is subscribed to. A subscription has a name that the
- * client chooses; whatever changes goes to the {@link Outbox}, from which the connection takes it
- * as fast as the client reads. Thread-safe.
+ * The subscriptions of one {@code /v1/stream} connection. A subscription has a name that the client
+ * chooses; whatever changes goes to the {@link Outbox}, from which the connection takes it as fast
+ * as the client reads. Thread-safe.
  */
 final class StreamSession {
   /** The most subscriptions of a connection. */
@@ -43,7 +43,7 @@ final class StreamSession {
   private boolean over;
 
   /**
-   * What waits in the outbox in one piece.
+   * The unit by which the outbox coalesces messages.
    *
    * @param of whose it is: a name alone would be that of another, later or with a slash in it
    * @param key the key, of a subscription to many; else empty, as no key is
@@ -52,7 +52,7 @@ final class StreamSession {
 
   /** Becomes text when the client takes it: most of what waits is replaced. */
   interface Message {
-    /** One text, or none if the client has it. */
+    /** Returns one text, or none if the client has it. */
     List<String> texts();
   }
 
@@ -69,7 +69,7 @@ final class StreamSession {
   }
 
   /**
-   * A message of the client; what is wrong with it is said in the answer.
+   * Handles a client message, reporting errors in the reply.
    *
    * @return false if the client leaves too many answers unread
    */
@@ -177,7 +177,7 @@ final class StreamSession {
         ::close;
   }
 
-  /** Each key is a subject of its own: of each the newest value comes. */
+  /** Subscribes to a prefix, with one subject per key so that each key's newest value is sent. */
   private Runnable prefix(Followed of, String prefix) {
     return store.subscribePrefix(
             prefix,
@@ -202,7 +202,7 @@ final class StreamSession {
         });
   }
 
-  /** Of a subscription that is over nothing comes any more. */
+  /** Queues a message unless its subscription has ended. */
   private synchronized void put(Followed of, String key, Message message) {
     if (subscriptions.get(of.name) == of) {
       outbox.put(new Subject(of, key), message);
@@ -260,7 +260,7 @@ final class StreamSession {
     }
   }
 
-  /** The reason comes behind the last state. */
+  /** Ends a subscription, queuing the reason after its last state. */
   private synchronized void ended(Followed of, Problem problem) {
     if (subscriptions.remove(of.name, of)) {
       String text = text(problem(of.name, problem));
@@ -310,7 +310,7 @@ final class StreamSession {
     return new String(Json.show(node), StandardCharsets.UTF_8);
   }
 
-  /** The connection is over. */
+  /** Ends all subscriptions when the connection closes. */
   void close() {
     List<Followed> open;
     synchronized (this) {

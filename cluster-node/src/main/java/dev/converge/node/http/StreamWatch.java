@@ -48,7 +48,7 @@ final class StreamWatch {
   }
 
   /**
-   * The same flow, for as long as {@code who} may follow it.
+   * Wraps a flow so that it ends when {@code who} loses access.
    *
    * @param request by which it began
    * @param reason is told why it ends, before it does

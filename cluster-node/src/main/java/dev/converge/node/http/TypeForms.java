@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What each type takes, as JSON Schema, made from the code that reads it: for {@code /v1/types} as
- * it is, and for {@code /v1/openapi.json} under names that generated clients have for classes.
+ * Each type's input as JSON Schema, made from the code that reads it: for {@code /v1/types} as it
+ * is, and for {@code /v1/openapi.json} under names that generated clients have for classes.
  */
 final class TypeForms {
   private TypeForms() {}
 
-  /** The operations of a type of the store, by name. */
+  /** Returns the operations of a type of the store, by name. */
   static Map<String, ObjectNode> operations(StoreType<?> type) {
     Map<String, ObjectNode> schemas = new LinkedHashMap<>();
     type.operations()
@@ -27,7 +27,7 @@ final class TypeForms {
     return schemas;
   }
 
-  /** The commands of a type of entities, by name. */
+  /** Returns the commands of a type of entities, by name. */
   static Map<String, ObjectNode> commands(HostedType<?, ?, ?> type) {
     Map<String, ObjectNode> schemas = new LinkedHashMap<>();
     for (String name : type.commands()) {
@@ -45,9 +45,9 @@ final class TypeForms {
   }
 
   /**
-   * {@code Operation}, {@code KeyOperation} and {@code Value}: one of what the types have each,
-   * such as {@code TextInsert} and {@code TextValue}; and {@code Written}, which is a value unless
-   * that is too large for the answer to a write.
+   * Returns the schemas {@code Operation}, {@code KeyOperation} and {@code Value}: one of what the
+   * types have each, such as {@code TextInsert} and {@code TextValue}; and {@code Written}, which
+   * is a value unless that is too large for the answer to a write.
    */
   static Map<String, ObjectNode> ofStore() {
     Map<String, ObjectNode> schemas = new LinkedHashMap<>();
@@ -79,7 +79,10 @@ final class TypeForms {
     return schemas;
   }
 
-  /** {@code CartCommand}, one of {@code CartAdd} and the others, and {@code CartEntity}. */
+  /**
+   * Returns the schemas {@code CartCommand}, one of {@code CartAdd} and the others, and {@code
+   * CartEntity}.
+   */
   static Map<String, ObjectNode> of(HostedType<?, ?, ?> type) {
     String name = type.type().name();
     Map<String, ObjectNode> schemas = new LinkedHashMap<>();
@@ -109,7 +112,7 @@ final class TypeForms {
     return schema;
   }
 
-  /** One of several that a field tells apart. */
+  /** Returns a union schema with a discriminator field. */
   private static ObjectNode oneOf(List<String> names, String field, Iterable<String> values) {
     ObjectNode schema = oneOf(names);
     ObjectNode mapping =
@@ -121,7 +124,9 @@ final class TypeForms {
     return schema;
   }
 
-  /** {@code CartSetQuantity} of {@code cart} and {@code setQuantity}. */
+  /**
+   * Builds a class name, such as {@code CartSetQuantity} from {@code cart} and {@code setQuantity}.
+   */
   static String className(String... parts) {
     StringBuilder name = new StringBuilder();
     for (String part : String.join("-", parts).split("[^A-Za-z0-9]+")) {

@@ -29,7 +29,7 @@ final class TypeRoutes {
     return CompletableFuture.completedFuture(Answers.json(node));
   }
 
-  /** One name may be that of a type of entities and of one of the store. */
+  /** Describes a type; the name may denote both an entity type and a store type. */
   private CompletionStage<HttpResponse> type(Call call) {
     call.onlyQuery();
     String name = call.path().getOrDefault("type", "");

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 import scala.Option;
 
 /**
- * Why one WebSocket ends (RFC 6455, 7.4.1). Pekko's handler of messages can only say that all is
- * well or that the server has failed, so the frame that closes is replaced below it, through the
- * same door that the Play framework uses. Thread-safe.
+ * The close status of one WebSocket (RFC 6455, 7.4.1). Pekko's handler of messages can only say
+ * that all is well or that the server has failed, so the frame that closes is replaced below it,
+ * through the same door that the Play framework uses. Thread-safe.
  */
 final class WebSocketEnd {
   static final int GOING_AWAY = 1001;
@@ -39,7 +39,7 @@ final class WebSocketEnd {
   }
 
   /**
-   * The messages end now, and this is said.
+   * Sets the close code and reason to send when the messages end.
    *
    * @param reason in ASCII; the protocol takes 123 characters of it
    */
@@ -48,12 +48,12 @@ final class WebSocketEnd {
     close = FrameEvent.closeFrame(code, taken, Option.empty());
   }
 
-  /** The messages go on after all. */
+  /** Clears the close status, because the messages continue after all. */
   void notYet() {
     close = null;
   }
 
-  /** The answer that makes a WebSocket of a connection. */
+  /** Returns the answer that makes a WebSocket of a connection. */
   @SuppressWarnings({"unchecked", "rawtypes"}) // a message of Scala is one of Java too
   HttpResponse accept(
       ActorSystem system, WebSocketUpgrade upgrade, Flow<Message, Message, NotUsed> messages) {

@@ -27,7 +27,7 @@ public final class NodeMetrics {
   private final Supplier<CompletionStage<NodeState>> states;
 
   /**
-   * What is told.
+   * The response to a scrape.
    *
    * @param contentType of {@code body}
    * @param body in UTF-8
@@ -52,18 +52,18 @@ public final class NodeMetrics {
     return states.get();
   }
 
-  /** Where the HTTP server counts. */
+  /** Returns the HTTP server's metrics. */
   public HttpMetrics http() {
     return http;
   }
 
-  /** Where the gateway of devices counts. */
+  /** Returns the device gateway's metrics. */
   public SyncMetrics sync() {
     return sync;
   }
 
   /**
-   * All of them now. O(live entities + peers + series).
+   * Collects all metrics. O(live entities + peers + series).
    *
    * @param accept the header {@code Accept} of whoever asks: OpenMetrics for those that prefer it,
    *     as Prometheus does, else Prometheus' text format

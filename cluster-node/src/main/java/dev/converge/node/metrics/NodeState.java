@@ -39,18 +39,17 @@ public record NodeState(
     List<LinkReport> reports,
     Optional<ReplicasStatus> replicas,
     Optional<NodeTls.State> tls) {
-  /** Copies the collections. */
   public NodeState {
     peers = Map.copyOf(peers);
     reports = List.copyOf(reports);
   }
 
-  /** How many rows of this node's own log a peer has not confirmed. */
+  /** Returns how many rows of this node's own log a peer has not confirmed. */
   public long rowsBehind(PeerStatus peer) {
     return Math.max(0, held.get(self) - peer.acknowledged());
   }
 
-  /** How many rows, of any log, a peer said it has and this node has not. */
+  /** Returns how many rows, of any log, a peer said it has and this node has not. */
   long rowsMissing(PeerStatus peer) {
     long missing = 0;
     for (Map.Entry<ReplicaId, Long> log : peer.held().entries().entrySet()) {
@@ -59,7 +58,7 @@ public record NodeState(
     return missing;
   }
 
-  /** Rows of other replicas' logs here. */
+  /** Returns the number of rows held of other replicas' logs. */
   long rowsOfOthers() {
     return held.entries().values().stream().mapToLong(Long::longValue).sum() - held.get(self);
   }

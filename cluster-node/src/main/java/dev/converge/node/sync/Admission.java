@@ -64,14 +64,14 @@ import org.slf4j.LoggerFactory;
 final class Admission {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 
-  /** How long a command may wait for what its author has seen, and for its commit. */
+  /** The longest that a command waits for its author's context and for its commit. */
   private static final Duration LIMIT = Duration.ofSeconds(3);
 
   private static final Duration PAUSE = Duration.ofMillis(50);
   private static final long SOON = 1_000;
   private static final long PARTS_BYTES = 64 << 20;
 
-  /** Of these nothing came, so that who was made on top of them lacks nothing. */
+  /** The verdicts of writes without effect, whose dependents therefore lack nothing. */
   private static final Set<Verdict.Is> NOTHING = EnumSet.of(Verdict.Is.NONE, Verdict.Is.REFUSED);
 
   private final NodeSide node;
@@ -82,7 +82,7 @@ final class Admission {
   private final PartStore parts;
 
   /**
-   * For the devices of a node.
+   * Creates the admission for the devices of a node.
    *
    * @param earlier how long a write waits for others of the device on which it was made
    */
@@ -103,7 +103,7 @@ final class Admission {
     final long until;
     final long began;
 
-    /** By write, all that it was made on top of. */
+    /** All writes that each write was made on top of. */
     final Map<WriteName, List<OriginId>> own = new HashMap<>();
 
     final Map<WriteName, OriginId> requests = new HashMap<>();
@@ -116,7 +116,7 @@ final class Admission {
       this.began = began;
     }
 
-    /** Those whose verdict is one of these. */
+    /** Returns the requests whose verdict matches. */
     Set<OriginId> requests(Predicate<Verdict> which) {
       Set<OriginId> found = new HashSet<>();
       for (Verdict verdict : verdicts.values()) {
@@ -280,7 +280,7 @@ final class Admission {
             item.name(), Verdict.Is.WAIT, null, Frame.Problem.SCHEMA, why, null, 30 * SOON));
   }
 
-  /** The names that an item has, and those that these have in turn. */
+  /** Returns the names that an item has, and those that these have in turn. */
   private static List<OriginId> own(Batch batch, WriteItem item) {
     Set<OriginId> all = new LinkedHashSet<>();
     for (WriteName earlier : item.own()) {
@@ -348,7 +348,9 @@ final class Admission {
                     .orElse(applied));
   }
 
-  /** Reasons of resolvers begin with the rule and a colon. */
+  /**
+   * Builds the verdict for a stored write; a resolver's reason starts with the rule and a colon.
+   */
   private static Verdict applied(WriteItem item, String place, @Nullable String lost) {
     if (lost == null) {
       return Verdict.applied(item.name(), place);

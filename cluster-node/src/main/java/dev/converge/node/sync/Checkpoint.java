@@ -9,8 +9,8 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Up to where a device has the entities that it wants. It is kept by the device alone, and every
- * node can go on from it: it names places in the logs of replicas.
+ * A device's progress in syncing the entities that it wants. It is kept by the device alone, and
+ * every node can go on from it: it names places in the logs of replicas.
  *
  * @param token all that changed up to here was sent
  * @param page where a longer list of changes was interrupted; null between lists
@@ -31,7 +31,7 @@ record Checkpoint(SessionToken token, @Nullable Page page) {
    */
   record Page(SessionToken upTo, String last, String question) {}
 
-  /** A short text for keys that somebody lacks; empty for none. */
+  /** Returns a short text for keys that somebody lacks; empty for none. */
   static String question(SortedSet<String> prefixes) {
     return prefixes.isEmpty()
         ? ""
@@ -45,7 +45,7 @@ record Checkpoint(SessionToken token, @Nullable Page page) {
     return rows[0];
   }
 
-  /** The text, for {@link #parse}. */
+  /** Returns the text, for {@link #parse}. */
   String text() {
     if (page == null) {
       return token.text();

@@ -6,20 +6,20 @@ import dev.converge.node.entity.HostedType;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.OpenConflict;
 
-/** What conflicts are called towards the outside, and how decisions on them are written. */
+/** The external names of conflicts, and the format of decisions on them. */
 public interface Conflicts {
-  /** The name of the conflict about an event of an entity. */
+  /** Returns the name of the conflict about an event of an entity. */
   String name(String type, String id, Dot event);
 
   /**
-   * The event of a {@link #name}.
+   * Returns the event of a {@link #name}.
    *
    * @throws IllegalArgumentException if that is none
    */
   Dot event(String name);
 
   /**
-   * A decision.
+   * Parses a decision.
    *
    * @param choose as {@code POST /v1/conflicts/{id}} takes it
    * @throws IllegalArgumentException if it is none for this conflict

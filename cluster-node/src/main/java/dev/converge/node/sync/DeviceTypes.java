@@ -23,7 +23,7 @@ final class DeviceTypes {
     return types.get(name);
   }
 
-  /** The versions of those that a device knows or wants, as far as they are here. */
+  /** Returns the versions of those that a device knows or wants, as far as they are here. */
   Map<String, Frame.Versions> versions(Frame.Hello hello) {
     Map<String, Frame.Versions> found = new HashMap<>();
     Set<String> names = new TreeSet<>(hello.types().keySet());
@@ -37,7 +37,7 @@ final class DeviceTypes {
     return found;
   }
 
-  /** For how many milliseconds the names of writes count, of whichever type. */
+  /** Returns the shortest deduplication window of any type, in milliseconds. */
   long remember() {
     return types.values().stream()
         .mapToLong(type -> type.type().factory().apply("any").rememberRequestsMillis())
@@ -45,7 +45,7 @@ final class DeviceTypes {
         .orElse(0);
   }
 
-  /** The version that a type writes. */
+  /** Returns the version that a type writes. */
   int version(HostedType<?, ?, ?> type) {
     // It is an entity that says so; of which id makes no difference.
     return versions.computeIfAbsent(

@@ -32,7 +32,7 @@ final class GatewaySession {
   /** Writes that have got there, which the device has not been told. */
   private final List<WriteName> news = new ArrayList<>();
 
-  /** What follows from a frame. */
+  /** The work that a frame causes. */
   sealed interface Work {
     /** Say this. */
     record Say(Frame frame) implements Work {}
@@ -47,13 +47,13 @@ final class GatewaySession {
     record Look(Frame.Read read) implements Work {}
   }
 
-  /** A session that begins with {@code hello}. */
+  /** Creates a session that begins with {@code hello}. */
   GatewaySession(Frame.Hello hello) {
     this.hello = hello;
     this.want = Wanted.of(hello.want());
   }
 
-  /** Why a device cannot be served; null if it can. */
+  /** Returns why a device cannot be served; null if it can. */
   static Frame.@Nullable Problem refusal(Frame.Hello hello) {
     if (hello.lowest() <= Frame.PROTOCOL && hello.highest() >= Frame.PROTOCOL) {
       return null;
@@ -70,7 +70,7 @@ final class GatewaySession {
         Frame.PROTOCOL);
   }
 
-  /** The device wants other entities. */
+  /** Replaces the set of entities that the device wants. */
   void hello(Frame.Hello again) {
     hello = again;
     want = Wanted.of(again.want());
@@ -101,12 +101,12 @@ final class GatewaySession {
     return before;
   }
 
-  /** Whether the device has the code of a type, and wants its states as bytes. */
+  /** Returns whether the device has the code of a type, and wants its states as bytes. */
   boolean hasCode(String type) {
     return hello.code().contains(type);
   }
 
-  /** What follows from a frame other than {@link Frame.Hello}. */
+  /** Returns the work for a frame other than {@link Frame.Hello}. */
   Work take(Frame frame) {
     if (frame instanceof Frame.Write write) {
       return new Work.Run(write);
@@ -136,12 +136,12 @@ final class GatewaySession {
     }
   }
 
-  /** What is not known to be safe. */
+  /** Returns the writes not yet known to be safe. */
   SortedMap<WriteName, SessionToken> unsafe() {
     return new TreeMap<>(unsafe);
   }
 
-  /** A majority has these rows. */
+  /** Records that a majority has these rows. */
   void safe(SessionToken rows) {
     unsafe
         .entrySet()

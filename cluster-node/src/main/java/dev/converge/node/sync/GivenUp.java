@@ -21,7 +21,7 @@ final class GivenUp {
 
   private GivenUp() {}
 
-  /** What to answer; null if the frame names nothing that was given up. */
+  /** Returns the problem for a frame that refers to abandoned history; otherwise null. */
   static Frame.@Nullable Problem refusal(NodeSide node, Frame frame) {
     try {
       return node.isGivenUp(seen(frame)) ? PROBLEM : null;

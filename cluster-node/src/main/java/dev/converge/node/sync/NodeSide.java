@@ -10,18 +10,18 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** What a gateway needs of its node. Thread-safe; nothing blocks. */
+/** The node services that a gateway needs. Thread-safe; nothing blocks. */
 interface NodeSide {
-  /** The time of the cluster, in milliseconds since 1970. */
+  /** Returns the time of the cluster, in milliseconds since 1970. */
   long now();
 
   /**
-   * Events up to this time, in milliseconds since 1970, are here and final, and no other of that
-   * time can come any more. Who asks an entity after this call sees them.
+   * Returns the time, in milliseconds since 1970, up to which all events are present and final. A
+   * request to an entity after this call sees them.
    */
   long finalTo();
 
-  /** Whether these rows came after the backup that the cluster began with, and are gone. */
+  /** Returns whether these rows came after the backup that the cluster began with, and are gone. */
   default boolean isGivenUp(SessionToken rows) {
     return false;
   }
@@ -30,7 +30,7 @@ interface NodeSide {
   CompletionStage<Void> safe(SessionToken rows, Duration limit);
 
   /**
-   * Ids of entities that begin with {@code prefix}, sorted, also of erased ones.
+   * Returns the ids of entities that begin with {@code prefix}, sorted, also of erased ones.
    *
    * @param after only ids after this one; empty for all
    */

@@ -3,7 +3,7 @@ package dev.converge.node.sync;
 import java.time.Duration;
 
 /**
- * How much a gateway does before it answers.
+ * The limits on a gateway's work before it answers.
  *
  * @param earlier how long a write waits for others of the device on which it was made
  * @param size characters of states behind which a list is interrupted

@@ -4,23 +4,23 @@ import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 
 /**
- * When a gateway may say no. Another one may have taken the write before, its answer lost: then it
- * stands, whatever this one thinks of it. Nothing can become of an attempt once its time is over
- * and all events of that time are here, so a refusal after that is the last word.
+ * The rule for when a gateway may refuse a write. Another gateway may already have accepted it and
+ * lost the answer; the write then stands regardless. An attempt can have no effect once its
+ * deadline has passed and all events up to that time are here, so a refusal after that is final.
  */
 final class Refusals {
-  /** How soon a device asks again; what is awaited takes a moment while all nodes are linked. */
+  /** The delay before a device asks again; the wait is short while all nodes are linked. */
   private static final long SOON = 500;
 
   private Refusals() {}
 
-  /** Whether all that others can have made of the write is here. */
+  /** Returns whether all that others can have made of the write is here. */
   static boolean mayRefuse(WriteItem item, long finalTo) {
     return item.tried() <= finalTo;
   }
 
   /**
-   * What a device hears of a write that this node would refuse.
+   * Returns the verdict on a write that this node would refuse.
    *
    * @param finalTo up to what time all events were here <em>before</em> the write was looked at
    */

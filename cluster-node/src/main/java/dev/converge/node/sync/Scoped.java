@@ -11,7 +11,8 @@ final class Scoped {
   private Scoped() {}
 
   /**
-   * Why a frame is not answered; null if it is. Of commands each has a verdict of its own instead.
+   * Returns why a frame is not answered; null if it is. Of commands each has a verdict of its own
+   * instead.
    */
   static Frame.@Nullable Problem refusal(Scopes scopes, Frame frame) {
     if (scopes.isAll()) {
@@ -44,7 +45,7 @@ final class Scoped {
     return null;
   }
 
-  /** What a device is told that asks for an entity of others. */
+  /** Returns the problem for a device that requests an entity outside its scopes. */
   static Frame.Problem refusal(String type, String id) {
     return Frame.Problem.of(
         Frame.Problem.NOT_ALLOWED, "the token is not for " + (type + " " + id).strip());

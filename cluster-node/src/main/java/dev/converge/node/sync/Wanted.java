@@ -8,7 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What filters name, as keys of the journal.
+ * The journal keys and prefixes that filters select.
  *
  * @param keys entities that are named one by one
  * @param prefixes what the keys of all others begin with

@@ -39,7 +39,7 @@ final class ConfigurationPage {
   private final Map<String, String> values = new LinkedHashMap<>();
   private final Map<String, String> comments = new LinkedHashMap<>();
 
-  /** By name, in the order of the file. */
+  /** The sections by name, in the order of the file. */
   private final Map<String, String> sections = new LinkedHashMap<>();
 
   private final Deque<String> path = new ArrayDeque<>();
@@ -50,7 +50,7 @@ final class ConfigurationPage {
   }
 
   /**
-   * The page.
+   * Returns the page.
    *
    * @param reference the text of {@code reference-converge.conf}
    */
@@ -98,7 +98,7 @@ final class ConfigurationPage {
         key, joined(before, behind == null ? "" : escaped(sentence(behind))), this::joined);
   }
 
-  /** The comment before a line; what is set in is code. */
+  /** Returns the comment before a line; indented text is code. */
   private String taken() {
     StringBuilder text = new StringBuilder();
     StringBuilder code = new StringBuilder();

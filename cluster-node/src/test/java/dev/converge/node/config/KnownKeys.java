@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the loader takes, asked of itself: it names the keys that it knows to whoever gives it an
- * unknown one, and the rule of a key to whoever breaks it.
+ * The keys that the loader accepts, found by probing it: it lists the known keys when given an
+ * unknown one, and states a key's rule when that is broken.
  */
 final class KnownKeys {
   private static final String UNKNOWN = "no-such-key-anywhere";
@@ -19,11 +19,14 @@ final class KnownKeys {
               "converge.database { kind = postgresql, url = \"jdbc:postgresql:a\", user = a }")
           .withFallback(NODE);
 
-  /** By key; {@code NAME} stands for names that users choose, {@code []} for the list's entries. */
+  /**
+   * The rules by key; {@code NAME} stands for names that users choose, {@code []} for the list's
+   * entries.
+   */
   private final Map<String, Rule> rules = new LinkedHashMap<>();
 
   /**
-   * What a key may be.
+   * The allowed values of a key.
    *
    * @param allowed in words
    * @param isRequired whether it has to be there
@@ -74,7 +77,7 @@ final class KnownKeys {
         .isPresent();
   }
 
-  /** What is wrong with a key where this is said; empty if nothing is. */
+  /** Returns the loader's error for a key in this configuration; empty if there is none. */
   private static Optional<String> complaint(String path, String text, Config rest) {
     try {
       ConfigLoader.load(

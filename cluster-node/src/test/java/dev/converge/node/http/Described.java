@@ -26,7 +26,7 @@ final class Described {
     assertThat(wrong).as("%s %s: %s", method, path, answer).isEmpty();
   }
 
-  /** Where {@code value} is another thing than {@code schema} says; empty if nowhere. */
+  /** Returns where {@code value} violates {@code schema}; empty if it conforms. */
   private String wrong(JsonNode schema, JsonNode value, String at) {
     if (schema.has("$ref")) {
       return wrong(document.at(schema.get("$ref").textValue().substring(1)), value, at);

@@ -40,7 +40,7 @@ final class FakeEntities implements EntityHost {
   static final Erasure ERASURE =
       new Erasure(Dot.of(R2, 4), new HybridTimestamp(1_500, 2), "asked for");
 
-  /** What was asked, in words, in order. */
+  /** Descriptions of the calls received, in order. */
   final List<String> asked = new ArrayList<>();
 
   private @Nullable RunOptions lastOptions;
@@ -96,7 +96,7 @@ final class FakeEntities implements EntityHost {
         : CompletableFuture.failedFuture(failure);
   }
 
-  /** The options of the last command or decision. */
+  /** Returns the options of the last command or decision. */
   RunOptions lastOptions() {
     return Objects.requireNonNull(lastOptions, "nothing was run");
   }

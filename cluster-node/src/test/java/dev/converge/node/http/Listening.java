@@ -41,12 +41,12 @@ final class Listening implements AutoCloseable {
     this(router, http, AccessGuard.NONE, settings);
   }
 
-  /** The same for those whom {@code access} lets in. */
+  /** Starts a server guarded by {@code access}. */
   Listening(Router router, HttpAccess http, AccessGuard access, String settings) throws Exception {
     this(router, http, access, new Audit(AuditLevel.NONE), settings);
   }
 
-  /** The same, written down by {@code audit}. */
+  /** Starts a server guarded by {@code access} and logged by {@code audit}. */
   Listening(Router router, HttpAccess http, AccessGuard access, Audit audit, String settings)
       throws Exception {
     int port = FreePorts.row(1, new Random());
@@ -77,7 +77,7 @@ final class Listening implements AutoCloseable {
   }
 
   /**
-   * One request.
+   * Sends one request.
    *
    * @param headers names and values, in turn
    */
@@ -93,19 +93,19 @@ final class Listening implements AutoCloseable {
     return CLIENT.send(request.build(), BodyHandlers.ofString());
   }
 
-  /** A GET whose body is read as it comes. */
+  /** Sends a GET whose body is read as it comes. */
   HttpResponse<InputStream> open(String path) throws Exception {
     return CLIENT.send(
         HttpRequest.newBuilder(url.resolve(path)).build(), BodyHandlers.ofInputStream());
   }
 
-  /** A GET that may take its time. */
+  /** Sends a GET that may take its time. */
   CompletableFuture<HttpResponse<String>> begin(String path) {
     return CLIENT.sendAsync(
         HttpRequest.newBuilder(url.resolve(path)).build(), BodyHandlers.ofString());
   }
 
-  /** What the server has counted. */
+  /** Returns the value of a server metric. */
   double metric(String name) {
     return registry.scrape().stream()
         .filter(family -> family.getMetadata().getPrometheusName().equals(name))

@@ -30,11 +30,11 @@ final class Requests implements AutoCloseable {
   private final ActorSystem system = ActorSystem.create("routes");
   private final Router router;
 
-  /** Who makes them. */
+  /** The caller of the requests. */
   Principal who = Principal.anybody(Role.OPERATE);
 
   /**
-   * What came back.
+   * A response.
    *
    * @param status the status
    * @param headers by name
@@ -55,7 +55,7 @@ final class Requests implements AutoCloseable {
   }
 
   /**
-   * One request.
+   * Sends one request.
    *
    * @param uri path, and query if there is one
    * @param body JSON, in which ' stands for "
@@ -72,7 +72,7 @@ final class Requests implements AutoCloseable {
         bytes.isEmpty() ? Json.object() : Json.read(bytes.toArray()));
   }
 
-  /** The body of a GET that is no JSON document. */
+  /** Returns the body of a GET that is no JSON document. */
   String text(String uri) throws Exception {
     return bytes(respond("GET", uri, "")).utf8String();
   }
@@ -116,7 +116,7 @@ final class Requests implements AutoCloseable {
     }
   }
 
-  /** The Server-Sent Events of a GET, to be read with {@link #next}. */
+  /** Returns the Server-Sent Events of a GET, to be read with {@link #next}. */
   SinkQueueWithCancel<ByteString> events(String uri, String... headers) {
     HttpResponse response = respond("GET", uri, "", headers);
     if (!response.entity().getContentType().toString().startsWith("text/event-stream")) {

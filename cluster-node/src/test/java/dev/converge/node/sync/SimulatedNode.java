@@ -30,9 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/**
- * What a gateway needs of its node, without threads: replicas of entities, and a log of its own.
- */
+/** A gateway's node, without threads: replicas of entities, and a log of its own. */
 final class SimulatedNode implements NodeSide {
   /** An event in a log. */
   record Row(ReplicaId origin, long lsn, String key, ReplicatedEvent<Tag> event) {}
@@ -54,7 +52,7 @@ final class SimulatedNode implements NodeSide {
   private RecentChanges recent = new RecentChanges(3, vector, Runnable::run);
 
   /**
-   * A node without data.
+   * Creates a node without data.
    *
    * @param time its clock
    * @param all the nodes of the cluster; this joins them
@@ -70,7 +68,7 @@ final class SimulatedNode implements NodeSide {
     return id.name();
   }
 
-  /** What a gateway knows that begins now. */
+  /** Returns the change index of a gateway that starts now. */
   RecentChanges recent() {
     recent = new RecentChanges(3, vector, Runnable::run);
     return recent;
@@ -155,7 +153,7 @@ final class SimulatedNode implements NodeSide {
     return event.dot();
   }
 
-  /** The time of an event that is made now. */
+  /** Returns the time of an event that is made now. */
   long next(String key) {
     clock = clock.observe(replica(key).latestTime()).tick(now());
     return clock.last().millis();
@@ -189,7 +187,7 @@ final class SimulatedNode implements NodeSide {
     other.promises.forEach((origin, when) -> promises.merge(origin, when, HybridTimestamp::max));
   }
 
-  /** Which events of an entity are in its state, {origin → LSN}. */
+  /** Returns which events of an entity are in its state, {origin → LSN}. */
   SessionToken token(String key) {
     VersionVector token = VersionVector.empty();
     for (Row row : journal) {
@@ -200,7 +198,7 @@ final class SimulatedNode implements NodeSide {
     return SessionToken.of(token);
   }
 
-  /** Where an event stands. */
+  /** Finds an event's row. */
   Optional<Row> row(String key, Dot dot) {
     return journal.stream()
         .filter(row -> row.key().equals(key) && row.event().dot().equals(dot))

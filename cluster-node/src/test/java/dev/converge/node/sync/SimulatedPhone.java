@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The machine of a device, with a disk in memory. */
 final class SimulatedPhone {
-  /** What lies between a phone and the gateways. */
+  /** The network between a phone and the gateways. */
   interface Network {
     void open(SimulatedPhone phone, long link, long gateway);
 
     void send(SimulatedPhone phone, long link, List<Frame> message);
 
-    /** Time and chance for a phone that was started then. */
+    /** Returns time and randomness for a phone started at {@code started}. */
     Moment now(long started);
   }
 
@@ -62,7 +62,7 @@ final class SimulatedPhone {
     return state;
   }
 
-  /** How long it sleeps unless something happens. */
+  /** Returns the time until the phone's next wake-up. */
   long sleeps() {
     return Math.max(0, state.wakeAt() - network.now(started).steady());
   }
@@ -105,7 +105,7 @@ final class SimulatedPhone {
     }
   }
 
-  /** What it shows: the confirmed state, with own writes on top that are not in it. */
+  /** Returns the displayed state: the confirmed one, plus the phone's writes that it lacks. */
   List<String> view(EntityName entity) {
     List<String> tags = new ArrayList<>();
     EntityState confirmed = store.state(entity);

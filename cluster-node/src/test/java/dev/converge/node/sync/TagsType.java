@@ -12,13 +12,13 @@ import dev.converge.pekko.ReplicatedEntity;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What was written to an entity, in the order of the fold: so nothing can hide. */
+/** An entity type whose state lists every write in fold order, so that no fault can hide. */
 final class TagsType implements HostedType<TagsType.Tag, TagsType.Tag, List<String>> {
   private static final EntityType<Tag, Tag, List<String>> TYPE =
       EntityType.of("tags", Tag.class, id -> new Tags());
 
   /**
-   * Something that is written.
+   * A written value.
    *
    * @param tag its name; empty: nothing comes of it
    * @param isPicky whether it is refused where an odd number is there: nodes disagree on that
