@@ -131,7 +131,7 @@ public final class EdgeClient implements AutoCloseable {
     return open(config, config.triesWebSocket() ? new WebSocketTransport(http) : http);
   }
 
-  /** As {@link #open(EdgeConfig)}, over a transport of one's own. */
+  /** Works like {@link #open(EdgeConfig)} with a custom transport. */
   public static EdgeClient open(EdgeConfig config, Transport transport) {
     String device = WriteName.checkDevice(config.device() == null ? name() : config.device());
     DeviceStore store;
@@ -150,7 +150,9 @@ public final class EdgeClient implements AutoCloseable {
     return client;
   }
 
-  /** 48 bits by chance: two are the same once in a lifetime of a fleet. */
+  /**
+   * Generates a name from 48 random bits, so a collision happens about once in a fleet's lifetime.
+   */
   private static String name() {
     return new BigInteger(NAME_BITS, new SecureRandom()).toString(NAME_BASE);
   }
@@ -160,17 +162,17 @@ public final class EdgeClient implements AutoCloseable {
     return loop.state().clusterTime(loop.now());
   }
 
-  /** The name of this device. */
+  /** Returns the name of this device. */
   public String device() {
     return loop.state().self().device();
   }
 
-  /** An entity; from now on the device wants to have it. */
+  /** Opens an entity, which the device syncs from now on. */
   public EdgeEntity entity(String type, String id) {
     return new EdgeEntity(this, wanted(type, id), handling(type));
   }
 
-  /** A document; from now on the device wants to have it. */
+  /** Opens a document, which the device syncs from now on. */
   public EdgeDocument document(String type, String id) {
     return new EdgeDocument(this, wanted(type, id), handling(type));
   }
@@ -217,14 +219,14 @@ public final class EdgeClient implements AutoCloseable {
     return name;
   }
 
-  /** The device does not need an entity any more. Its pending writes still reach the cluster. */
+  /** Stops syncing an entity. Its pending writes still reach the cluster. */
   public void leave(String type, String id) {
     loop.take(new Input.Leave(Set.of(new EntityName(type, id))));
   }
 
   /**
-   * From now on the device has all entities of a type whose ids begin with {@code prefix}, also
-   * those that others will create. Lasts over restarts.
+   * Syncs all entities of a type whose ids begin with {@code prefix}, including those that others
+   * create later. Lasts over restarts.
    *
    * @param prefix the empty text for all of the type
    */
@@ -255,8 +257,8 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * The opposite of {@link #want}: the device forgets these entities, also those that were opened
-   * one by one. Pending writes still reach the cluster.
+   * Reverses {@link #want}: the device forgets these entities, also those that were opened one by
+   * one. Pending writes still reach the cluster.
    */
   public void leaveAll(String type, String prefix) {
     loop.state()
@@ -269,14 +271,14 @@ public final class EdgeClient implements AutoCloseable {
             });
   }
 
-  /** All entities that the device has, or wants to have, in order. */
+  /** Returns all entities that the device has, or wants to have, in order. */
   public SortedSet<EntityName> entities() {
     SortedSet<EntityName> names = new TreeSet<>();
     loop.state().entities().forEach((name, known) -> names.add(name));
     return names;
   }
 
-  /** Those of {@link #entities()} whose ids begin with {@code prefix}. */
+  /** Returns those of {@link #entities()} whose ids begin with {@code prefix}. */
   public SortedSet<EntityName> entities(String type, String prefix) {
     SortedSet<EntityName> names = entities();
     names.removeIf(name -> !new Area(type, prefix).has(name));
@@ -328,8 +330,8 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * What was wrong with the device's data when this was opened: then a new database has what could
-   * be read of the writes, and states come again by themselves.
+   * Returns the damage found in the device's data on opening. In that case a new database holds the
+   * readable writes, and states are fetched again automatically.
    */
   public Optional<Damage> damage() {
     return Optional.ofNullable(damage);
@@ -497,12 +499,12 @@ public final class EdgeClient implements AutoCloseable {
     }
   }
 
-  /** The device's writes, those with problems too. */
+  /** Returns the device's writes, those with problems too. */
   public EdgeQueue queue() {
     return new EdgeQueue(this, loop);
   }
 
-  /** No sync until {@link #resume}. */
+  /** Suspends syncing until {@link #resume}. */
   public void pause() {
     loop.take(new Input.Pause());
   }
@@ -512,7 +514,7 @@ public final class EdgeClient implements AutoCloseable {
     loop.take(new Input.Resume());
   }
 
-  /** The platform says that there is a network now, or none. */
+  /** Reports that the platform has gained or lost its network. */
   public void networkChanged(boolean isThere) {
     loop.take(
         isThere

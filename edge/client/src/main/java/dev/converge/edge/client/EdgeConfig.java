@@ -46,7 +46,6 @@ public record EdgeConfig(
     Settings settings,
     Map<String, WritePolicy> writes,
     boolean triesWebSocket) {
-  /** Copies the collections. */
   public EdgeConfig {
     levels = Map.copyOf(levels);
     writes = Map.copyOf(writes);
@@ -81,7 +80,7 @@ public record EdgeConfig(
         true);
   }
 
-  /** With the authorities of the JVM. */
+  /** Creates a configuration that trusts the JVM's certificate authorities. */
   public EdgeConfig(
       @Nullable File folder,
       @Nullable String device,
@@ -105,7 +104,7 @@ public record EdgeConfig(
         settings);
   }
 
-  /** Data in that folder, counters and carts. */
+  /** Returns a configuration with its data in {@code folder}, and the counter and cart types. */
   public static EdgeConfig in(File folder) {
     return new EdgeConfig(
         folder,
@@ -121,7 +120,7 @@ public record EdgeConfig(
   }
 
   /**
-   * What a JSON file says; {@code docs/devices.md} has its fields.
+   * Reads a JSON configuration file; {@code docs/devices.md} has its fields.
    *
    * @throws IllegalArgumentException if it cannot be read or something in it is wrong, saying what
    */
@@ -129,17 +128,17 @@ public record EdgeConfig(
     return ConfigFile.read(file);
   }
 
-  /** With these nodes, each of which will do. */
+  /** Returns a copy with these gateway addresses, any of which may be used. */
   public EdgeConfig gateway(String... addresses) {
     return with(next -> next.gateways = List.of(addresses));
   }
 
-  /** With a name of the device. */
+  /** Returns a copy with the device's name. */
   public EdgeConfig device(String name) {
     return with(next -> next.device = name);
   }
 
-  /** With a bearer token. */
+  /** Returns a copy with a bearer token. */
   public EdgeConfig credential(String token) {
     return with(next -> next.credential = token);
   }
@@ -149,12 +148,12 @@ public record EdgeConfig(
     return with(next -> next.authorities = pem);
   }
 
-  /** With writes that survive a loss of power, and take longer. */
+  /** Returns a copy with writes that survive a loss of power, and take longer. */
   public EdgeConfig survivingPowerLoss() {
     return with(next -> next.survivesPowerLoss = true);
   }
 
-  /** With a type of documents that the cluster has by this name. */
+  /** Returns a copy with a type of documents that the cluster has by this name. */
   public EdgeConfig documents(String name) {
     // How conflicts are judged is the cluster's business: own writes have none among themselves.
     return type(
@@ -166,12 +165,12 @@ public record EdgeConfig(
                 DocumentPolicy.OnCreateCreate.MERGE)));
   }
 
-  /** With one more type. */
+  /** Returns a copy with one more type. */
   public EdgeConfig type(HostedType<?, ?, ?> more) {
     return with(next -> next.types.add(more));
   }
 
-  /** With how new a value of a type has to be where a read does not say. */
+  /** Returns a copy with a default read level for a type. */
   public EdgeConfig read(String type, ReadLevel level) {
     return with(next -> next.levels.put(type, level));
   }
@@ -186,7 +185,7 @@ public record EdgeConfig(
     return with(next -> next.triesWebSocket = false);
   }
 
-  /** With other times and sizes. */
+  /** Returns a copy with other times and sizes. */
   public EdgeConfig settings(Settings other) {
     return with(next -> next.settings = other);
   }
@@ -223,7 +222,7 @@ public record EdgeConfig(
     final Map<String, WritePolicy> writes = new HashMap<>(writes());
   }
 
-  /** Without the credential. */
+  /** Omits the credential. */
   @Override
   public String toString() {
     return "EdgeConfig[" + device + " in " + folder + " to " + gateways + "]";

@@ -70,19 +70,18 @@ public class EdgeEntity {
     return client.join(name, state, watcher);
   }
 
-  /** What is here, with own writes. */
+  /** Returns the local state, including this device's writes. */
   public View view() {
     return client.reads.view(name);
   }
 
-  /** What is as new as the configuration asks for this type: see {@link EdgeConfig#read}. */
+  /** Reads at the level configured for this type; see {@link EdgeConfig#read}. */
   public CompletableFuture<View> read() {
     return client.reads.read(name);
   }
 
   /**
-   * What is as new as the level says. Fails with an {@link OfflineException} where it cannot be
-   * had.
+   * Reads at the given level. Fails with an {@link OfflineException} if the level cannot be met.
    */
   public CompletableFuture<View> read(ReadLevel level) {
     return client.reads.read(name, level);
@@ -96,7 +95,7 @@ public class EdgeEntity {
     return client.watch(name, watcher);
   }
 
-  /** Which events are in the confirmed state: for {@link ReadLevel#causal} elsewhere. */
+  /** Returns the token of the confirmed state, for {@link ReadLevel#causal} elsewhere. */
   public String token() {
     return client.reads.token(name);
   }

@@ -31,7 +31,7 @@ public final class EdgeQueue {
     this.loop = loop;
   }
 
-  /** All that are remembered, in the order in which they were made. */
+  /** Returns all remembered writes in creation order. */
   public List<QueuedWrite> all() {
     return select(write -> true);
   }
@@ -50,7 +50,7 @@ public final class EdgeQueue {
     }
   }
 
-  /** Those that wait for a decision: refused, or uncertain. */
+  /** Returns the writes that await a decision: refused or uncertain ones. */
   public List<QueuedWrite> refused() {
     return select(write -> write.status().isLeft());
   }
@@ -113,7 +113,9 @@ public final class EdgeQueue {
     return write;
   }
 
-  /** All that no majority of nodes has, as JSON: to be kept, or sent by other means. */
+  /**
+   * Exports as JSON the writes that no majority of nodes has, to keep or to send by other means.
+   */
   public ArrayNode export() {
     ArrayNode all = JsonNodeFactory.instance.arrayNode();
     for (QueuedWrite write : all()) {
@@ -130,7 +132,7 @@ public final class EdgeQueue {
     return all;
   }
 
-  /** How many there are of each kind. */
+  /** Returns the number of writes by status. */
   public QueueStatistics statistics() {
     DeviceState state = loop.state();
     Map<Status, Integer> count = new EnumMap<>(Status.class);

@@ -208,7 +208,7 @@ final class Loop implements Transport.Listener, AutoCloseable {
     }
   }
 
-  /** Until the machine wants to be woken. */
+  /** Schedules the state machine's next wake-up. */
   private void sleep() {
     if (wake != null) {
       wake.cancel(false);

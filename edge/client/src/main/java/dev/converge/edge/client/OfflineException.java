@@ -1,6 +1,6 @@
 package dev.converge.edge.client;
 
-/** What was asked for is not here, and no gateway can be asked. */
+/** A failure because the requested data is not on the device and no gateway is reachable. */
 public final class OfflineException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

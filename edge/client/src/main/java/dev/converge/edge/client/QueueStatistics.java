@@ -6,7 +6,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a device stands.
+ * A device's sync status.
  *
  * @param phase what it is doing
  * @param pending writes that no gateway has taken

@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How new a value has to be.
+ * The freshness that a read requires.
  *
  * @param kind the level
  * @param after for {@link Kind#CAUSAL} the token that it has to cover
@@ -13,32 +13,37 @@ import org.jspecify.annotations.Nullable;
 public record ReadLevel(Kind kind, @Nullable String after, @Nullable Duration maxStaleness) {
   /** Levels, from the strongest. */
   public enum Kind {
-    /** What a majority of nodes has. Fails where no gateway answers: for money. */
+    /**
+     * The state that a majority of nodes has, for data such as money. Fails if no gateway answers.
+     */
     STRONG,
-    /** With all that somebody else has seen. Fails if that is not here and no gateway answers. */
+    /**
+     * A state that includes all that another client has seen. Fails if that is not here and no
+     * gateway answers.
+     */
     CAUSAL,
     /** Own writes, and never older than what this device has shown. Always at hand. */
     SESSION,
-    /** As old as is said, if a gateway answers; else what is here. */
+    /** A state no older than the given bound if a gateway answers; otherwise the local state. */
     EVENTUAL
   }
 
-  /** What a majority of nodes has. */
+  /** Requires the state that a majority of nodes has. */
   public static ReadLevel strong() {
     return new ReadLevel(Kind.STRONG, null, null);
   }
 
-  /** With all that somebody has seen who has this token. */
+  /** Requires a state that covers the given token. */
   public static ReadLevel causal(String after) {
     return new ReadLevel(Kind.CAUSAL, after, null);
   }
 
-  /** What is here. */
+  /** Accepts the local state. */
   public static ReadLevel session() {
     return new ReadLevel(Kind.SESSION, null, null);
   }
 
-  /** No older than this, if that can be had. */
+  /** Requests a state no older than {@code maxStaleness}, if a gateway answers. */
   public static ReadLevel eventual(Duration maxStaleness) {
     return new ReadLevel(Kind.EVENTUAL, null, maxStaleness);
   }

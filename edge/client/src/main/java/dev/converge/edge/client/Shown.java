@@ -15,8 +15,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is shown of entities, kept for those that are looked at: a further write is folded on top
- * alone, however many are pending. To be used under the lock of the loop.
+ * A cache of the displayed state of viewed entities: a new write is folded on top incrementally,
+ * however many are pending. To be used under the lock of the loop.
  */
 final class Shown {
   private static final int KEPT = 100;

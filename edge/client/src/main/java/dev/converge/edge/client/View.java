@@ -24,7 +24,6 @@ public record View(
     boolean isFinal,
     @Nullable Duration age,
     List<String> problems) {
-  /** Copies the list. */
   public View {
     problems = List.copyOf(problems);
   }

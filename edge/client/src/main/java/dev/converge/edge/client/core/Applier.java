@@ -144,9 +144,9 @@ final class Applier {
   }
 
   /**
-   * Whether nobody can tell if a state contains a write of the device: then that would be shown
-   * twice, or not at all. A write without a verdict may be anywhere. One that has a place may have
-   * another one too, where an answer was lost; the gateway tells which, once it is asked.
+   * Returns whether it is unknown if a state contains one of the device's writes, which could then
+   * be shown twice or not at all. A write without a verdict may be anywhere. One that has a place
+   * may have another one too, where an answer was lost; the gateway tells which, once it is asked.
    */
   private static boolean isUnsure(Turn turn, EntityName name, SessionToken seen) {
     boolean isUnsure = false;

@@ -5,7 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a device remembers when it is switched off, but for commands and states.
+ * A device's persistent data, apart from commands and states.
  *
  * @param device the device's name
  * @param writes in the order of their numbers
@@ -24,7 +24,7 @@ public record Contents(
     @Nullable String checkpoint,
     long finalTo,
     long lastSync) {
-  /** Of a device that was never used. */
+  /** Returns the contents of a device that was never used. */
   public static Contents none(String device) {
     return new Contents(device, List.of(), Map.of(), Map.of(), null, 0, 0);
   }

@@ -2,7 +2,7 @@ package dev.converge.edge.client.core;
 
 import dev.converge.edge.protocol.WriteItem.Corrected;
 
-/** When a write was made, by the cluster's time. */
+/** A write's creation time, in cluster time. */
 record DeviceClock(long at, Corrected how) {
   /**
    * Corrects the device's time. The steady clock tells exactly for writes of this run. For those of

@@ -63,12 +63,12 @@ public record DeviceState(
     Pacing pacing,
     Transfers transfers,
     PersistentMap<EntityName, Frame.Presence> rooms) {
-  /** Of {@link #wakeAt}: never by itself. */
+  /** The value of {@link #wakeAt} when no wake-up is due. */
   public static final long NEVER = Long.MAX_VALUE;
 
   /**
-   * A device as it was stored. It begins to sync as soon as it is woken. The data may be a copy
-   * that was put back, so what was never sent by them may have been sent since.
+   * Restores a device from storage; it starts syncing when woken. The data may be a restored copy,
+   * so writes that it records as unsent may have been sent since.
    *
    * @param gateway which gateway to begin with: any number
    */
@@ -114,12 +114,12 @@ public record DeviceState(
         PersistentMap.empty());
   }
 
-  /** When to give {@link Input.Wake}, by the steady clock, or {@link #NEVER}. */
+  /** Returns when to give {@link Input.Wake}, by the steady clock, or {@link #NEVER}. */
   public long wakeAt() {
     return phase.isAtRest() ? NEVER : due;
   }
 
-  /** Whether the device wants an entity as one of many. */
+  /** Returns whether an entity lies in a wanted area. */
   public boolean isInArea(EntityName name) {
     return isIn(areas, name);
   }
@@ -129,8 +129,8 @@ public record DeviceState(
   }
 
   /**
-   * Whether the confirmed state of an entity is in its last form: only events to come can change
-   * it, and none of those is ordered before what is in it.
+   * Returns whether the confirmed state of an entity is in its last form: only events to come can
+   * change it, and none of those is ordered before what is in it.
    */
   public boolean isFinal(EntityName name) {
     Known known = entities.get(name);

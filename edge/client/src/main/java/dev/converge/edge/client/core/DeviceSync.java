@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * next time to wake up: {@link DeviceState#wakeAt}.
  */
 public final class DeviceSync {
-  /** How long a batch may take to become events. */
+  /** The time limit for a batch to become events. */
   private static final long BATCH_TIME = 15_000;
 
   /** How often a gateway that holds pieces is tried again before the next one. */
@@ -31,14 +31,14 @@ public final class DeviceSync {
   private DeviceSync() {}
 
   /**
-   * What a step comes to.
+   * The result of a step.
    *
    * @param state the next state
    * @param effects what to do, in this order
    */
   public record Next(DeviceState state, List<Effect> effects) {}
 
-  /** One step. */
+  /** Processes one input and returns the next state and its effects. */
   public static Next step(DeviceState state, Moment now, Input input) {
     Turn turn = new Turn(state, now);
     if (input instanceof Input.Received received) {
@@ -137,7 +137,7 @@ public final class DeviceSync {
     turn.send(new Effect.Open(turn.link, turn.gateway));
   }
 
-  /** The gateway is of no use now: the next one, after a while. */
+  /** Abandons the current gateway, and tries the next after a back-off. */
   static void fail(Turn turn, String why, long after) {
     Session session = turn.session;
     if (session != null && (!session.flying().isEmpty() || turn.transfers.awaitsPiece())) {
@@ -157,7 +157,7 @@ public final class DeviceSync {
     turn.go(Phase.OFFLINE);
   }
 
-  /** No gateway will have this device. */
+  /** Stops syncing, because no gateway will accept this device. */
   static void stop(Turn turn, Frame.Problem problem) {
     end(turn, problem.detail());
     turn.go(Phase.STOPPED);
@@ -175,7 +175,7 @@ public final class DeviceSync {
     Rounds.over(turn, why);
   }
 
-  /** When a batch that is sent now has to be events. */
+  /** Returns the deadline by which a batch sent now must become events. */
   static long until(Session session, Moment now) {
     return session.time(now) + BATCH_TIME;
   }

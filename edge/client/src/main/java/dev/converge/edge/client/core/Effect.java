@@ -14,7 +14,7 @@ import java.util.SortedSet;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** What the shell has to do, in this order. */
+/** An action for the shell, which executes actions in order. */
 public sealed interface Effect {
   /**
    * Store all of this, or nothing; then give {@link Input.Stored}. If it fails, drop the machine's
@@ -64,7 +64,7 @@ public sealed interface Effect {
   /** Send writes, with their commands. */
   record SendWrites(long link, long batch, long until, List<Draft> writes) implements Effect {
     /**
-     * What is to be sent.
+     * Builds the frame to send.
      *
      * @param commands the command of a write, by its {@link Queued#seq}
      */

@@ -17,7 +17,7 @@ public record EntityName(String type, String id) implements Comparable<EntityNam
     return ORDER.compare(this, other);
   }
 
-  /** {@code type/id}. */
+  /** Formats as {@code type/id}. */
   @Override
   public String toString() {
     return type + "/" + id;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What happens to a device. */
+/** An input to a device's state machine. */
 public sealed interface Input {
   /** The application writes. Its command has been checked, and stays with the shell. */
   record Command(EntityName entity, int schema, int size, Handling handling) implements Input {
@@ -27,13 +27,13 @@ public sealed interface Input {
   /** The application joins a room, changes its state there, or leaves. */
   record Announce(Frame.Presence presence) implements Input {}
 
-  /** What {@link Effect.Save} asked for is stored. */
+  /** The completion of an {@link Effect.Save}. */
   record Stored() implements Input {}
 
   /** The time that {@link DeviceState#wakeAt} names has come, or somebody wants a sync. */
   record Wake(boolean isWanted) implements Input {}
 
-  /** There is a connection. */
+  /** A newly opened connection. */
   record Opened(long link) implements Input {}
 
   /** A message has come. */

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** What device and gateway say to each other, beside writes. */
+/** The handling of messages between device and gateway, other than writes. */
 final class Messages {
   private Messages() {}
 

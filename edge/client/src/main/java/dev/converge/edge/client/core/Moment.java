@@ -1,7 +1,7 @@
 package dev.converge.edge.client.core;
 
 /**
- * What a step may know of time and chance.
+ * The time and randomness available to a step.
  *
  * @param wall the device's clock, in milliseconds since 1970; anybody may set it
  * @param steady milliseconds on a clock that nobody sets, since any moment

@@ -5,7 +5,7 @@ import dev.converge.edge.protocol.Frame;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What an application may want to know. */
+/** A notification for the application. */
 public sealed interface News {
   /** The device does something else now. */
   record Now(Phase phase) implements News {}
@@ -13,10 +13,10 @@ public sealed interface News {
   /** A write has become something else; see its status. */
   record Moved(Queued write) implements News {}
 
-  /** Somebody has to decide whether a write stands; answered by {@link Input.Resolved}. */
+  /** A request to decide whether a write stands; answered by {@link Input.Resolved}. */
   record Conflict(Queued write) implements News {}
 
-  /** What is to be shown of an entity may have changed. */
+  /** A possible change in an entity's displayed state. */
   record Changed(EntityName entity) implements News {}
 
   /**

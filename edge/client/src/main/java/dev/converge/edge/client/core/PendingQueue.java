@@ -20,7 +20,7 @@ public final class PendingQueue {
           PersistentMap.empty(),
           PersistentMap.empty());
 
-  /** What there is still something to do for; and the rest. */
+  /** The writes that still need work, kept apart from the rest. */
   private final PersistentLongMap<Queued> open;
 
   private final PersistentLongMap<Queued> done;
@@ -38,7 +38,7 @@ public final class PendingQueue {
     this.byName = byName;
   }
 
-  /** With a write, in place of what had its number. */
+  /** Adds a write, replacing any with the same number. */
   public PendingQueue put(Queued write) {
     Queued before = get(write.seq());
     PersistentLongMap<Queued> same = byEntity.get(write.entity());
@@ -55,7 +55,7 @@ public final class PendingQueue {
         names.put(write.name(), write));
   }
 
-  /** Without a write. */
+  /** Removes a write. */
   public PendingQueue remove(Queued write) {
     PersistentLongMap<Queued> same = byEntity.get(write.entity());
     PersistentLongMap<Queued> rest =
@@ -67,13 +67,13 @@ public final class PendingQueue {
         byName.remove(write.name()));
   }
 
-  /** The write with that number, or null. */
+  /** Returns the write with that number, or null. */
   public @Nullable Queued get(long seq) {
     Queued write = open.get(seq);
     return write != null ? write : done.get(seq);
   }
 
-  /** The write with that name, or null. */
+  /** Returns the write with that name, or null. */
   public @Nullable Queued find(WriteName name) {
     return byName.get(name);
   }
@@ -88,12 +88,12 @@ public final class PendingQueue {
     return list(done);
   }
 
-  /** Whether there is nothing to be done. */
+  /** Returns whether there is nothing to be done. */
   public boolean isQuiet() {
     return open.isEmpty();
   }
 
-  /** All writes to an entity, in their order. */
+  /** Returns all writes to an entity, in their order. */
   public List<Queued> of(EntityName entity) {
     PersistentLongMap<Queued> same = byEntity.get(entity);
     return same == null ? List.of() : list(same);

@@ -1,6 +1,6 @@
 package dev.converge.edge.client.core;
 
-/** What a device is doing. */
+/** A device's current activity. */
 public enum Phase {
   /** Everything is through; the next sync comes by itself. */
   IDLE,
@@ -12,23 +12,23 @@ public enum Phase {
   SYNCING,
   /** The application is asked about conflicts. */
   RESOLVING,
-  /** What has come of the sync is being stored. */
+  /** The results of the sync are being stored. */
   FINALIZING,
   /** No gateway answers; it is tried again. */
   OFFLINE,
-  /** As {@link #OFFLINE}, while a write is being stored. */
+  /** The device is {@link #OFFLINE} and storing a write. */
   QUEUING,
   /** The application wants no sync. */
   PAUSED,
   /** No gateway will have this device as it is: its program is too old, say. */
   STOPPED;
 
-  /** Whether it waits without a time to wake up. */
+  /** Returns whether it waits without a time to wake up. */
   boolean isAtRest() {
     return this == PAUSED || this == STOPPED;
   }
 
-  /** Whether there is no sync under way. */
+  /** Returns whether there is no sync under way. */
   public boolean isQuiet() {
     return this == IDLE || this == OFFLINE || this == QUEUING || isAtRest();
   }

@@ -43,9 +43,10 @@ final class Planner {
   }
 
   /**
-   * The next writes to send; none if the gateway has all that can be sent now. Those without a
-   * verdict go first, and what is known to stand somewhere is not sent just because the gateway is
-   * another one: so a queue gets through that is longer than any connection lasts. O(open writes).
+   * Returns the next writes to send; none if the gateway has all that can be sent now. Those
+   * without a verdict go first, and what is known to stand somewhere is not sent just because the
+   * gateway is another one: so a queue gets through that is longer than any connection lasts.
+   * O(open writes).
    */
   static List<Queued> next(Turn turn, Session session, Priority lowest) {
     if (turn.now.steady() < turn.pacing.notBefore() || turn.queue.isQuiet()) {
@@ -122,7 +123,7 @@ final class Planner {
     return null;
   }
 
-  /** Whether the gateway reads the version of the type that the write was made for. */
+  /** Returns whether the gateway reads the version of the type that the write was made for. */
   static boolean isRead(Queued write, Session session) {
     Frame.Versions versions = session.welcome().types().get(write.entity().type());
     return versions == null

@@ -49,7 +49,7 @@ public record Queued(
     @Nullable String conflict,
     Handling handling) {
 
-  /** A write that was just made. */
+  /** Returns a write that was just made. */
   static Queued made(
       long seq,
       WriteName name,
@@ -81,34 +81,37 @@ public record Queued(
         handling);
   }
 
-  /** As it is after a start, when nobody knows what was sent. */
+  /** Returns this write as it stands after a restart, when it is unknown what was sent. */
   Queued old() {
     return status == Status.PENDING
         ? copy(name, Status.SENDING, isIn, place, tried, lastTry, tries, 0, rule, why)
         : notBefore == 0 ? this : later(0, tries, why);
   }
 
-  /** With the time until which it may have been taken, as that is not known after a start. */
+  /**
+   * Returns a copy with the time until which a gateway may have accepted it, which is unknown after
+   * a restart.
+   */
   Queued tried(long until) {
     return copy(name, status, isIn, place, until, lastTry, tries, notBefore, rule, why);
   }
 
-  /** Whether nothing has to be done for it any more. */
+  /** Returns whether nothing has to be done for it any more. */
   public boolean isDone() {
     return status.isLeft() || (status == Status.SAFE && isIn);
   }
 
-  /** Whether it is to be shown on top of the confirmed state. */
+  /** Returns whether it is to be shown on top of the confirmed state. */
   public boolean isOnTop() {
     return !status.isLeft() && !isIn;
   }
 
-  /** Whether a gateway may have taken it without this device knowing where. */
+  /** Returns whether a gateway may have taken it without this device knowing where. */
   boolean isUnsure() {
     return status == Status.SENDING;
   }
 
-  /** Whether it has, or may have, an event of which {@code token} knows nothing. */
+  /** Returns whether it has, or may have, an event of which {@code token} knows nothing. */
   boolean isBeyond(SessionToken token) {
     return switch (status) {
       case PENDING, SENDING -> true;
@@ -122,7 +125,7 @@ public record Queued(
     return copy(name, next, isIn, place, Math.max(tried, until), wall, tries, 0, rule, why);
   }
 
-  /** The gateway that it was sent to last has not taken it, and will not from that message. */
+  /** Records that the last gateway did not accept the write, and will not from that message. */
   Queued notTaken(long triedBefore) {
     Status next = triedBefore == 0 && status == Status.SENDING ? Status.PENDING : status;
     return copy(name, next, isIn, place, triedBefore, lastTry, tries, notBefore, rule, why);
@@ -140,7 +143,7 @@ public record Queued(
         tries, notBefore, rule, why, id, handling);
   }
 
-  /** Nothing came of it, so there is nothing to be shown. */
+  /** Marks the write as having had no effect, so there is nothing to show. */
   Queued ledToNothing() {
     return copy(name, Status.SAFE, true, null, tried, lastTry, 0, 0, null, null);
   }
@@ -151,7 +154,7 @@ public record Queued(
         : this;
   }
 
-  /** To be sent once more, although it is somewhere. */
+  /** Marks a write to be sent again although a node has it. */
   Queued notSafe() {
     return status == Status.SAFE && place != null
         ? copy(name, Status.APPLIED, isIn, place, tried, lastTry, tries, notBefore, rule, why)
@@ -166,12 +169,12 @@ public record Queued(
     return copy(name, status, isIn, place, tried, lastTry, failures, next, rule, because);
   }
 
-  /** To be sent under its old name, as the application wants it. */
+  /** Requeues the write under its old name, at the application's request. */
   Queued again() {
     return copy(name, Status.PENDING, false, null, 0, lastTry, 0, 0, null, null);
   }
 
-  /** Under a name that was never sent. */
+  /** Requeues the write under a name that was never sent. */
   Queued renamed(WriteName other) {
     return copy(other, Status.PENDING, false, null, 0, lastTry, tries, 0, null, null);
   }

@@ -5,7 +5,7 @@ import dev.converge.edge.protocol.WriteName;
 import java.util.Objects;
 import java.util.Set;
 
-/** What the application wants. */
+/** The handling of the application's requests. */
 final class Requests {
   private Requests() {}
 
@@ -153,7 +153,7 @@ final class Requests {
             new Frame.Read(ask.ask(), name.type(), name.id(), ask.strong(), ask.after())));
   }
 
-  /** A sync in a moment, so that what is done in one go travels together. */
+  /** Schedules a sync after a short delay, so that a burst of writes travels together. */
   private static void soon(Turn turn) {
     if (turn.phase == Phase.IDLE) {
       turn.due = Math.min(turn.due, turn.now.steady() + turn.settings.debounce());

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A sync from its first write to its last state. */
 final class Rounds {
-  /** After so long a write that is not safe is sent again to the gateway that has it. */
+  /** The time after which a write that is not safe is resent to the gateway that has it. */
   private static final long FORGOTTEN = 60_000;
 
-  /** How long an application may think about conflicts; then they are left to a person. */
+  /** The time that an application has to decide conflicts before they are left to a person. */
   private static final long DECISION = 5_000;
 
   /**
@@ -98,7 +98,7 @@ final class Rounds {
     }
   }
 
-  /** A conflict was decided, or left to a person. */
+  /** Records that a conflict was decided, or left to a person. */
   static void resolved(Turn turn, Input.Resolved resolved) {
     Queued write = turn.queue.get(resolved.seq());
     if (write != null && resolved.isDecided()) {
@@ -120,8 +120,8 @@ final class Rounds {
   }
 
   /**
-   * What was sent longer ago than the cluster remembers names is not sent again: it could count
-   * twice.
+   * Stops resending writes that are older than the cluster's deduplication window, since they could
+   * count twice.
    */
   static void leaveOld(Turn turn, Session session) {
     long oldest = session.time(turn.now) - session.welcome().remember();
@@ -158,7 +158,7 @@ final class Rounds {
     }
   }
 
-  /** The sync is over and stored. */
+  /** Goes idle after the sync is finished and stored. */
   static void rest(Turn turn) {
     turn.go(Phase.IDLE);
     over(turn, null);

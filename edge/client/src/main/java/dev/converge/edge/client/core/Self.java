@@ -24,7 +24,6 @@ public record Self(
     Map<String, Integer> types,
     SortedSet<String> code,
     Set<String> can) {
-  /** Copies the collections. */
   public Self {
     types = Map.copyOf(types);
     can = Set.copyOf(can);

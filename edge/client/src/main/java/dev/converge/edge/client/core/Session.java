@@ -5,7 +5,7 @@ import dev.converge.crdt.persistent.PersistentSet;
 import dev.converge.edge.protocol.Frame;
 
 /**
- * What a device knows of the gateway that it talks to.
+ * A device's session with its current gateway.
  *
  * @param welcome what the gateway has said of itself
  * @param lead by how much the cluster's time is ahead of the steady clock
@@ -52,7 +52,7 @@ record Session(
     return welcome.can().contains(capability);
   }
 
-  /** The cluster's time. */
+  /** Returns the cluster's time. */
   long time(Moment now) {
     return now.steady() + lead;
   }
@@ -63,7 +63,7 @@ record Session(
   }
 
   /**
-   * A write has got a verdict. What the gateway was thought to lack is in its states only from now
+   * Records a write's verdict. What the gateway was thought to lack is in its states only from now
    * on, so they are asked for again.
    */
   Session answered(long seq, boolean isVerified) {
@@ -81,12 +81,12 @@ record Session(
         isThrough && !(isVerified && lacking.contains(seq)));
   }
 
-  /** A write has to be sent once more, although it is somewhere. */
+  /** Marks a write to be sent again although a node has it. */
   Session unverified(long seq) {
     return with(verified.remove(seq), lacking);
   }
 
-  /** The gateway has shown that it lacks a write, or knows it from elsewhere. */
+  /** Records that the gateway has shown that it lacks a write, or knows it from elsewhere. */
   Session lacking(long seq) {
     return with(verified.remove(seq), lacking.add(seq));
   }
@@ -106,7 +106,7 @@ record Session(
         isThrough);
   }
 
-  /** With these conflicts to ask about. */
+  /** Returns a copy with these conflicts to ask about. */
   Session open(PersistentSet<Long> nowOpen) {
     return new Session(
         welcome, lead, verified, lacking, nowOpen, batch, flying, asked, poll, pollAt, isThrough);

@@ -28,12 +28,12 @@ public record Settings(
     int batchSize,
     int maxTries,
     long keepSynced) {
-  /** What suits most. */
+  /** The defaults, which suit most applications. */
   public static final Settings DEFAULT =
       new Settings(1_000, 30_000, 0.25, 30_000, 1_000, 25_000, 10_000, 500, 1 << 18, 5, 86_400_000);
 
   /**
-   * Checks the numbers.
+   * Checks that the settings are in range.
    *
    * @throws IllegalArgumentException if one is out of its range
    */
@@ -52,9 +52,8 @@ public record Settings(
   }
 
   /**
-   * How long to wait after a number of failures: {@code first · 2^(failures-1)} up to the longest,
-   * each shorter or longer by chance, so that devices that lost one gateway do not come back at
-   * once.
+   * Returns the delay after a number of failures: {@code first · 2^(failures-1)} up to the maximum,
+   * with jitter so that devices that lost the same gateway do not return at once.
    */
   public long backoff(int failures, double chance) {
     long plain = firstBackoff;

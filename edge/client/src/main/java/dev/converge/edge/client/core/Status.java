@@ -2,7 +2,7 @@ package dev.converge.edge.client.core;
 
 import java.util.Locale;
 
-/** How far a write has come. */
+/** The progress of a write. */
 public enum Status {
   /** Stored here, never sent. */
   PENDING,
@@ -15,22 +15,22 @@ public enum Status {
   /** A rule has said no, and no gateway has taken it. The application decides. */
   REFUSED,
   /**
-   * Nobody can tell whether it counts: it was sent so long ago that the cluster may have forgotten
-   * its name, or has failed too often. The application decides.
+   * The write's outcome is unknown: it was sent so long ago that the cluster may have forgotten its
+   * name, or has failed too often. The application decides.
    */
   ASKED;
 
-  /** Whether it waits for the application. */
+  /** Returns whether it waits for the application. */
   public boolean isLeft() {
     return this == REFUSED || this == ASKED;
   }
 
-  /** The word for it, in the data and for people. */
+  /** Returns the name used in storage and for display. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** What has this {@link #word}. */
+  /** Parses a {@link #word}. */
   public static Status of(String word) {
     return valueOf(word.toUpperCase(Locale.ROOT));
   }

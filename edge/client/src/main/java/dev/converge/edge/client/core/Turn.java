@@ -92,7 +92,7 @@ final class Turn {
     }
   }
 
-  /** Whether the gateway has said in this session where a write is. */
+  /** Returns whether the gateway has said in this session where a write is. */
   boolean isVerified(Queued write) {
     return session != null && session.verified().contains(write.seq());
   }
@@ -104,7 +104,7 @@ final class Turn {
     tell(new News.Changed(write.entity()));
   }
 
-  /** A write has changed; what is shown may have, too. */
+  /** Records a changed write, which may change the displayed state. */
   void put(Queued write) {
     Queued old = queue.get(write.seq());
     queue = queue.put(write);
@@ -134,7 +134,7 @@ final class Turn {
     tell(new News.Changed(name));
   }
 
-  /** The newest state of an entity is not here, or it is wanted anew. */
+  /** Marks an entity as outdated or newly wanted. */
   void behind(EntityName name, Known known) {
     Known old = entities.get(name);
     if (known.isMatch() || (old != null && old.isMatch())) {
@@ -144,7 +144,7 @@ final class Turn {
     behind.add(name);
   }
 
-  /** Whether the device wants an entity as one of many. */
+  /** Returns whether an entity lies in a wanted area. */
   boolean isInArea(EntityName name) {
     return DeviceState.isIn(areas, name);
   }

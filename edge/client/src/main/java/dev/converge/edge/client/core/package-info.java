@@ -1,5 +1,5 @@
 /**
- * What a device decides about its writes, its states and its connection, without a clock, a thread,
+ * A device's decisions about its writes, its states and its connection, without a clock, a thread,
  * a socket or chance: {@link dev.converge.edge.client.core.DeviceSync#step}.
  */
 @NullMarked

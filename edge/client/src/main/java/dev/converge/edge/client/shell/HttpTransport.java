@@ -49,13 +49,13 @@ public final class HttpTransport implements Transport {
     }
   }
 
-  /** To these gateways, which are trusted if the JVM does so. */
+  /** Creates a transport to these gateways, using the JVM's trust store. */
   public HttpTransport(List<String> gateways, @Nullable String credential, long answerMillis) {
     this(gateways, credential, null, answerMillis);
   }
 
   /**
-   * To these gateways.
+   * Creates a transport to these gateways.
    *
    * @param gateways their addresses, such as {@code http://127.0.0.1:8551}
    * @param credential for the header {@code Authorization}, as a bearer token; or null

@@ -8,18 +8,18 @@ import java.util.List;
  * call. Thread-safe.
  */
 public interface Transport extends AutoCloseable {
-  /** Whom to tell, from any thread. */
+  /** A receiver of transport events, called from any thread. */
   interface Listener {
-    /** There is a connection. */
+    /** Signals an opened connection. */
     void opened(long link);
 
-    /** A message has come. */
+    /** Handles a received message. */
     void received(long link, List<Frame> message);
 
     /** A long message is still arriving, so the gateway is not to be given up. */
     default void progress(long link) {}
 
-    /** The connection is of no use any more. */
+    /** Signals a lost connection. */
     void lost(long link, String why, long after);
   }
 

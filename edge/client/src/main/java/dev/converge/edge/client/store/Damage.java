@@ -11,7 +11,7 @@ import java.io.File;
  * @param isWhole whether nothing suggests that there were more
  */
 public record Damage(File file, int writes, boolean isWhole) {
-  /** For people. */
+  /** Describes the damage for display. */
   @Override
   public String toString() {
     return "the device's database was damaged; it is kept as "

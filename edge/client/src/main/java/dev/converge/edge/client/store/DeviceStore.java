@@ -8,11 +8,11 @@ import dev.converge.edge.protocol.EntityState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a device remembers when it is switched off. Used by one thread at a time. Its methods throw
- * {@link StoreException} if the disk does not do what it should.
+ * A device's persistent storage. Used by one thread at a time. Its methods throw {@link
+ * StoreException} on disk failures.
  */
 public interface DeviceStore extends AutoCloseable {
-  /** What was stored last. */
+  /** Loads the last stored contents. */
   Contents load();
 
   /**
@@ -22,10 +22,10 @@ public interface DeviceStore extends AutoCloseable {
    */
   void save(Effect.Save what, @Nullable JsonNode command);
 
-  /** The command of a write that is in the queue. */
+  /** Returns the command of a write that is in the queue. */
   JsonNode command(long seq);
 
-  /** The confirmed state, or null if none has come. */
+  /** Returns the confirmed state, or null if none has come. */
   @Nullable EntityState state(EntityName name);
 
   @Override

@@ -27,12 +27,11 @@ public final class MemoryStore implements DeviceStore {
   private long finalTo;
   private long lastSync;
 
-  /** Of a device with that name. */
   public MemoryStore(String device) {
     this.device = device;
   }
 
-  /** A copy of what is stored now, as of a disk. */
+  /** Returns a copy of what is stored now, as of a disk. */
   public MemoryStore copy() {
     MemoryStore copy = new MemoryStore(device);
     copy.writes.putAll(writes);

@@ -22,7 +22,7 @@ import org.sqlite.SQLiteException;
  * cannot read, so this comes from both ends, and asks for what is between row by row.
  */
 final class Rescue {
-  /** So many rows are looked for between the last that can be read from each end. */
+  /** The most rows probed between the last readable row from each end. */
   private static final long MOST_BETWEEN = 100_000;
 
   private static final int PRIMARY_CODE = 0xff;
@@ -40,7 +40,7 @@ final class Rescue {
     this.store = store;
   }
 
-  /** Whether a database has to be rescued. */
+  /** Returns whether a database has to be rescued. */
   static boolean isDamage(SQLException e) {
     int code = e instanceof SQLiteException sqlite ? sqlite.getResultCode().code : 0;
     return (code & PRIMARY_CODE) == SQLiteErrorCode.SQLITE_CORRUPT.code

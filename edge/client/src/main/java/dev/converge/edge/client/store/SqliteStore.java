@@ -117,12 +117,12 @@ public final class SqliteStore implements DeviceStore {
     }
   }
 
-  /** What was wrong with the database when it was opened; null if nothing was. */
+  /** Returns the damage found when the database was opened; null if there was none. */
   public @Nullable Damage damage() {
     return damage;
   }
 
-  /** All is taken over that could be. */
+  /** Commits a rescue, once everything readable is copied. */
   void end(Damage found) throws SQLException {
     connection.commit();
     damage = found;

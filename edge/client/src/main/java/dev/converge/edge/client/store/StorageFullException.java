@@ -2,7 +2,7 @@ package dev.converge.edge.client.store;
 
 import org.jspecify.annotations.Nullable;
 
-/** There is no room on the disk: nothing was stored, and nothing is shown. */
+/** A failure because the disk is full: nothing was stored, and nothing is shown. */
 public final class StorageFullException extends StoreException {
   private static final long serialVersionUID = 1L;
 

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 public class StoreException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** With what to do about it, if anything. */
+  /** Creates the exception; the message says what to do, if anything can be done. */
   public StoreException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * text, so that anybody can look into it.
  */
 final class Tables {
-  /** What this code writes; kept in {@code PRAGMA user_version}. */
+  /** The format version that this code writes; kept in {@code PRAGMA user_version}. */
   static final int FORMAT = 3;
 
   /** The statements that lead from format 1 to 2, from 2 to 3, and so on. */
@@ -111,7 +111,7 @@ final class Tables {
     }
   }
 
-  /** Of {@link #READ_PENDING}. */
+  /** Decodes a row of {@link #READ_PENDING}. */
   static Queued write(Row row, Interner shared) {
     String priority = row.text(20);
     return new Queued(
@@ -140,7 +140,10 @@ final class Tables {
                 row.number(22))));
   }
 
-  /** Of {@link #UPDATE_PENDING}, and the first of {@link #INSERT_PENDING}. */
+  /**
+   * Returns the parameters of {@link #UPDATE_PENDING}, which are also the first of {@link
+   * #INSERT_PENDING}.
+   */
   static Object[] changing(Queued write) {
     return new @Nullable Object[] {
       write.name().run(),
@@ -158,7 +161,7 @@ final class Tables {
     };
   }
 
-  /** The others of {@link #INSERT_PENDING}, but for the command. */
+  /** Returns the remaining parameters of {@link #INSERT_PENDING}, except the command. */
   static Object[] lasting(Queued write) {
     return new Object[] {
       write.entity().type(),
@@ -173,7 +176,7 @@ final class Tables {
     };
   }
 
-  /** Of {@link #READ_ENTITIES}. */
+  /** Decodes a row of {@link #READ_ENTITIES}. */
   static Known known(Row row, Interner shared) {
     return new Known(
         shared.tokens.parse(row.text(4)), row.number(5), row.number(3) != 0, row.number(6) != 0);

@@ -1,4 +1,4 @@
-/** Where a device keeps its writes and states. */
+/** The storage of a device's writes and states. */
 @NullMarked
 package dev.converge.edge.client.store;
 

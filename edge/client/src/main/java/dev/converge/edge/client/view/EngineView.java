@@ -37,7 +37,7 @@ public final class EngineView<C, E, S> {
 
   private final HostedType<C, E, S> type;
 
-  /** For entities of this type. */
+  /** Creates a view for entities of this type. */
   public EngineView(HostedType<C, E, S> type) {
     this.type = type;
   }
@@ -50,7 +50,7 @@ public final class EngineView<C, E, S> {
    */
   public record Look(JsonNode value, List<@Nullable String> refusals) {}
 
-  /** The version of the type that this code writes. */
+  /** Returns the version of the type that this code writes. */
   public int schema() {
     return type.type().factory().apply("x").schemaVersion();
   }
@@ -69,7 +69,7 @@ public final class EngineView<C, E, S> {
     return new Look(stack.value(), refusals);
   }
 
-  /** A state to put commands on, one by one. */
+  /** Returns a state to put commands on, one by one. */
   public Stack stack(String id, @Nullable EntityState confirmed) {
     return new Stack(id, confirmed);
   }
@@ -86,7 +86,7 @@ public final class EngineView<C, E, S> {
       time = replica.latestTime();
     }
 
-    /** As HTTP shows it. */
+    /** Returns the state as HTTP shows it. */
     public JsonNode value() {
       return type.state(replica.state());
     }

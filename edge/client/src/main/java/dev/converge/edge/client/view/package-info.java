@@ -1,4 +1,4 @@
-/** What a device shows: the confirmed state, with its own writes on top. */
+/** A device's displayed state: the confirmed state, with its own writes on top. */
 @NullMarked
 package dev.converge.edge.client.view;
 
