@@ -16,7 +16,7 @@ public final class CanonicalJson {
 
   private CanonicalJson() {}
 
-  /** The text of {@code node}. O(size · log fields). */
+  /** Returns the text of {@code node}. O(size · log fields). */
   public static String text(JsonNode node) {
     StringBuilder to = new StringBuilder();
     write(node, to);

@@ -13,20 +13,20 @@ public final class Checksum {
   private Checksum() {}
 
   /**
-   * What is hashed: the {@linkplain CanonicalJson canonical text} of {@code [type, id, command]},
-   * in UTF-8. The same for each repetition of a write.
+   * Returns the bytes to hash: the {@linkplain CanonicalJson canonical text} of {@code [type, id,
+   * command]}, in UTF-8. The same for each repetition of a write.
    */
   public static byte[] content(String type, String id, JsonNode command) {
     JsonNode whole = JsonNodeFactory.instance.arrayNode().add(type).add(id).add(command);
     return CanonicalJson.text(whole).getBytes(StandardCharsets.UTF_8);
   }
 
-  /** The first 8 bytes of SHA-256 of {@link #content}, as 16 hexadecimal digits. */
+  /** Returns the first 8 bytes of SHA-256 of {@link #content}, as 16 hexadecimal digits. */
   public static String of(String type, String id, JsonNode command) {
     return of(content(type, id, command));
   }
 
-  /** As {@link #of(String, String, JsonNode)}, of what {@link #content} gave. */
+  /** Works like {@link #of(String, String, JsonNode)} on the result of {@link #content}. */
   public static String of(byte[] content) {
     return sha256(content, LENGTH);
   }

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
  * others, made offline as well, and counts once.
  */
 public final class Decision {
-  /** Of {@link #of}: what stands now is right. */
+  /** The choice, for {@link #of}, that keeps the current state. */
   public static final JsonNode AS_IT_IS = TextNode.valueOf("as-it-is");
 
   private static final String COMMAND = "~decide";
@@ -18,7 +18,7 @@ public final class Decision {
   private Decision() {}
 
   /**
-   * The command.
+   * Builds a decision command.
    *
    * @param conflict as {@link Verdict#conflict} names it
    * @param choose {@link #AS_IT_IS}, the name of a side, or a command that stands in place of all
@@ -29,17 +29,17 @@ public final class Decision {
     return command;
   }
 
-  /** Whether a command is one. */
+  /** Returns whether a command is a decision. */
   public static boolean is(JsonNode command) {
     return command.path("command").asText().equals(COMMAND);
   }
 
-  /** Which conflict it settles. */
+  /** Returns the conflict that a decision settles. */
   public static String conflict(JsonNode command) {
     return command.path("conflict").asText();
   }
 
-  /** How. */
+  /** Returns a decision's choice. */
   public static JsonNode choose(JsonNode command) {
     return command.path("choose");
   }

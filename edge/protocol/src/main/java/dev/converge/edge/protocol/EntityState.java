@@ -80,12 +80,12 @@ public record EntityState(
         type, id, seen, time, patch.apply(base.state, form), form, version, null);
   }
 
-  /** As HTTP shows it. */
+  /** Returns a state in the JSON form of the HTTP API. */
   public static EntityState shown(String type, String id, String seen, long time, JsonNode state) {
     return new EntityState(type, id, seen, time, state, 0, null, null);
   }
 
-  /** Erased for good. */
+  /** Returns the state of a permanently erased entity. */
   public static EntityState erased(String type, String id, String seen, long time, String why) {
     return new EntityState(type, id, seen, time, null, 0, null, why);
   }

@@ -60,17 +60,17 @@ public record Filter(
     this(type, ids, prefix, Map.of());
   }
 
-  /** These entities. */
+  /** Creates a filter for these entities. */
   public Filter(String type, SortedSet<String> ids) {
     this(type, ids, null);
   }
 
-  /** These entities. */
+  /** Creates a filter for these entities. */
   public static Filter of(String type, String... ids) {
     return new Filter(type, new TreeSet<>(List.of(ids)));
   }
 
-  /** All entities of a type whose ids begin with {@code prefix}. */
+  /** Creates a filter for all entities of a type whose ids begin with {@code prefix}. */
   public static Filter all(String type, String prefix) {
     return new Filter(type, new TreeSet<>(), prefix);
   }
@@ -97,7 +97,7 @@ public record Filter(
     return true;
   }
 
-  /** Whether it names this entity. */
+  /** Returns whether it names this entity. */
   public boolean has(String otherType, String id) {
     return type.equals(otherType) && (prefix == null ? ids.contains(id) : id.startsWith(prefix));
   }

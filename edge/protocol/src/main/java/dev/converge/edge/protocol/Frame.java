@@ -13,8 +13,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a device and a gateway say to each other. A message is a list of frames. All of them may be
- * repeated at any time: nothing happens twice.
+ * A unit of communication between a device and a gateway. A message is a list of frames. All of
+ * them may be repeated at any time: nothing happens twice.
  */
 public sealed interface Frame {
   /** The version of the protocol that this code speaks. */
@@ -54,7 +54,6 @@ public sealed interface Frame {
       long oldest,
       Set<String> can)
       implements Frame {
-    /** Copies the collections. */
     public Hello {
       types = Map.copyOf(types);
       want = List.copyOf(want);
@@ -83,7 +82,7 @@ public sealed interface Frame {
   }
 
   /**
-   * From the device: commands, those to one entity in their order. Answered by {@link Verdicts}.
+   * A device's commands, in order for each entity. Answered by {@link Verdicts}.
    *
    * @param batch a number that is given back
    * @param until the cluster's time, in milliseconds since 1970, up to which the batch may become
@@ -91,14 +90,13 @@ public sealed interface Frame {
    * @param items at most {@link Limits#items}
    */
   record Write(long batch, long until, List<WriteItem> items) implements Frame {
-    /** Copies the list. */
     public Write {
       items = List.copyOf(items);
     }
 
     /**
-     * All earlier writes of the device that an item was made on top of: those that it names, and
-     * those that these name in turn, as far as they are in this frame. O(items + names).
+     * Returns all earlier writes of the device that an item was made on top of: those that it
+     * names, and those that these name in turn, as far as they are in this frame. O(items + names).
      */
     public SortedSet<WriteName> own(WriteItem item) {
       Map<WriteName, List<WriteName>> named = new HashMap<>();
@@ -118,7 +116,7 @@ public sealed interface Frame {
   }
 
   /**
-   * From the device: what it wants to read now. Answered by {@link Answer}.
+   * A device's request for an immediate read. Answered by {@link Answer}.
    *
    * @param ask a number that is given back
    * @param strong whether a majority of nodes is to be asked
@@ -140,7 +138,6 @@ public sealed interface Frame {
    */
   record Got(long ask, @Nullable String from, List<Filter> behind, long delay, int room)
       implements Frame {
-    /** Copies the list. */
     public Got {
       behind = List.copyOf(behind);
     }
@@ -219,7 +216,6 @@ public sealed interface Frame {
       long remember,
       Set<String> can)
       implements Frame {
-    /** Copies the collections. */
     public Welcome {
       types = Map.copyOf(types);
       want = List.copyOf(want);
@@ -241,7 +237,7 @@ public sealed interface Frame {
   }
 
   /**
-   * Which versions of a type a gateway reads.
+   * The versions of a type that a gateway reads.
    *
    * @param lowest the oldest
    * @param present the one that it writes
@@ -249,14 +245,13 @@ public sealed interface Frame {
   record Versions(int lowest, int present) {}
 
   /**
-   * From the gateway: what has become of writes; some, or all, or some again.
+   * The gateway's verdicts on some or all writes, possibly repeated.
    *
    * @param batch of the {@link Write} that it answers; 0 if none
    * @param items the verdicts
    * @param safe writes that a majority of nodes has now
    */
   record Verdicts(long batch, List<Verdict> items, List<WriteName> safe) implements Frame {
-    /** Copies the lists. */
     public Verdicts {
       items = List.copyOf(items);
       safe = List.copyOf(safe);
@@ -264,7 +259,7 @@ public sealed interface Frame {
   }
 
   /**
-   * From the gateway: states that are new since the checkpoint.
+   * The gateway's states that are new since the checkpoint.
    *
    * @param ask the number of the {@link Got}
    * @param items the states
@@ -274,14 +269,13 @@ public sealed interface Frame {
    */
   record Changes(long ask, List<EntityState> items, String from, long finalTo, boolean more)
       implements Frame {
-    /** Copies the list. */
     public Changes {
       items = List.copyOf(items);
     }
   }
 
   /**
-   * From the gateway: the answer to {@link Read}.
+   * The gateway's answer to {@link Read}.
    *
    * @param ask the number of the question
    * @param item the state; null if there is a problem
@@ -290,7 +284,7 @@ public sealed interface Frame {
   record Answer(long ask, @Nullable EntityState item, @Nullable Problem problem) implements Frame {}
 
   /**
-   * From the gateway: why it does not go on.
+   * The gateway's reason for not continuing.
    *
    * @param code one of the constants here, or one that only newer programs know
    * @param detail in words, for people
@@ -309,7 +303,7 @@ public sealed interface Frame {
     /** The device was shut out. */
     public static final String REVOKED = "revoked";
 
-    /** Something is larger than {@link Limits} say. */
+    /** The code for exceeding the {@link Limits}. */
     public static final String TOO_LARGE = "too-large";
 
     /** Too much in too short a time. */
@@ -339,17 +333,17 @@ public sealed interface Frame {
     /** The version of a write's type is none that the gateway reads. */
     public static final String SCHEMA = "schema";
 
-    /** A problem that has no more to it. */
+    /** Returns a problem with only a code and a detail. */
     public static Problem of(String code, String detail) {
       return new Problem(code, detail, null, 0, 0);
     }
 
-    /** A problem that passes. */
+    /** Returns a temporary problem. */
     public static Problem passing(String code, String detail, long after) {
       return new Problem(code, detail, null, after, 0);
     }
 
-    /** Whether it is of no use to try again with the same program. */
+    /** Returns whether it is of no use to try again with the same program. */
     public boolean isFinal() {
       return code.equals(UPGRADE_REQUIRED) || code.equals(REVOKED);
     }

@@ -35,7 +35,7 @@ public final class FrameCodec {
 
   private FrameCodec() {}
 
-  /** The bytes of a message. */
+  /** Returns the bytes of a message. */
   public static byte[] write(List<? extends Frame> frames) {
     ArrayNode message = JsonNodeFactory.instance.arrayNode();
     for (Frame frame : frames) {
@@ -44,7 +44,7 @@ public final class FrameCodec {
     return bytes(message);
   }
 
-  /** The bytes of any JSON value. */
+  /** Returns the bytes of any JSON value. */
   public static byte[] bytes(JsonNode value) {
     try {
       return MAPPER.writeValueAsBytes(value);

@@ -19,7 +19,7 @@ public final class FrameProblem extends RuntimeException {
     return new FrameProblem(Frame.Problem.BAD_FRAME, detail, field);
   }
 
-  /** For whoever sent it. */
+  /** Returns the problem to report to the sender. */
   public Frame.Problem problem() {
     return new Frame.Problem(code, String.valueOf(getMessage()), field, 0, 0);
   }

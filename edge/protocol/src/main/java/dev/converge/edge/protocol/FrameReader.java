@@ -270,7 +270,7 @@ final class FrameReader {
     return filters;
   }
 
-  /** A number in the run of the frame, or the whole name. */
+  /** Reads a write's name, given in full or as a number in the frame's run. */
   private static WriteName name(Part part, String field, JsonNode name, String run) {
     if (name.isTextual()) {
       return part.checked(field, name.textValue(), WriteName::parse);

@@ -235,7 +235,7 @@ final class FrameWriter {
     }
   }
 
-  /** The name of an enum's constant in JSON. */
+  /** Returns the name of an enum's constant in JSON. */
   static String name(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT);
   }

@@ -1,18 +1,18 @@
 package dev.converge.edge.protocol;
 
 /**
- * What a gateway takes.
+ * A gateway's size limits.
  *
  * @param items writes in a message
  * @param item characters of a command as JSON
  * @param message bytes of a message
  */
 public record Limits(int items, int item, int message) {
-  /** For a gateway that is not told otherwise. */
+  /** A gateway's default limits. */
   public static final Limits DEFAULT = new Limits(500, 1 << 20, 4 << 20);
 
   /**
-   * Checks the numbers.
+   * Checks that all limits are positive.
    *
    * @throws IllegalArgumentException if one is below 1
    */

@@ -47,7 +47,7 @@ final class Part {
     return has(field) ? text(field) : null;
   }
 
-  /** A whole number from 0 up. */
+  /** Reads a whole number from 0 up. */
   long number(String field) {
     return number(field, any(field));
   }
@@ -79,7 +79,7 @@ final class Part {
     return new Part(field + " of " + where, any(field));
   }
 
-  /** The elements of an array; none if the field is absent. */
+  /** Reads the elements of an array; none if the field is absent. */
   List<JsonNode> list(String field) {
     List<JsonNode> elements = new ArrayList<>();
     if (has(field)) {
@@ -100,7 +100,7 @@ final class Part {
     return parts;
   }
 
-  /** Names and values of an object; none if the field is absent. */
+  /** Returns the names and values of an object; none if the field is absent. */
   JsonNode entries(String field) {
     if (has(field) && !any(field).isObject()) {
       throw wrong(field, "a JSON object");
@@ -119,7 +119,7 @@ final class Part {
     return texts;
   }
 
-  /** What a check of the value's own makes of a field; what that complains of names the field. */
+  /** Applies a value's own check, adding the field's name to any error. */
   <V, R> R checked(String field, V value, Function<V, R> check) {
     try {
       return check.apply(value);
@@ -128,7 +128,7 @@ final class Part {
     }
   }
 
-  /** One of an enum, by its name in small letters. */
+  /** Reads an enum constant by its lower-case name. */
   <E extends Enum<E>> E oneOf(String field, Class<E> type) {
     String text = text(field);
     for (E each : type.getEnumConstants()) {

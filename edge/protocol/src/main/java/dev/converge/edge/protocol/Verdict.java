@@ -3,7 +3,7 @@ package dev.converge.edge.protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has become of a write.
+ * The outcome of a write.
  *
  * @param name the write
  * @param is the verdict
@@ -34,47 +34,47 @@ public record Verdict(
     NONE,
     /** A rule says no, and no other gateway can have taken it. */
     REFUSED,
-    /** It is stored, and a person has to decide. */
+    /** The write is stored, and a person has to decide. */
     CONFLICT,
-    /** Something that it depends on has not come to this gateway yet. To be sent again. */
+    /** A dependency has not reached this gateway yet; the write must be sent again. */
     WAIT,
-    /** To be sent again, with the device's earlier writes to the entity before it. */
+    /** The write must be sent again, preceded by the device's earlier writes to the entity. */
     AGAIN,
-    /** Its name stands for another command: it needs a new one. */
+    /** The write's name belongs to another command, so it needs a new one. */
     RENAMED
   }
 
-  /** Stored, and its place. */
+  /** Returns the verdict for a write stored at {@code place}. */
   public static Verdict applied(WriteName name, String place) {
     return new Verdict(name, Is.APPLIED, place, null, null, null, 0);
   }
 
-  /** Nothing came of it. */
+  /** Returns the verdict for a write without effect. */
   public static Verdict none(WriteName name) {
     return new Verdict(name, Is.NONE, null, null, null, null, 0);
   }
 
-  /** Refused for good. */
+  /** Returns a final refusal. */
   public static Verdict refused(WriteName name, String rule, String why) {
     return new Verdict(name, Is.REFUSED, null, rule, why, null, 0);
   }
 
-  /** Stored, with a conflict. */
+  /** Returns the verdict for a write stored with a conflict. */
   public static Verdict conflict(WriteName name, String place, String conflict, String why) {
     return new Verdict(name, Is.CONFLICT, place, null, why, conflict, 0);
   }
 
-  /** Later, as something is missing here. */
+  /** Returns the verdict to retry later, because something is missing here. */
   public static Verdict waits(WriteName name, String why, long after) {
     return new Verdict(name, Is.WAIT, null, null, why, null, after);
   }
 
-  /** Once more, with what came before it. */
+  /** Returns the verdict to resend the write with its predecessors. */
   public static Verdict again(WriteName name, String rule, String why, long after) {
     return new Verdict(name, Is.AGAIN, null, rule, why, null, after);
   }
 
-  /** Its name is used. */
+  /** Returns the verdict that the write's name is already used. */
   public static Verdict renamed(WriteName name) {
     return new Verdict(name, Is.RENAMED, null, null, null, null, 0);
   }

@@ -34,17 +34,16 @@ public record WriteItem(
     int schema,
     long tried,
     String sum) {
-  /** How a device's time was corrected. */
+  /** The method by which a device's time was corrected. */
   public enum Corrected {
-    /** By the steady clock, since the device has met the cluster: exactly. */
+    /** Exact correction by the monotonic clock, since the device's contact with the cluster. */
     STEADY,
-    /** By how far its clock is off now; it was not seen to be set meanwhile. */
+    /** Correction by the current clock offset; no clock adjustment was observed meanwhile. */
     OFFSET,
-    /** Not at all. */
+    /** No correction. */
     UNKNOWN
   }
 
-  /** Copies the list. */
   public WriteItem {
     own = List.copyOf(own);
   }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param number of the write in the run, from 1
  */
 public record WriteName(String run, long number) implements Comparable<WriteName> {
-  /** What the request names of devices begin with; nobody else may use such names. */
+  /** The prefix reserved for devices' request names. */
   public static final String MARK = "~";
 
   private static final Pattern RUN = Pattern.compile("[0-9a-z]{1,16}");
@@ -19,7 +19,7 @@ public record WriteName(String run, long number) implements Comparable<WriteName
   private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,15}");
 
   /**
-   * Checks the parts.
+   * Validates the run, and checks that the number is positive.
    *
    * @throws IllegalArgumentException if they are no name
    */
@@ -51,7 +51,7 @@ public record WriteName(String run, long number) implements Comparable<WriteName
     return device;
   }
 
-  /** {@code run.number}. */
+  /** Formats as {@code run.number}. */
   public String text() {
     return run + '.' + number;
   }
@@ -70,26 +70,27 @@ public record WriteName(String run, long number) implements Comparable<WriteName
   }
 
   /**
-   * {@code ~device.run.number}: the name of the request at the cluster, by which it counts once.
+   * Returns {@code ~device.run.number}: the name of the request at the cluster, by which it counts
+   * once.
    */
   public String request(String device) {
     return MARK + checkDevice(device) + '.' + text();
   }
 
-  /** The device in what {@link #request} gave, or null if the name is another's. */
+  /** Returns the device in what {@link #request} gave, or null if the name is another's. */
   public static @Nullable String device(String request) {
     int dot = request.indexOf('.');
     return request.startsWith(MARK) && dot > 0 ? request.substring(1, dot) : null;
   }
 
-  /** By run, then by number. */
+  /** Compares by run, then by number. */
   @Override
   public int compareTo(WriteName other) {
     int byRun = run.compareTo(other.run);
     return byRun != 0 ? byRun : Long.compare(number, other.number);
   }
 
-  /** As {@link #text}. */
+  /** Returns {@link #text}. */
   @Override
   public String toString() {
     return text();
