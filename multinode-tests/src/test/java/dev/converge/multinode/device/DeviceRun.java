@@ -44,7 +44,7 @@ final class DeviceRun {
   private CompletableFuture<Void> restart = CompletableFuture.completedFuture(null);
 
   /**
-   * What came of it.
+   * The result of a run.
    *
    * @param lost items that were acknowledged and are missing
    * @param doubled items that count more than once
@@ -140,7 +140,7 @@ final class DeviceRun {
     return new Outcome(lost, doubled, !isDone, differ, millis);
   }
 
-  /** Each device begins with another node. */
+  /** Returns the gateways, rotated so that each device starts with a different node. */
   private List<String> gateways(String device) {
     List<String> urls = new ArrayList<>(gates.stream().map(FaultyGate::url).toList());
     java.util.Collections.rotate(urls, device.equals("a") ? 0 : 1);
@@ -163,7 +163,7 @@ final class DeviceRun {
     return true;
   }
 
-  /** What the first node has; a busy machine may take its time. */
+  /** Returns the first node's items, retrying since a busy machine may be slow. */
   private JsonNode settled() {
     JsonNode[] items = {MissingNode.getInstance()};
     await(
@@ -201,7 +201,7 @@ final class DeviceRun {
     }
   }
 
-  /** One node at a time: a majority goes on. */
+  /** Kills one node at a time, so that a majority keeps running. */
   private void killNode() {
     if (rate.fault() == Fault.GATEWAY_KILL && restart.isDone() && rate.strikes()) {
       String node = "node-" + (1 + rate.upTo(NODES));
@@ -209,7 +209,7 @@ final class DeviceRun {
     }
   }
 
-  /** The last number that was written, or may have been. */
+  /** Returns the last number that was written, or may have been. */
   private int writeInProcesses(File data, String name) {
     int last = 0;
     while (last < WRITES) {

@@ -3,7 +3,7 @@ package dev.converge.multinode.device;
 import java.util.Locale;
 import java.util.Random;
 
-/** What goes wrong with requests of a device, or with whom it talks to. */
+/** A fault in a device's requests or in the nodes that it talks to. */
 enum Fault {
   /** Nothing passes for a second. */
   CUT,
@@ -18,17 +18,17 @@ enum Fault {
   /** A node is killed. */
   GATEWAY_KILL;
 
-  /** Whether it happens to requests. */
+  /** Returns whether it happens to requests. */
   boolean isOfRequests() {
     return this != DEVICE_KILL && this != GATEWAY_KILL;
   }
 
-  /** What a table calls it. */
+  /** Returns the name used in tables. */
   String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
-  /** How often it happens: of a hundred requests, or writes. */
+  /** A fault's frequency per hundred requests or writes. */
   record Rate(Fault fault, int percent, Random random) {
     synchronized boolean strikes() {
       return random.nextInt(100) < percent;

@@ -64,7 +64,7 @@ final class FaultyGate implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  /** What happens to requests from now on; null for nothing. */
+  /** Sets the fault for future requests; null for none. */
   void fail(Fault.@Nullable Rate next) {
     rate = next;
     cutUntil = System.nanoTime();
@@ -109,7 +109,7 @@ final class FaultyGate implements AutoCloseable {
           Map.copyOf(exchange.getRequestHeaders()));
     }
 
-    /** The node's answer; null if it does not give one. */
+    /** Returns the node's answer; null if it does not give one. */
     @Nullable HttpResponse<byte[]> sendTo(int port) {
       HttpRequest.Builder request =
           HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))

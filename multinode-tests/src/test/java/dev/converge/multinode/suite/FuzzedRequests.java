@@ -150,7 +150,7 @@ final class FuzzedRequests {
     return choice.get(random.nextInt(choice.size()));
   }
 
-  /** Something odd in place of each @. */
+  /** Replaces each @ with an unusual value. */
   private String odd(String pattern) {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < pattern.length(); i++) {
@@ -198,7 +198,7 @@ final class FuzzedRequests {
     return text.append('}').toString();
   }
 
-  /** Half of them do what a client might do. */
+  /** Generates a body; half of them are plausible client requests. */
   private String body() {
     return switch (random.nextInt(10)) {
       case 0 -> "{\"type\":\"gcounter\",\"op\":\"increment\",\"by\":" + json(9) + "}";
@@ -216,7 +216,7 @@ final class FuzzedRequests {
     };
   }
 
-  /** The bytes of the next one, head and body. */
+  /** Returns the bytes of the next one, head and body. */
   byte[] next() throws IOException {
     StringBuilder target = new StringBuilder(odd(any(PATHS)));
     for (int i = random.nextInt(3); i > 0; i--) {
