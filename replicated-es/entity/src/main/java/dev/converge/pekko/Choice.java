@@ -3,14 +3,14 @@ package dev.converge.pekko;
 import dev.converge.crdt.clock.Dot;
 
 /**
- * What a person decides on a conflict; the entity makes an event of it: {@link
+ * A person's decision on a conflict; the entity makes an event of it: {@link
  * ReplicatedEntity#onDecision}.
  *
  * @param <C> commands
  */
 public sealed interface Choice<C> {
   /**
-   * This side shall stand.
+   * The choice of one side.
    *
    * @param side one of the conflict's
    */
@@ -23,6 +23,6 @@ public sealed interface Choice<C> {
    */
   record Instead<C>(C command) implements Choice<C> {}
 
-  /** It shall stay as it is now. */
+  /** The choice to keep the current state. */
   record AsItIs<C>() implements Choice<C> {}
 }

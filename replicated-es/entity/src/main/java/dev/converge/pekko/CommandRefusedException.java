@@ -4,7 +4,7 @@ package dev.converge.pekko;
 public final class CommandRefusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** A refusal with its reason, in words for whoever sent the command. */
+  /** Creates a refusal with its reason, in words for whoever sent the command. */
   public CommandRefusedException(String reason) {
     super(reason, null, false, false);
   }

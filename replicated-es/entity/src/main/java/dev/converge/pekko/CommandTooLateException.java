@@ -7,7 +7,7 @@ package dev.converge.pekko;
 public final class CommandTooLateException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** By how much. */
+  /** Creates the exception for a command that was {@code millis} late. */
   public CommandTooLateException(long millis) {
     super("it came " + millis + " ms after its time", null, false, false);
   }

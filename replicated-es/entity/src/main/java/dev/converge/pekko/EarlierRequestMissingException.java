@@ -9,7 +9,7 @@ import dev.converge.engine.event.OriginId;
 public final class EarlierRequestMissingException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** The request that is missing. */
+  /** Creates the exception for the missing request. */
   public EarlierRequestMissingException(OriginId request) {
     super(
         "the request '" + request + "' that it was made on top of is not here", null, false, false);

@@ -3,7 +3,7 @@ package dev.converge.pekko;
 import java.util.List;
 
 /**
- * What a command leads to: events to persist, nothing, or a refusal. Made by {@link
+ * The outcome of a command: events to persist, nothing, or a refusal. Made by {@link
  * ReplicatedEntity#onCommand}.
  *
  * @param <E> the entity's events
@@ -15,7 +15,7 @@ public sealed interface Effect<E> {
    * @param events at least one
    */
   record Persist<E>(List<E> events) implements Effect<E> {
-    /** Copies the list. */
+    /** Requires at least one event. */
     public Persist {
       events = List.copyOf(events);
       if (events.isEmpty()) {
@@ -34,22 +34,22 @@ public sealed interface Effect<E> {
    */
   record Refuse<E>(String reason) implements Effect<E> {}
 
-  /** Persist one event. */
+  /** Returns an effect that persists one event. */
   static <E> Effect<E> persist(E event) {
     return new Persist<>(List.of(event));
   }
 
-  /** Persist several events, all or none. */
+  /** Returns an effect that persists several events, all or none. */
   static <E> Effect<E> persist(List<E> events) {
     return new Persist<>(events);
   }
 
-  /** Nothing to do. */
+  /** Returns an effect that changes nothing. */
   static <E> Effect<E> none() {
     return new None<>();
   }
 
-  /** The command breaks a rule of the entity. */
+  /** Refuses a command that breaks a rule of the entity. */
   static <E> Effect<E> refuse(String reason) {
     return new Refuse<>(reason);
   }

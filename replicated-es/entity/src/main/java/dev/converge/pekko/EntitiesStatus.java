@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How a node's entities are. Entities are named by type and id, {@code type/id}.
+ * The status of a node's entities. Entities are named by type and id, {@code type/id}.
  *
  * @param live how many are in memory
  * @param maxLive how many may be
@@ -29,7 +29,6 @@ public record EntitiesStatus(
     Map<String, List<String>> cameTooLate,
     long hooksWaiting,
     Map<String, String> hookFailures) {
-  /** Copies the maps. */
   public EntitiesStatus {
     damaged = Map.copyOf(damaged);
     parked = Map.copyOf(parked);

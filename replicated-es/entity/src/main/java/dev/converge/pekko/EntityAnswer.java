@@ -38,12 +38,11 @@ public record EntityAnswer<S>(
     SessionToken place,
     HybridTimestamp time,
     @Nullable String lost) {
-  /** Copies the list. */
   public EntityAnswer {
     written = List.copyOf(written);
   }
 
-  /** An answer that does not tell where and when it was written. */
+  /** Creates an answer that does not tell where and when it was written. */
   public EntityAnswer(
       String id,
       S state,

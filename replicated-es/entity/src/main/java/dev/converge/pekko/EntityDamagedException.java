@@ -8,7 +8,6 @@ package dev.converge.pekko;
 public final class EntityDamagedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** An error with its message. */
   public EntityDamagedException(String message) {
     super(message, null, false, false);
   }

@@ -13,7 +13,7 @@ public final class EntityErasedException extends RuntimeException {
   private final transient @Nullable Erasure erasure;
 
   /**
-   * An error that says which entity.
+   * Creates an error that says which entity.
    *
    * @param erasure null while only erased rows have come here, and the record not yet
    */
@@ -30,7 +30,7 @@ public final class EntityErasedException extends RuntimeException {
     this.erasure = erasure;
   }
 
-  /** When, where and why; empty while the record of it has not come to this node. */
+  /** Returns the erasure's time, origin and reason; empty until its record reaches this node. */
   public Optional<Erasure> erasure() {
     return Optional.ofNullable(erasure);
   }

@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  * @param <S> states
  */
 public interface EntityRef<C, E, S> {
-  /** The entity's id. */
+  /** Returns the entity's id. */
   String id();
 
-  /** {@link #run(Object, RunOptions)} with {@link RunOptions#DEFAULT}. */
+  /** Calls {@link #run(Object, RunOptions)} with {@link RunOptions#DEFAULT}. */
   default CompletionStage<EntityAnswer<S>> run(C command) {
     return run(command, RunOptions.DEFAULT);
   }
@@ -50,13 +50,13 @@ public interface EntityRef<C, E, S> {
    */
   CompletionStage<EntityAnswer<S>> run(C command, RunOptions options);
 
-  /** The state as this replica sees it. */
+  /** Returns the state as this replica sees it. */
   default CompletionStage<EntityAnswer<S>> get() {
     return get(ReadLevel.local(), null);
   }
 
   /**
-   * The state as this replica sees it, once it shows what the level asks for.
+   * Returns the state as this replica sees it, once it shows what the level asks for.
    *
    * @param limit how long that may take; null for {@code askTimeout} of the entities' settings
    * @return fails with {@link EntityUnavailableException} if it takes longer
@@ -64,8 +64,9 @@ public interface EntityRef<C, E, S> {
   CompletionStage<EntityAnswer<S>> get(ReadLevel level, @Nullable Duration limit);
 
   /**
-   * Events in the order of the fold, with the decisions on them. Those that have left memory are
-   * read from the journal, as far back as it goes: {@link HistoryPage#from} says where that is.
+   * Returns the events in the order of the fold, with the decisions on them. Those that have left
+   * memory are read from the journal, as far back as it goes: {@link HistoryPage#from} says where
+   * that is.
    *
    * @param from position of the first, from 0
    * @param limit at most so many, at least 1
@@ -87,21 +88,22 @@ public interface EntityRef<C, E, S> {
   CompletionStage<EntityAnswer<S>> awaitFinal(VersionVector version, Duration limit);
 
   /**
-   * The entity whenever it has changed here, by whichever replica: first as it is, then after each
-   * change. Also when nothing has changed but that all is final now. A subscriber that is slower
-   * than the changes gets the newest. The entity stays in memory as long as somebody is subscribed.
+   * Publishes the entity whenever it has changed here, by whichever replica: first as it is, then
+   * after each change. Also when nothing has changed but that all is final now. A subscriber that
+   * is slower than the changes gets the newest. The entity stays in memory as long as somebody is
+   * subscribed.
    *
    * <p>Any number may subscribe. It ends with an error if the entity stops (see above), and is
    * completed when the node stops; subscribe again.
    */
   Flow.Publisher<EntityAnswer<S>> changes();
 
-  /** The conflicts that wait for a person, in the order of the fold. */
+  /** Returns the conflicts that wait for a person, in the order of the fold. */
   CompletionStage<List<OpenConflict<E>>> conflicts();
 
   /**
-   * A person's decision on a conflict. It settles the sides that {@code options.seen} covers (all
-   * that are here, if that is null); one that the person had not seen stays open.
+   * Submits a person's decision on a conflict. It settles the sides that {@code options.seen}
+   * covers (all that are here, if that is null); one that the person had not seen stays open.
    *
    * @param conflict the {@linkplain dev.converge.engine.conflict.Escalation#id conflict's id}
    * @return as {@link #run(Object, RunOptions)}; fails with {@link CommandRefusedException} also if

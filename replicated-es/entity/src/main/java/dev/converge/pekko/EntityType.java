@@ -59,13 +59,13 @@ public record EntityType<C, E, S>(
     }
   }
 
-  /** A type with a codec for events, and nothing else yet. */
+  /** Creates a type with a codec for events, and nothing else yet. */
   public EntityType(
       String name, EventCodec<E> events, Function<String, ReplicatedEntity<C, E, S>> factory) {
     this(name, events, null, new TreeMap<>(), null, false, factory);
   }
 
-  /** A type whose events are CBOR by Jackson; see {@link EventCodec#cbor}. */
+  /** Returns a type whose events are CBOR by Jackson; see {@link EventCodec#cbor}. */
   public static <C, E, S> EntityType<C, E, S> of(
       String name, Class<E> events, Function<String, ReplicatedEntity<C, E, S>> factory) {
     return new EntityType<>(name, EventCodec.cbor(events), factory);
@@ -98,24 +98,26 @@ public record EntityType<C, E, S>(
     return withStates(CborStates.<S>of(type));
   }
 
-  /** With checkpoints of states that {@code codec} writes. */
+  /** Returns a copy with checkpoints of states that {@code codec} writes. */
   public EntityType<C, E, S> withStates(StateCodec<S> codec) {
     return new EntityType<>(name, events, codec, upcasters, finalHook, escalates, factory);
   }
 
-  /** With checkpoints, states as CBOR by Jackson; see {@link StateCodec#cbor(Class)}. */
+  /**
+   * Returns a copy with checkpoints, states as CBOR by Jackson; see {@link StateCodec#cbor(Class)}.
+   */
   public EntityType<C, E, S> withStates(Class<S> states) {
     return withStates(StateCodec.cbor(states));
   }
 
-  /** With checkpoints, states of a generic type as CBOR by Jackson. */
+  /** Returns a copy with checkpoints, states of a generic type as CBOR by Jackson. */
   public EntityType<C, E, S> withStates(TypeReference<S> states) {
     return withStates(StateCodec.cbor(states));
   }
 
   /**
-   * With what brings payloads of schema version {@code from} to the next one. The version that is
-   * written is the entity's {@link ReplicatedEntity#schemaVersion}.
+   * Returns a copy with an upcaster from schema version {@code from} to the next. The version that
+   * is written is the entity's {@link ReplicatedEntity#schemaVersion}.
    */
   public EntityType<C, E, S> withUpcaster(int from, Upcaster upcaster) {
     TreeMap<Integer, Upcaster> more = new TreeMap<>(upcasters);
@@ -123,17 +125,17 @@ public record EntityType<C, E, S>(
     return new EntityType<>(name, events, states, more, finalHook, escalates, factory);
   }
 
-  /** With something to do when an event has become final. */
+  /** Returns a copy with a hook that runs when an event becomes final. */
   public EntityType<C, E, S> withFinalHook(FinalHook<E> hook) {
     return new EntityType<>(name, events, states, upcasters, hook, escalates, factory);
   }
 
-  /** With conflicts that may be handed to persons, and are looked for. */
+  /** Returns a copy whose conflicts may be escalated to a person, and are searched for. */
   public EntityType<C, E, S> withEscalation() {
     return new EntityType<>(name, events, states, upcasters, finalHook, true, factory);
   }
 
-  /** The persistence id, and the key in the index, of {@code id}. */
+  /** Returns the persistence id, and the key in the index, of {@code id}. */
   public String key(String id) {
     return Keys.key(name, id);
   }

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 public final class EntityUnavailableException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** An error with its cause, if there is one. */
   public EntityUnavailableException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }

@@ -6,8 +6,9 @@ import dev.converge.pekko.wire.EventRecord;
 import java.nio.charset.StandardCharsets;
 
 /**
- * That an entity is erased with its history, which is all that is kept of it. Where two nodes have
- * erased it at once, this is the first in the order of all events, the same at every node.
+ * The record that an entity and its history are erased, which is all that remains of it. Where two
+ * nodes have erased it at once, this is the first in the order of all events, the same at every
+ * node.
  *
  * @param dot of the record; its replica is where it was decided
  * @param time when
@@ -24,7 +25,7 @@ public record Erasure(Dot dot, HybridTimestamp time, String reason) {
   }
 
   /**
-   * Checks a reason.
+   * Checks that a reason is neither blank nor too long.
    *
    * @throws IllegalArgumentException if it is blank or too long
    */

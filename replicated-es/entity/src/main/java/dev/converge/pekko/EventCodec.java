@@ -10,11 +10,11 @@ import dev.converge.pekko.wire.WireException;
  * @param <E> the events
  */
 public interface EventCodec<E> {
-  /** The bytes of {@code event}. */
+  /** Returns the bytes of {@code event}. */
   byte[] encode(E event);
 
   /**
-   * The event that {@code bytes} stand for.
+   * Returns the event that {@code bytes} stand for.
    *
    * @throws WireException if they stand for none
    */

@@ -12,7 +12,7 @@ import dev.converge.engine.fold.Folded;
  * @param <E> events
  */
 public record FinalEvent<E>(String type, String id, Folded<E> outcome) {
-  /** The event's name within the entity: with type and id, the key by which to act once. */
+  /** Returns the event's name within the entity: with type and id, the key by which to act once. */
   public Dot dot() {
     return outcome.dot();
   }

@@ -16,7 +16,6 @@ import java.util.List;
  */
 public record OpenConflict<E>(
     String type, String id, Escalation escalation, List<Judged<E>> sides, SessionToken token) {
-  /** Copies the sides. */
   public OpenConflict {
     sides = List.copyOf(sides);
   }

@@ -1,8 +1,8 @@
 package dev.converge.pekko;
 
-/** What a read must show. */
+/** The consistency level of a read. */
 public sealed interface ReadLevel {
-  /** What this replica holds. */
+  /** The local replica's state. */
   record Local() implements ReadLevel {}
 
   /**
@@ -19,17 +19,17 @@ public sealed interface ReadLevel {
    */
   record Majority() implements ReadLevel {}
 
-  /** What this replica holds. */
+  /** Returns the level that reads the local replica's state. */
   static ReadLevel local() {
     return new Local();
   }
 
-  /** All that a client has written or read before. */
+  /** Returns the level that includes all that a client has written or read before. */
   static ReadLevel session(SessionToken token) {
     return new Session(token);
   }
 
-  /** All that a majority held when the read came. */
+  /** Returns the level that includes all that a majority held when the read came. */
   static ReadLevel majority() {
     return new Majority();
   }

@@ -3,7 +3,7 @@ package dev.converge.pekko;
 import java.util.List;
 
 /**
- * What a repair of an entity did.
+ * The result of repairing an entity.
  *
  * @param type the entity's type
  * @param id the entity's id
@@ -15,13 +15,12 @@ import java.util.List;
  */
 public record RepairReport(
     String type, String id, long checked, List<String> repaired, List<String> lost) {
-  /** Copies the lists. */
   public RepairReport {
     repaired = List.copyOf(repaired);
     lost = List.copyOf(lost);
   }
 
-  /** Whether the entity is whole. */
+  /** Returns whether the entity is whole. */
   public boolean isWhole() {
     return lost.isEmpty();
   }

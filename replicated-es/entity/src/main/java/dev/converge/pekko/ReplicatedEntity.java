@@ -19,7 +19,7 @@ import dev.converge.engine.fold.EventContext;
  * @param <S> states
  */
 public abstract class ReplicatedEntity<C, E, S> {
-  /** The state of an id without events. */
+  /** Returns the state of an id without events. */
   public abstract S emptyState();
 
   /**
@@ -48,41 +48,41 @@ public abstract class ReplicatedEntity<C, E, S> {
     return Effect.refuse("entities of type '" + conflict.type() + "' take no decisions");
   }
 
-  /** The state after {@code event}; pure. */
+  /** Returns the state after {@code event}; pure. */
   public abstract S onEvent(S state, E event, EventContext context);
 
-  /** How concurrent, conflicting events are judged; by default nothing conflicts. */
+  /** Returns the resolver for concurrent, conflicting events; by default nothing conflicts. */
   public ConflictResolver<S, E> conflicts() {
     return Resolvers.none();
   }
 
   /**
-   * Whether any order of concurrent events gives the same state and the resolver always applies:
-   * then a late event is folded where it arrives. Say so only if it is true.
+   * Returns whether any order of concurrent events gives the same state and the resolver always
+   * applies: then a late event is folded where it arrives. Say so only if it is true.
    */
   public boolean commutes() {
     return false;
   }
 
   /**
-   * The version of the events' form that this code writes and reads, from 1. Raise it when older
-   * code could not read what this code writes: it then parks such events until it is upgraded.
-   * Older versions are brought to this one by the type's {@linkplain EntityType#withUpcaster
-   * upcasters}.
+   * Returns the version of the events' form that this code writes and reads, from 1. Raise it when
+   * older code could not read what this code writes: it then parks such events until it is
+   * upgraded. Older versions are brought to this one by the type's {@linkplain
+   * EntityType#withUpcaster upcasters}.
    */
   public int schemaVersion() {
     return 1;
   }
 
   /**
-   * For how many milliseconds a named request counts once; see {@link
+   * Returns the deduplication window of named requests, in milliseconds; see {@link
    * EntityModel#rememberRequestsMillis}. The same on all nodes. 30 days unless overridden.
    */
   public long rememberRequestsMillis() {
     return 30L * 24 * 60 * 60 * 1000;
   }
 
-  /** This entity as the engine sees it, for the actor and for tests without one. */
+  /** Returns this entity as the engine sees it, for the actor and for tests without one. */
   public final EntityModel<S, E> model() {
     return new EntityModel<>() {
       @Override

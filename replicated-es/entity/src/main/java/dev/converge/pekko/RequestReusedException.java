@@ -9,7 +9,7 @@ import dev.converge.engine.event.OriginId;
 public final class RequestReusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** A refusal of another command of this name. */
+  /** Creates a refusal of another command of this name. */
   public RequestReusedException(OriginId request) {
     super(
         "the request name '"

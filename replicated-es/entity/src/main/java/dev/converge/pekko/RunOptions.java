@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a command is run.
+ * The options for running a command.
  *
  * @param request the name of the client's request, so that it counts once however often it is sent,
  *     to whichever node; null: every command counts
@@ -70,7 +70,7 @@ public record RunOptions(
   }
 
   /**
-   * Checks the parts.
+   * Validates the options.
    *
    * @throws IllegalArgumentException if the limit is not positive, the request's name is that of
    *     one of several events, or the author's is longer than {@value EventFields#MAX_AUTHOR} bytes
@@ -90,14 +90,14 @@ public record RunOptions(
     }
   }
 
-  /** With the name of the client's request. */
+  /** Returns a copy with the name of the client's request. */
   public RunOptions withRequest(OriginId name) {
     return new RunOptions(name, seen, level, limit, null, own, notAfter, author);
   }
 
   /**
-   * With the name of the client's request and what it asks for. If the name was used for something
-   * else, the command fails with a {@link RequestReusedException}.
+   * Returns a copy with the name of the client's request and what it asks for. If the name was used
+   * for something else, the command fails with a {@link RequestReusedException}.
    *
    * @param command any bytes that are the same whenever the request is repeated, such as the body
    *     that the client sent; a short hash of them is kept
@@ -107,24 +107,24 @@ public record RunOptions(
         name, seen, level, limit, EventFields.hashOf(command), own, notAfter, author);
   }
 
-  /** With what the client had seen. */
+  /** Returns a copy with the client's causal context. */
   public RunOptions withSeen(SessionToken token) {
     return withSeen(token, List.of());
   }
 
   /**
-   * With what the client had seen, and earlier requests of its own to this entity that it had built
-   * on before it saw what became of them. If one does not count here, the command fails with an
-   * {@link EarlierRequestMissingException}.
+   * Returns a copy with the client's causal context, and its earlier requests to this entity that
+   * it built on before learning their outcome. If one does not count here, the command fails with
+   * an {@link EarlierRequestMissingException}.
    */
   public RunOptions withSeen(SessionToken token, List<OriginId> requests) {
     return new RunOptions(request, token, level, limit, commandHash, requests, notAfter, author);
   }
 
   /**
-   * With the latest time that its events may have: a command that comes to be run later fails with
-   * a {@link CommandTooLateException}, and nothing of it stands. So who sent it to one node knows
-   * when it cannot become anything there any more.
+   * Returns a copy with a deadline for the events' time: a command run later fails with a {@link
+   * CommandTooLateException} and has no effect. The sender thus knows when an attempt at one node
+   * can no longer succeed.
    *
    * @param millis since 1970, by the clock of the cluster
    */
@@ -132,18 +132,19 @@ public record RunOptions(
     return new RunOptions(request, seen, level, limit, commandHash, own, millis, author);
   }
 
-  /** With a level. */
+  /** Returns a copy with another write level. */
   public RunOptions withLevel(WriteLevel wanted) {
     return new RunOptions(request, seen, wanted, limit, commandHash, own, notAfter, author);
   }
 
-  /** With a limit. */
+  /** Returns a copy with another time limit. */
   public RunOptions withLimit(Duration longest) {
     return new RunOptions(request, seen, level, longest, commandHash, own, notAfter, author);
   }
 
   /**
-   * With the name of who asks for it, which histories and the feed tell. It is not judged by.
+   * Returns a copy with the caller's name, which histories and the feed show. It does not affect
+   * how events are judged.
    *
    * @param name 1 to {@value EventFields#MAX_AUTHOR} bytes of UTF-8; null for nobody's
    * @throws IllegalArgumentException if it is longer, or empty

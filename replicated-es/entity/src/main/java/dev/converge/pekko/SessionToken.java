@@ -12,10 +12,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client has seen: positions in the logs of replicas, {origin → LSN}. Handed out with every
- * answer, and given back with the next request, at whichever node. The idea is that of the session
- * guarantees of Terry et al., <em>Session Guarantees for Weakly Consistent Replicated Data</em>
- * (1994).
+ * The history that a client has seen: positions in the logs of replicas, {origin → LSN}. Handed out
+ * with every answer, and given back with the next request, at whichever node. The idea is that of
+ * the session guarantees of Terry et al., <em>Session Guarantees for Weakly Consistent Replicated
+ * Data</em> (1994).
  *
  * <p>The token of an answer names, of each replica, the last event <em>of that entity</em> that is
  * in the state shown. So it says exactly which of the entity's events the client saw: those at or
@@ -43,27 +43,27 @@ public final class SessionToken {
     this.positions = positions;
   }
 
-  /** A token of these positions, {origin → LSN}. */
+  /** Returns a token of these positions, {origin → LSN}. */
   public static SessionToken of(VersionVector positions) {
     return positions.isEmpty() ? EMPTY : new SessionToken(positions);
   }
 
-  /** {origin → LSN}. */
+  /** Returns the positions: {origin → LSN}. */
   public VersionVector positions() {
     return positions;
   }
 
-  /** All that either has seen. */
+  /** Returns all that either has seen. */
   public SessionToken merge(SessionToken other) {
     return of(positions.merge(other.positions));
   }
 
-  /** Whether all that {@code other} has seen is in this. */
+  /** Returns whether all that {@code other} has seen is in this. */
   public boolean covers(SessionToken other) {
     return positions.covers(other.positions);
   }
 
-  /** The text, for {@link #parse}. Equal tokens have equal texts. */
+  /** Returns the text, for {@link #parse}. Equal tokens have equal texts. */
   public String text() {
     BinaryWriter out = new BinaryWriter().writeByte(FORM).writeVarint(positions.entries().size());
     positions
@@ -140,7 +140,7 @@ public final class SessionToken {
     return positions.hashCode();
   }
 
-  /** For logs: the positions. */
+  /** Lists the positions, for logs. */
   @Override
   public String toString() {
     return "SessionToken" + positions;

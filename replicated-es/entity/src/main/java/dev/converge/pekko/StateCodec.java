@@ -11,24 +11,27 @@ import dev.converge.pekko.wire.WireException;
  * @param <S> the states
  */
 public interface StateCodec<S> {
-  /** The bytes of {@code state}. */
+  /** Returns the bytes of {@code state}. */
   byte[] encode(S state);
 
   /**
-   * The state that {@code bytes} stand for.
+   * Returns the state that {@code bytes} stand for.
    *
    * @throws WireException if they stand for none
    */
   S decode(byte[] bytes);
 
-  /** The version of the form that is written, from 1. Raise it when the form of states changes. */
+  /**
+   * Returns the version of the form that is written, from 1. Raise it when the form of states
+   * changes.
+   */
   default int version() {
     return 1;
   }
 
   /**
-   * The state that bytes of an older or a newer version stand for. Unless overridden, only the
-   * present version can be read: checkpoints of others are then passed over, and the state is
+   * Returns the state that bytes of an older or a newer version stand for. Unless overridden, only
+   * the present version can be read: checkpoints of others are then passed over, and the state is
    * folded again from the journal, which works as long as that was not compacted.
    *
    * @param version the {@link #version} that wrote them
@@ -43,14 +46,17 @@ public interface StateCodec<S> {
   }
 
   /**
-   * CBOR by Jackson; properties, map entries and elements of sets are sorted, so equal states give
-   * equal bytes. Use {@link #cbor(TypeReference)} for a generic type.
+   * Returns a CBOR codec that uses Jackson; properties, map entries and elements of sets are
+   * sorted, so equal states give equal bytes. Use {@link #cbor(TypeReference)} for a generic type.
    */
   static <S> StateCodec<S> cbor(Class<S> type) {
     return CborStates.of(CborStates.MAPPER.constructType(type));
   }
 
-  /** As {@link #cbor(Class)}, for a generic type: {@code new TypeReference<List<String>>() {}}. */
+  /**
+   * Works like {@link #cbor(Class)} for a generic type: {@code new TypeReference<List<String>>()
+   * {}}.
+   */
   static <S> StateCodec<S> cbor(TypeReference<S> type) {
     return CborStates.of(CborStates.MAPPER.constructType(type));
   }

@@ -7,8 +7,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an entity's state comes to at one replica, to be compared with others: of two replicas with
- * equal versions, the states must be equal. Immutable by agreement: nobody writes into the array.
+ * The hash of an entity's state at one replica, for comparison: replicas with equal versions must
+ * have equal states. The array must not be modified.
  *
  * @param version the events that are in the state
  * @param hash SHA-256 over the version and the state's canonical bytes
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // with equals of its own
 public record StateHash(VersionVector version, byte[] hash, int codecVersion) {
-  /** Whether both can be compared, and differ. */
+  /** Returns whether both can be compared, and differ. */
   public boolean contradicts(StateHash other) {
     return version.equals(other.version)
         && codecVersion == other.codecVersion
@@ -36,7 +36,7 @@ public record StateHash(VersionVector version, byte[] hash, int codecVersion) {
     return Objects.hash(version, codecVersion, Arrays.hashCode(hash));
   }
 
-  /** The hash in hexadecimal, and what it is of. */
+  /** Returns the hash in hexadecimal, and what it is of. */
   @Override
   public String toString() {
     return HexFormat.of().formatHex(hash) + " of " + version;

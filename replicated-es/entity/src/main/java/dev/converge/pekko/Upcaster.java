@@ -12,14 +12,14 @@ import java.util.function.UnaryOperator;
 @FunctionalInterface
 public interface Upcaster {
   /**
-   * The payload in the form of the next version.
+   * Returns the payload in the form of the next version.
    *
    * @throws WireException if the bytes are no payload of this version
    */
   byte[] upcast(byte[] payload);
 
   /**
-   * Over the tree of a payload that {@link EventCodec#cbor} wrote.
+   * Returns an upcaster that transforms the tree of a payload written by {@link EventCodec#cbor}.
    *
    * @param change may change the tree it is given, and returns what is to be read
    */

@@ -1,21 +1,21 @@
 package dev.converge.pekko;
 
 /**
- * On how many replicas the events of a command must be committed before it is answered. Whatever
- * the level, they are committed here first, and are not taken back if the level is not reached.
+ * The number of replicas that must commit a command's events before it is answered. Whatever the
+ * level, they are committed here first, and are not taken back if the level is not reached.
  */
 public sealed interface WriteLevel {
   /** Here. */
   record Local() implements WriteLevel {}
 
   /**
-   * On so many, this one included.
+   * A fixed number of replicas, including this one.
    *
    * @param count at least 1
    */
   record Replicas(int count) implements WriteLevel {
     /**
-     * Checks the count.
+     * Checks that the count is at least 1.
      *
      * @throws IllegalArgumentException if it is below 1
      */
@@ -26,16 +26,16 @@ public sealed interface WriteLevel {
     }
   }
 
-  /** On more than half of the present set of replicas. */
+  /** A majority of the current replica set. */
   record Majority() implements WriteLevel {}
 
-  /** Here. */
+  /** Requires a commit on this replica only. */
   static WriteLevel local() {
     return new Local();
   }
 
   /**
-   * On so many replicas, this one included.
+   * Requires a commit on {@code count} replicas, including this one.
    *
    * @throws IllegalArgumentException if that is below 1
    */
@@ -43,7 +43,7 @@ public sealed interface WriteLevel {
     return new Replicas(count);
   }
 
-  /** On more than half of the present set of replicas. */
+  /** Requires a commit on a majority of the current replica set. */
   static WriteLevel majority() {
     return new Majority();
   }

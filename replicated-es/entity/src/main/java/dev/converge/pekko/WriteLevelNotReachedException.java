@@ -9,13 +9,13 @@ public final class WriteLevelNotReachedException extends RuntimeException {
 
   private final transient EntityAnswer<?> answer;
 
-  /** With the answer of this replica. */
+  /** Creates the exception with the answer of this replica. */
   public WriteLevelNotReachedException(String message, EntityAnswer<?> answer) {
     super(message, null, false, false);
     this.answer = answer;
   }
 
-  /** What the command came to here. */
+  /** Returns the command's local result. */
   public EntityAnswer<?> answer() {
     return answer;
   }

@@ -1,5 +1,5 @@
 /**
- * What a replicated entity is, wherever it runs: its commands, events and states ({@link
+ * The definition of a replicated entity, wherever it runs: its commands, events and states ({@link
  * dev.converge.pekko.ReplicatedEntity}), their names and bytes ({@link
  * dev.converge.pekko.EntityType}), and how it is asked ({@link dev.converge.pekko.EntityRef}), with
  * answers, levels and errors. The actors that keep entities at a node are in {@code

@@ -40,10 +40,10 @@ import java.util.TreeSet;
  * </ul>
  */
 public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.State> {
-  /** How many different items a cart may have. */
+  /** The most distinct items in a cart. */
   static final int MAX_ITEMS = 10_000;
 
-  /** How many contributions an item may have. */
+  /** The most contributions to one item. */
   static final int MAX_CONTRIBUTIONS = 1_000;
 
   /**
@@ -56,19 +56,19 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
     static final State EMPTY =
         new State(Collections.emptySortedMap(), Collections.emptySortedSet());
 
-    /** Whether it is checked out. */
+    /** Returns whether it is checked out. */
     public boolean checkedOut() {
       return !checkouts.isEmpty();
     }
 
-    /** Quantity by item, sorted. */
+    /** Returns the quantity by item, sorted. */
     public SortedMap<String, BigInteger> quantities() {
       SortedMap<String, BigInteger> sums = new TreeMap<>();
       items.keySet().forEach(item -> sums.put(item, quantity(item)));
       return sums;
     }
 
-    /** The quantity of one item. */
+    /** Returns the quantity of one item. */
     BigInteger quantity(String item) {
       return items.getOrDefault(item, Map.of()).values().stream()
           .map(Contribution::quantity)
@@ -89,13 +89,13 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
     return State.EMPTY;
   }
 
-  /** Commands have the form of the events that they become. */
+  /** Decides a command, which has the form of the event that it becomes. */
   @Override
   public Effect<CartEvent> onCommand(State state, CartEvent command) {
     return onCommand(state, command, () -> state);
   }
 
-  /** A checkout is of what its author saw. */
+  /** Decides a command; a checkout covers the items that its author saw. */
   @Override
   public Effect<CartEvent> onCommand(State state, CartEvent command, CommandAuthor<State> author) {
     if (state.checkedOut()) {
@@ -159,7 +159,7 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
             Decisions.conflict(conflict), Decisions.sides(conflict), quantities, checkedOut));
   }
 
-  /** What a change of an item comes to, for somebody who sees this cart. */
+  /** Returns the quantity that a change leads to in this cart. */
   private static BigInteger wanted(State state, CartEvent change) {
     if (change instanceof Added added) {
       return state.quantity(added.what()).add(added.quantity());

@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What happens to a cart. */
+/** An event of a cart. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "event")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = CartEvent.Added.class, name = "added"),
@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = CartEvent.Decided.class, name = "decided")
 })
 public sealed interface CartEvent {
-  /** The item it is about; none for a checkout and for a decision. */
+  /** Returns the item it is about; none for a checkout and for a decision. */
   default Optional<String> item() {
     return Optional.empty();
   }
 
-  /** In a few words, for a reason. */
+  /** Describes the event in a few words, for a decision's reason. */
   String described();
 
   /**
@@ -66,7 +66,7 @@ public sealed interface CartEvent {
   }
 
   /**
-   * There shall be so many of an item.
+   * An event that sets an item's quantity.
    *
    * @param what the item
    * @param quantity from 0 up
@@ -97,7 +97,7 @@ public sealed interface CartEvent {
       items = sorted(items);
     }
 
-    /** As a command: whatever is in the cart. */
+    /** Creates the command form, which checks out whatever is in the cart. */
     public CheckedOut() {
       this(Collections.emptySortedMap());
     }

@@ -10,7 +10,7 @@ import dev.converge.node.entity.CartEvent.Decided;
 import java.util.Optional;
 import java.util.Set;
 
-/** Whatever changes a cart is in conflict with a checkout that has not seen it. */
+/** The conflict rules of a cart: every change conflicts with a checkout that has not seen it. */
 final class CartRules implements ConflictResolver<Cart.State, CartEvent> {
   /** The conflict key of all events; and a kind. */
   private static final Set<String> CHECKOUT = Set.of("checkout");
@@ -18,8 +18,8 @@ final class CartRules implements ConflictResolver<Cart.State, CartEvent> {
   private static final Set<String> CHANGE = Set.of("change");
 
   /**
-   * A decision follows a checkout, and so does everything that it could be in conflict with: that
-   * meets the checkout itself.
+   * Returns an event's conflict keys. A decision follows a checkout, as does everything that could
+   * conflict with it, and such events already meet the checkout itself.
    */
   @Override
   public Set<String> conflictKeys(CartEvent event) {

@@ -114,7 +114,7 @@ public final class CounterType
         : Json.object().put("event", "incremented").put("by", event.by());
   }
 
-  /** {@code {"event":"incremented","by":2}} or decremented, or {@code {"by":-2}}. */
+  /** Parses {@code {"event":"incremented","by":2}} or decremented, or {@code {"by":-2}}. */
   @Override
   public Added event(Fields fields) {
     if (!fields.has("event")) {

@@ -13,27 +13,27 @@ import java.util.stream.Collectors;
 final class Decisions {
   private Decisions() {}
 
-  /** The name of a conflict. */
+  /** Returns the name of a conflict. */
   static String conflict(OpenConflict<?> conflict) {
     return conflict.escalation().id().toString();
   }
 
-  /** The sides that whoever is shown this conflict sees. */
+  /** Returns the sides that whoever is shown this conflict sees. */
   static List<String> sides(OpenConflict<?> conflict) {
     return conflict.escalation().sides().stream().map(Dot::toString).toList();
   }
 
-  /** What an event says that carries both. */
+  /** Builds the resolution from an event's conflict name and sides. */
   static Resolution resolution(String conflict, List<String> sides) {
     return Resolution.of(Dot.parse(conflict), sides.stream().map(Dot::parse).toList());
   }
 
-  /** The sides that an event names, by the names of those that count. */
+  /** Returns the sides that an event names, by the names of those that count. */
   static Set<Dot> counted(List<String> sides, EventContext context) {
     return sides.stream().map(Dot::parse).map(context::counted).collect(Collectors.toSet());
   }
 
-  /** The event of a side. */
+  /** Returns the event of a side. */
   static <E> E event(OpenConflict<E> conflict, Dot side) {
     for (Judged<E> one : conflict.sides()) {
       if (one.dot().equals(side)) {

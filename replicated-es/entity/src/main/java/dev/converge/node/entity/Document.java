@@ -44,12 +44,12 @@ import java.util.TreeSet;
  */
 public final class Document
     extends ReplicatedEntity<Document.Command, DocumentEvent, Document.State> {
-  /** How long a document may be that a command leaves behind. */
+  /** The largest document, in characters, that a command may produce. */
   static final int MAX_CHARACTERS = 1 << 20;
 
   private final DocumentPolicy policy;
 
-  /** What a client wants. */
+  /** A client's command. */
   public sealed interface Command {
     /**
      * Set these fields, remove those whose value is null, leave the others.
@@ -84,13 +84,13 @@ public final class Document
     record Delete() implements Command {}
   }
 
-  /** Whether there is a document. */
+  /** The existence of a document. */
   public enum Status {
-    /** There never was one. */
+    /** The document never existed. */
     ABSENT,
-    /** There is one. */
+    /** The document exists. */
     LIVE,
-    /** There was one. */
+    /** The document was deleted. */
     DELETED
   }
 
@@ -113,7 +113,7 @@ public final class Document
     static final State ABSENT =
         new State(Status.ABSENT, Collections.emptySortedMap(), Collections.emptySortedSet());
 
-    /** The values of the fields that can be seen, sorted by name. */
+    /** Returns the values of the fields that can be seen, sorted by name. */
     public Map<String, JsonNode> values() {
       Map<String, JsonNode> values = new TreeMap<>();
       if (status == Status.LIVE) {
@@ -123,7 +123,7 @@ public final class Document
     }
   }
 
-  /** A document under these rules. */
+  /** Creates a document under these rules. */
   public Document(DocumentPolicy policy) {
     this.policy = policy;
   }
@@ -138,7 +138,7 @@ public final class Document
     return onCommand(state, command, () -> state);
   }
 
-  /** What is written is what the author wanted of the document that they saw. */
+  /** Decides a command against the document as its author saw it. */
   @Override
   public Effect<DocumentEvent> onCommand(
       State state, Command command, CommandAuthor<State> author) {
@@ -209,7 +209,7 @@ public final class Document
         creates);
   }
 
-  /** Concurrent writes of fields that do not meet may still add up to more. */
+  /** Checks the size limit; concurrent writes to different fields may still exceed it together. */
   private static void requireRoom(Map<String, JsonNode> values) {
     long characters = 0;
     for (Map.Entry<String, JsonNode> field : values.entrySet()) {
@@ -252,7 +252,7 @@ public final class Document
   }
 
   /**
-   * The state after an event.
+   * Returns the state after an event.
    *
    * @param sides what it was chosen from, if a person did
    */
@@ -307,8 +307,8 @@ public final class Document
   }
 
   /**
-   * Whoever has seen the deletion writes a new document; whoever has not, goes on with the old one.
-   * So does an update that a person has chosen over a deletion.
+   * Returns whether a write starts a new document, which it does if its author saw the deletion.
+   * Otherwise it continues the old one, as does an update that a person chose over a deletion.
    */
   private static boolean startsAfresh(
       State state, Update write, CausalContext seen, Set<Dot> sides) {

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens to a document. Field values are JSON in {@linkplain JsonValues one form}, and are
- * never changed in place.
+ * An event of a document. Field values are JSON in {@linkplain JsonValues one form}, and are never
+ * changed in place.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "event")
 @JsonSubTypes({
@@ -37,7 +37,7 @@ public sealed interface DocumentEvent {
 
   /** An event that gives fields values. */
   sealed interface Write extends Update {
-    /** Fields and their values, sorted by name. */
+    /** Returns the fields and their values, sorted by name. */
     Map<String, JsonNode> fields();
 
     @Override

@@ -1,7 +1,7 @@
 package dev.converge.node.entity;
 
 /**
- * How concurrent writes of one type of documents are judged.
+ * The conflict policy of one document type.
  *
  * @param resolver writes against each other
  * @param onDeleteUpdate a delete against an update
@@ -9,7 +9,7 @@ package dev.converge.node.entity;
  */
 public record DocumentPolicy(
     Resolver resolver, OnDeleteUpdate onDeleteUpdate, OnCreateCreate onCreateCreate) {
-  /** What concurrent writes of the same document become. */
+  /** The policy for concurrent writes to one document. */
   public enum Resolver {
     /** The last writer's version of the whole document stands. */
     LAST_WRITER_WINS,
@@ -21,7 +21,7 @@ public record DocumentPolicy(
     LAST_EDIT_WINS
   }
 
-  /** Who wins between a delete and a concurrent update. */
+  /** The policy for a delete that is concurrent with an update. */
   public enum OnDeleteUpdate {
     /** The document is deleted. */
     DELETE_WINS,
@@ -29,7 +29,7 @@ public record DocumentPolicy(
     UPDATE_WINS
   }
 
-  /** What two concurrent creations of one document become. */
+  /** The policy for two concurrent creations of one document. */
   public enum OnCreateCreate {
     /** One document with the fields of both. */
     MERGE,

@@ -25,7 +25,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How concurrent writes of one document are judged, by the type's policy: first deletes against
+ * The resolver for concurrent writes to one document, by the type's policy: first deletes against
  * updates, then creations against each other, then writes by the resolver.
  */
 final class DocumentRules implements ConflictResolver<Document.State, DocumentEvent> {
@@ -58,7 +58,10 @@ final class DocumentRules implements ConflictResolver<Document.State, DocumentEv
         : update.edits().stream().map(PathEdit::field).distinct().toList();
   }
 
-  /** Deletions, writes, creations among these, and the fields that a write sets. */
+  /**
+   * Returns an event's kinds: deletions, writes, creations among these, and the fields that a write
+   * sets.
+   */
   @Override
   public Set<String> kinds(DocumentEvent event) {
     if (!(effect(event) instanceof Update write)) {

@@ -25,7 +25,7 @@ public final class DocumentType
 
   private final EntityType<Document.Command, DocumentEvent, Document.State> type;
 
-  /** The type of that name under these rules. */
+  /** Creates the type of that name under these rules. */
   public DocumentType(String name, DocumentPolicy policy) {
     EntityType<Document.Command, DocumentEvent, Document.State> plain =
         new EntityType<>(name, new Events(), id -> new Document(policy));

@@ -29,11 +29,11 @@ public interface HostedType<C, E, S> {
     return new DerivedType<>(type);
   }
 
-  /** The type. */
+  /** Returns the underlying entity type. */
   EntityType<C, E, S> type();
 
   /**
-   * A command as it came.
+   * Parses a command.
    *
    * @param name the command's name
    * @param fields the other fields of the body; every one not taken is an error
@@ -51,26 +51,27 @@ public interface HostedType<C, E, S> {
   }
 
   /**
-   * The names of its commands, for descriptions; none if the type does not tell. What each takes is
-   * what {@link #command} asks for.
+   * Returns the names of its commands, for descriptions; none if the type does not tell. What each
+   * takes is what {@link #command} asks for.
    */
   default List<String> commands() {
     return List.of();
   }
 
-  /** What {@link #state} looks like, as JSON Schema. */
+  /** Returns the JSON Schema of {@link #state}. */
   default ObjectNode stateSchema() {
     return Schemas.any();
   }
 
-  /** The JSON form of a state. */
+  /** Returns the JSON form of a state. */
   JsonNode state(S state);
 
-  /** The JSON form of an event, in a history. */
+  /** Returns the JSON form of an event, in a history. */
   JsonNode event(E event);
 
   /**
-   * An event as {@link #event} shows it: of a history from elsewhere. Not every type reads them.
+   * Parses an event of an external history, in the form that {@link #event} shows. Not every type
+   * reads them.
    *
    * @throws BadInputException if it is none of this type's
    */
@@ -81,7 +82,7 @@ public interface HostedType<C, E, S> {
             + "' reads no events as JSON; put a MigrationAdapter for it on the class path");
   }
 
-  /** The complaint about a command that the type does not have. */
+  /** Returns the error for a command that the type does not have. */
   static BadInputException unknownCommand(String type, String name, String known) {
     return new BadInputException(
         "entity type '" + type + "' has no command '" + name + "'; it has " + known, "command");

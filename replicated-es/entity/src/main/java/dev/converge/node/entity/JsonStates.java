@@ -26,7 +26,9 @@ import java.util.TreeSet;
  * @param <S> the states
  */
 abstract class JsonStates<S> implements StateCodec<S> {
-  /** Without the limits of what clients may send: what was taken in once must be readable. */
+  /**
+   * A mapper without the limits on client input, since anything once accepted must stay readable.
+   */
   private static final ObjectMapper MAPPER =
       JsonMapper.builder(
               new JsonFactoryBuilder()
@@ -45,7 +47,6 @@ abstract class JsonStates<S> implements StateCodec<S> {
 
   private final String type;
 
-  /** For the type of this name. */
   JsonStates(String type) {
     this.type = type;
   }
@@ -53,7 +54,7 @@ abstract class JsonStates<S> implements StateCodec<S> {
   abstract JsonNode form(S state);
 
   /**
-   * What {@link #form} gave.
+   * Inverts {@link #form}.
    *
    * @throws IllegalArgumentException if it is anything else
    */
@@ -95,7 +96,7 @@ abstract class JsonStates<S> implements StateCodec<S> {
     return decode(bytes);
   }
 
-  /** The part of that name; a missing one is an error. */
+  /** Returns the part of that name; a missing one is an error. */
   static JsonNode part(JsonNode node, String name) {
     JsonNode part = node.get(name);
     if (part == null) {
@@ -104,7 +105,7 @@ abstract class JsonStates<S> implements StateCodec<S> {
     return part;
   }
 
-  /** The text that a node is. */
+  /** Returns the text that a node is. */
   static String text(JsonNode node) {
     if (!node.isTextual()) {
       throw new IllegalArgumentException("a string is expected, not " + node.getNodeType());

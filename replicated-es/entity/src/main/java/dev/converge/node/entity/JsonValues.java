@@ -16,8 +16,8 @@ final class JsonValues {
   private JsonValues() {}
 
   /**
-   * The same value, with every number as a {@link BigIntegerNode} if it is written without a point
-   * and an exponent, else as a {@link DecimalNode} without zeros at its end. O(size).
+   * Returns the same value, with every number as a {@link BigIntegerNode} if it is written without
+   * a point and an exponent, else as a {@link DecimalNode} without zeros at its end. O(size).
    */
   static JsonNode canonical(JsonNode value) {
     if (value.isObject()) {

@@ -44,7 +44,9 @@ public final class Fields {
     return new Fields("an example", Json.object(), form);
   }
 
-  /** The fields of {@code node}, which must be an object; {@code where} names it in complaints. */
+  /**
+   * Returns the fields of {@code node}, which must be an object; {@code where} names it in errors.
+   */
   public static Fields of(String where, JsonNode node) {
     if (!node.isObject()) {
       throw new BadInputException(where + " is " + kind(node) + "; a JSON object is expected");
@@ -52,7 +54,7 @@ public final class Fields {
     return new Fields(where, node, null);
   }
 
-  /** A text that must be there. */
+  /** Reads a required string. */
   public String text(String field) {
     JsonNode value = required(field, Schemas::text, TEXT);
     if (!value.isTextual()) {
@@ -61,7 +63,7 @@ public final class Fields {
     return value.textValue();
   }
 
-  /** A text that must be there and not be empty. */
+  /** Reads a required, non-empty string. */
   public String nonEmptyText(String field) {
     String value = text(field);
     if (value.isEmpty()) {
@@ -70,19 +72,19 @@ public final class Fields {
     return value;
   }
 
-  /** An integer above 0, or {@code ifAbsent}; of any size. */
+  /** Reads an integer above 0, or {@code ifAbsent}; of any size. */
   public BigInteger positive(String field, BigInteger ifAbsent) {
     JsonNode value = optional(field, () -> orElse(atLeast(1), ifAbsent), ONE);
     return value == null ? ifAbsent : integer(field, value, BigInteger.ONE, "a positive integer");
   }
 
-  /** An integer above 0 that must be there; of any size. */
+  /** Reads a required positive integer of any size. */
   public BigInteger positive(String field) {
     JsonNode value = required(field, () -> atLeast(1), ONE);
     return integer(field, value, BigInteger.ONE, "a positive integer");
   }
 
-  /** An integer from 0 up that must be there; of any size. */
+  /** Reads a required non-negative integer of any size. */
   public BigInteger notNegative(String field) {
     JsonNode value = required(field, () -> atLeast(0), ONE);
     return integer(field, value, BigInteger.ZERO, "an integer from 0 up");
@@ -96,7 +98,7 @@ public final class Fields {
     return number;
   }
 
-  /** An integer that must be there; of any size. */
+  /** Reads a required integer of any size. */
   public BigInteger integer(String field) {
     JsonNode value = required(field, Schemas::integer, ONE);
     BigInteger number = Numbers.whole(value);
@@ -106,7 +108,7 @@ public final class Fields {
     return number;
   }
 
-  /** Whether there is a field of that name; it is not taken by that. */
+  /** Returns whether the field exists, without marking it as read. */
   public boolean has(String field) {
     return object.has(field);
   }
@@ -128,20 +130,20 @@ public final class Fields {
     return value.valueStream().toList();
   }
 
-  /** The names of all fields, in their order. */
+  /** Returns the names of all fields, in their order. */
   public List<String> names() {
     List<String> names = new ArrayList<>();
     object.fieldNames().forEachRemaining(names::add);
     return names;
   }
 
-  /** Any JSON value that must be there; null is one. */
+  /** Reads a required JSON value of any kind, including null. */
   public JsonNode any(String field) {
     return any(field, Schemas::any);
   }
 
   /**
-   * A JSON value that must be there, and is checked by the caller.
+   * Reads a required JSON value, which the caller validates.
    *
    * @param schema what it may be, for descriptions
    */
@@ -154,7 +156,7 @@ public final class Fields {
     return optional(field, schema, TEXT);
   }
 
-  /** One of the texts {@code allowed}; the first, if there is none. */
+  /** Reads one of the {@code allowed} strings; the first is the default. */
   public String oneOf(String field, String... allowed) {
     JsonNode value =
         optional(field, () -> orElse(Schemas.oneOf(allowed), allowed[0]), Json.text(allowed[0]));
@@ -167,7 +169,7 @@ public final class Fields {
     return value.textValue();
   }
 
-  /** An object that must be there, as its entries. */
+  /** Reads the entries of a required object. */
   public Map<String, JsonNode> object(String field) {
     JsonNode value =
         required(field, () -> Schemas.map(Schemas.any()), Json.object().set("x", TEXT));
@@ -179,7 +181,7 @@ public final class Fields {
     return entries;
   }
 
-  /** An array of texts that must be there. */
+  /** Reads a required array of strings. */
   public List<String> texts(String field) {
     JsonNode value = required(field, () -> Schemas.array(Schemas.text()), Json.array().add(TEXT));
     List<String> texts = new ArrayList<>();
@@ -190,7 +192,7 @@ public final class Fields {
     return texts;
   }
 
-  /** True or false, or {@code ifAbsent}. */
+  /** Reads a boolean, or returns {@code ifAbsent}. */
   public boolean flag(String field, boolean ifAbsent) {
     JsonNode value = optional(field, () -> orElse(Schemas.flag(), ifAbsent), BooleanNode.FALSE);
     if (value != null && !value.isBoolean()) {
@@ -211,7 +213,10 @@ public final class Fields {
     }
   }
 
-  /** In words: generators take a field that has a default for one that must be there. */
+  /**
+   * States the default in the description, since generators treat a field with a default as
+   * required.
+   */
   private static ObjectNode orElse(ObjectNode schema, Object ifAbsent) {
     return schema.put("description", ifAbsent + " if it is not there");
   }

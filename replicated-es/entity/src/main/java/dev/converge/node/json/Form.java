@@ -9,8 +9,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Which fields an operation or a command takes. It is found by letting the code that reads them
- * read examples, so it cannot say anything else than that code does. Immutable.
+ * The fields of an operation or command. They are discovered by running its parser on examples, so
+ * they cannot disagree with that code. Immutable.
  */
 public final class Form {
   private final Map<String, ObjectNode> properties = new LinkedHashMap<>();
@@ -18,7 +18,7 @@ public final class Form {
 
   private Form() {}
 
-  /** The fields that {@code reader} takes. */
+  /** Returns the fields that {@code reader} takes. */
   public static Form of(Consumer<Fields> reader) {
     Form form = new Form();
     try {
@@ -36,13 +36,13 @@ public final class Form {
     }
   }
 
-  /** The names of the fields. */
+  /** Returns the names of the fields. */
   public Set<String> names() {
     return new TreeSet<>(properties.keySet());
   }
 
   /**
-   * As JSON Schema: an object with these fields, and with some that have one value only.
+   * Returns the JSON Schema: an object with these fields, and with some that have one value only.
    *
    * @param fixed their names and values
    */

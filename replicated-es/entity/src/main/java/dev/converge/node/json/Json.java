@@ -44,7 +44,7 @@ public final class Json {
           .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
           .build();
 
-  /** What the parser says to its programmer, behind what it says of the text. */
+  /** The advice for programmers that the parser appends to its error messages. */
   private static final Pattern ADVICE =
       Pattern.compile(
           ", from `[^`]*`|: enable `.*| \\((start marker|bound as|not recognized).*",
@@ -85,7 +85,7 @@ public final class Json {
     }
   }
 
-  /** Whether all texts in {@code node} have a form in UTF-8. O(size). */
+  /** Returns whether all texts in {@code node} have a form in UTF-8. O(size). */
   public static boolean isWellFormed(JsonNode node) {
     if (node.isTextual()) {
       return isWellFormed(node.textValue());
@@ -103,7 +103,10 @@ public final class Json {
     return true;
   }
 
-  /** Whether every surrogate has its other half, so that the text has a form in UTF-8. O(size). */
+  /**
+   * Returns whether every surrogate has its other half, so that the text has a form in UTF-8.
+   * O(size).
+   */
   public static boolean isWellFormed(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (Character.isSurrogate(text.charAt(i))) {
@@ -113,27 +116,27 @@ public final class Json {
     return true; // as nearly all are, and no encoder was made for it
   }
 
-  /** An empty object to fill. */
+  /** Returns an empty object to fill. */
   public static ObjectNode object() {
     return JsonNodeFactory.instance.objectNode();
   }
 
-  /** An empty array to fill. */
+  /** Returns an empty array to fill. */
   public static ArrayNode array() {
     return JsonNodeFactory.instance.arrayNode();
   }
 
-  /** A text. */
+  /** Returns a text. */
   public static TextNode text(String value) {
     return JsonNodeFactory.instance.textNode(value);
   }
 
-  /** {@code value} as a JSON tree. */
+  /** Returns {@code value} as a JSON tree. */
   public static JsonNode tree(Object value) {
     return MAPPER.valueToTree(value);
   }
 
-  /** The bytes of {@code node}, UTF-8. */
+  /** Returns the bytes of {@code node}, UTF-8. */
   public static byte[] write(JsonNode node) {
     try {
       return MAPPER.writeValueAsBytes(node);
@@ -142,7 +145,10 @@ public final class Json {
     }
   }
 
-  /** The bytes of {@code node} for a client, UTF-8: texts as they are, numbers as people write. */
+  /**
+   * Returns the bytes of {@code node} for a client, UTF-8: texts as they are, numbers as people
+   * write.
+   */
   public static byte[] show(JsonNode node) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (JsonGenerator to = showing(bytes)) {
@@ -173,8 +179,9 @@ public final class Json {
   }
 
   /**
-   * Bytes that are the same however a value is spelled: in any order of its fields, with or without
-   * escapes, 1 as 1.0. They are compared with those of other versions, so they never change.
+   * Returns bytes that are the same however a value is spelled: in any order of its fields, with or
+   * without escapes, 1 as 1.0. They are compared with those of other versions, so they never
+   * change.
    */
   public static byte[] canonical(JsonNode node) {
     return write(sorted(node));

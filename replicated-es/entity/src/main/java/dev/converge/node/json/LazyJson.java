@@ -21,7 +21,7 @@ public abstract sealed class LazyJson {
   private LazyJson() {}
 
   /**
-   * A value that is made at once.
+   * Returns a value that is made at once.
    *
    * @param size about how many characters it has
    */
@@ -29,13 +29,13 @@ public abstract sealed class LazyJson {
     return new Whole(size, tree);
   }
 
-  /** A value that is there, and short. */
+  /** Returns a value that is there, and short. */
   public static LazyJson of(JsonNode tree) {
     return new Whole(tree.isTextual() ? tree.textValue().length() + 2L : 16, () -> tree);
   }
 
   /**
-   * A text of any length.
+   * Returns a text of any length.
    *
    * @param size about how many characters it has
    * @param parts of it, each well-formed and short
@@ -45,7 +45,7 @@ public abstract sealed class LazyJson {
   }
 
   /**
-   * An array.
+   * Returns an array.
    *
    * @param order in which the elements are shown; null for that in which they come
    * @param form of an element
@@ -56,7 +56,7 @@ public abstract sealed class LazyJson {
   }
 
   /**
-   * An object.
+   * Returns an object.
    *
    * @param order in which the fields are shown; null for that in which they come
    * @param form of a field's value
@@ -68,28 +68,28 @@ public abstract sealed class LazyJson {
     return new Parts<>(fields, order, Map.Entry::getKey, field -> form.apply(field.getValue()));
   }
 
-  /** An object with these fields, in the order of the map. */
+  /** Returns an object with these fields, in the order of the map. */
   public static LazyJson object(Map<String, LazyJson> fields) {
     return object(fields.entrySet(), null, value -> value);
   }
 
-  /** All of it. */
+  /** Builds the whole tree. */
   public abstract JsonNode tree();
 
   /**
-   * About how many characters it has; if that is more than {@code most}, only that it is more.
-   * O(the smaller of both), and nothing is put in order or into JSON for it.
+   * Estimates the length in characters, stopping once it exceeds {@code most}. O(the smaller of
+   * both); nothing is sorted or rendered.
    */
   public abstract long size(long most);
 
-  /** Whether it has at most about {@code most} characters. */
+  /** Returns whether it has at most about {@code most} characters. */
   public final boolean fits(long most) {
     return size(most) <= most;
   }
 
   /**
-   * What {@link Json#show} makes of the tree, in pieces of about 64 KiB, each made when it is asked
-   * for.
+   * Returns what {@link Json#show} makes of the tree, in pieces of about 64 KiB, each made when it
+   * is asked for.
    *
    * @param isNumbersAsText whether numbers come as texts, see {@link Numbers#asTexts}
    */
@@ -166,7 +166,10 @@ public abstract sealed class LazyJson {
     /** A part, with its name in an object. */
     record Part(@Nullable String name, LazyJson value) {}
 
-    /** The parts as they are shown. Of all that is to be sorted there is a list, but no form. */
+    /**
+     * Returns the parts as they are shown. Of all that is to be sorted there is a list, but no
+     * form.
+     */
     Iterator<Part> inOrder() {
       Iterator<E> each = sorted().iterator();
       return new Iterator<>() {

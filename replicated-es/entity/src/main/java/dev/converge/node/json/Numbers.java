@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Numbers in JSON: which are taken, and how they are shown. */
 public final class Numbers {
-  /** On each side of the decimal point. */
+  /** The most digits on each side of the decimal point. */
   private static final int MAX_DIGITS = 1_000;
 
   /** Longer ones are shown with an exponent, so that a short number makes no long answer. */
@@ -45,7 +45,7 @@ public final class Numbers {
     return (long) number.precision() - number.scale();
   }
 
-  /** A whole number, also one that is written as 1.0 or 1e3; null for all else. */
+  /** Returns a whole number, also one that is written as 1.0 or 1e3; null for all else. */
   static @Nullable BigInteger whole(JsonNode value) {
     if (value.isIntegralNumber()) {
       return value.bigIntegerValue();
@@ -59,7 +59,7 @@ public final class Numbers {
         : number.toBigIntegerExact();
   }
 
-  /** The number as people write it: 1200, not 1.2E+3. */
+  /** Returns the number as people write it: 1200, not 1.2E+3. */
   static String shown(BigDecimal number) {
     return Math.max(digitsBefore(number), number.scale()) > MAX_PLAIN
         ? number.toString()
@@ -76,7 +76,7 @@ public final class Numbers {
     };
   }
 
-  /** The same with each number as a text, for readers that would round it. O(size). */
+  /** Returns the tree with each number as a text, for readers that would round it. O(size). */
   public static JsonNode asTexts(JsonNode node) {
     if (node.isNumber()) {
       return Json.text(node.isIntegralNumber() ? node.asText() : shown(node.decimalValue()));

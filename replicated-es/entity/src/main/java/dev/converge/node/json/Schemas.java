@@ -9,49 +9,55 @@ import java.util.TreeSet;
 public final class Schemas {
   private Schemas() {}
 
-  /** Any JSON value. */
+  /** Returns the schema of any JSON value. */
   public static ObjectNode any() {
     return Json.object();
   }
 
-  /** A string. */
+  /** Returns the schema of a string. */
   public static ObjectNode text() {
     return Json.object().put("type", "string");
   }
 
-  /** One of these strings. */
+  /** Returns the schema of one of these strings. */
   public static ObjectNode oneOf(String... names) {
     return text().set("enum", Json.tree(names));
   }
 
-  /** True or false. */
+  /** Returns the schema of a boolean. */
   public static ObjectNode flag() {
     return Json.object().put("type", "boolean");
   }
 
-  /** A whole number. It may be larger than what generated clients have for it, which is 64 bits. */
+  /**
+   * Returns the schema of a whole number. It may be larger than what generated clients have for it,
+   * which is 64 bits.
+   */
   public static ObjectNode integer() {
     return Json.object().put("type", "integer").put("format", "int64");
   }
 
-  /** A string or a number. */
+  /** Returns the schema of a string or a number. */
   public static ObjectNode textOrNumber() {
     ObjectNode schema = Json.object();
     schema.putArray("oneOf").add(text()).add(Json.object().put("type", "number"));
     return schema;
   }
 
-  /** An array. */
+  /** Returns the schema of an array. */
   public static ObjectNode array(ObjectNode elements) {
     return Json.object().put("type", "array").set("items", elements);
   }
 
-  /** An object with values of one kind under any names. */
+  /** Returns the schema of an object with values of one kind under any names. */
   public static ObjectNode map(ObjectNode values) {
     return Json.object().put("type", "object").set("additionalProperties", values);
   }
 
-  /** An object with these fields, and others that may come with a later version. */
+  /**
+   * Returns the schema of an object with these fields, and others that may come with a later
+   * version.
+   */
   public static ObjectNode object(Map<String, ObjectNode> fields) {
     ObjectNode schema = Json.object().put("type", "object");
     schema.set("required", Json.tree(new TreeSet<>(fields.keySet())));
@@ -60,7 +66,7 @@ public final class Schemas {
     return schema.put("additionalProperties", true);
   }
 
-  /** A schema that is described elsewhere in the document. */
+  /** Returns a schema that is described elsewhere in the document. */
   public static ObjectNode named(String name) {
     return Json.object().put("$ref", "#/components/schemas/" + name);
   }

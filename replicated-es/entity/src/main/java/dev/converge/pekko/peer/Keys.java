@@ -9,17 +9,17 @@ public final class Keys {
 
   private Keys() {}
 
-  /** The key of an entity. */
+  /** Returns the key of an entity. */
   public static String key(String type, String id) {
     return type + SEPARATOR + id;
   }
 
-  /** The type in a key; empty if there is none. */
+  /** Returns the type in a key; empty if there is none. */
   public static String typeOf(String key) {
     return key.substring(0, Math.max(0, key.indexOf(SEPARATOR)));
   }
 
-  /** The id in a key. */
+  /** Returns the id in a key. */
   public static String idOf(String key) {
     return key.substring(key.indexOf(SEPARATOR) + 1);
   }

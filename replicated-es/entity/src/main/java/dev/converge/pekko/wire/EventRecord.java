@@ -38,7 +38,7 @@ public record EventRecord(
     byte[] hash,
     byte[] payload) {
 
-  /** An event without fields. */
+  /** Creates an event without fields. */
   public EventRecord(
       Dot dot,
       HybridTimestamp time,
@@ -50,7 +50,7 @@ public record EventRecord(
     this(dot, time, context, schemaVersion, originId, EventFields.NONE, hash, payload);
   }
 
-  /** An event of the engine, with the bytes of its payload. */
+  /** Returns an event of the engine, with the bytes of its payload. */
   public static EventRecord of(ReplicatedEvent<?> event, byte[] payload) {
     OriginId originId = event.originId();
     return new EventRecord(
@@ -65,7 +65,7 @@ public record EventRecord(
   }
 
   /**
-   * The same for the engine.
+   * Converts this record to an engine event.
    *
    * @param read what the payload says
    * @throws IllegalArgumentException if the parts are none of an event
@@ -76,7 +76,7 @@ public record EventRecord(
   }
 
   /**
-   * The hash that belongs to these parts: {@link #hash}, unless something was damaged.
+   * Returns the hash that belongs to these parts: {@link #hash}, unless something was damaged.
    *
    * @throws IllegalArgumentException if the origin id is none
    */
@@ -84,7 +84,7 @@ public record EventRecord(
     return ContentHash.of(dot, time, context, schemaVersion, origin(), fields, payload);
   }
 
-  /** Whether its hash is that of its parts; errors as {@link #contentHash}. */
+  /** Returns whether its hash is that of its parts; errors as {@link #contentHash}. */
   public boolean hasItsHash() {
     return Arrays.equals(hash, contentHash().bytes());
   }

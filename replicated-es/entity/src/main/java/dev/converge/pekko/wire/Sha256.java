@@ -11,7 +11,7 @@ public final class Sha256 {
 
   private Sha256() {}
 
-  /** A digest that nothing was added to. */
+  /** Returns a digest that nothing was added to. */
   public static MessageDigest digest() {
     try {
       return (MessageDigest) PROTOTYPE.clone();
@@ -28,7 +28,7 @@ public final class Sha256 {
     }
   }
 
-  /** The hash of these bytes, one part after the other. */
+  /** Returns the hash of these bytes, one part after the other. */
   public static byte[] of(byte[]... parts) {
     MessageDigest digest = digest();
     for (byte[] part : parts) {
@@ -37,7 +37,7 @@ public final class Sha256 {
     return digest.digest();
   }
 
-  /** The same in hexadecimal. */
+  /** Returns the hash of the concatenated parts in hexadecimal. */
   public static String hex(byte[]... parts) {
     return HexFormat.of().formatHex(of(parts));
   }

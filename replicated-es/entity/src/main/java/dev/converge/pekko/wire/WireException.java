@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 public final class WireException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** An error with its cause, if there is one. */
   public WireException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }

@@ -38,16 +38,14 @@ final class Rig<C, E, S> {
     return run(millis, command, null, replica.context());
   }
 
-  /**
-   * As {@link #run(long, Object)}, for a request of this name of somebody who had seen this much.
-   */
+  /** Works like {@link #run(long, Object)}, with a request name and the author's context. */
   boolean run(long millis, C command, @Nullable String request, CausalContext seen) {
     Effect<E> effect =
         entity.onCommand(replica.state(), command, () -> replica.fold().stateSeenBy(seen));
     return perform(millis, effect, request == null ? null : new OriginId(request), seen);
   }
 
-  /** What a person decides on the first conflict that is open here; false if it is refused. */
+  /** Decides the first open conflict; returns false if the decision is refused. */
   boolean decide(long millis, Choice<C> choice) {
     return perform(
         millis,
@@ -63,7 +61,7 @@ final class Rig<C, E, S> {
     return decide(millis, new Choice.Side<>(Dot.parse(side)));
   }
 
-  /** What waits for a person. */
+  /** Returns the conflicts that await a human decision. */
   List<OpenConflict<E>> conflicts() {
     SessionToken token = SessionToken.of(VersionVector.empty());
     return replica.openConflicts().stream()
@@ -99,7 +97,7 @@ final class Rig<C, E, S> {
     replica.applied(replica.admit(missing).toPersist());
   }
 
-  /** All that is here. */
+  /** Returns all that is here. */
   CausalContext context() {
     return replica.context();
   }
@@ -108,7 +106,7 @@ final class Rig<C, E, S> {
     return replica.state();
   }
 
-  /** The decisions in the order of the fold: the kind, and the reason if there is one. */
+  /** Returns the decisions in the order of the fold: the kind, and the reason if there is one. */
   List<String> decisions() {
     return replica.history(0, 1_000).events().stream()
         .map(
@@ -118,7 +116,7 @@ final class Rig<C, E, S> {
         .toList();
   }
 
-  /** Both exchange all they hold. */
+  /** Exchanges all events between two replicas. */
   static <C, E, S> void meet(Rig<C, E, S> a, Rig<C, E, S> b) {
     a.pull(b);
     b.pull(a);
