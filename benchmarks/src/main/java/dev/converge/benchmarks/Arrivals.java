@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 
-/** When each numbered event was first applied at each replica, by one clock. Thread-safe. */
+/** The time at which each replica first applied each numbered event, by one clock. Thread-safe. */
 final class Arrivals {
   static final int REPLICAS = 3;
 
@@ -15,7 +15,7 @@ final class Arrivals {
   private final AtomicIntegerArray counts = new AtomicIntegerArray(REPLICAS);
   private final int events;
 
-  /** For events 0 to {@code events} - 1. */
+  /** Tracks events 0 to {@code events} - 1. */
   Arrivals(int events) {
     this.events = events;
     for (int i = 0; i < REPLICAS; i++) {
@@ -23,7 +23,7 @@ final class Arrivals {
     }
   }
 
-  /** An event was applied; other numbers than the expected are passed over. */
+  /** Records an applied event, ignoring unexpected numbers. */
   void at(int replica, long number) {
     if (number >= 0
         && number < events
@@ -45,7 +45,7 @@ final class Arrivals {
     }
   }
 
-  /** The last first time over all replicas. */
+  /** Returns the latest arrival time over all replicas. */
   long last() {
     long last = Long.MIN_VALUE;
     for (AtomicLongArray times : first) {
@@ -56,7 +56,10 @@ final class Arrivals {
     return last;
   }
 
-  /** For each event from {@code skipped} on, nanoseconds from {@code sent} to the last replica. */
+  /**
+   * Returns the nanoseconds from {@code sent} to the last replica, for each event from {@code
+   * skipped} on.
+   */
   long[] delays(long[] sent, int skipped) {
     long[] delays = new long[events - skipped];
     for (int i = skipped; i < events; i++) {

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Ours: three nodes without HTTP and cluster, joined by links in memory. */
+/** Converge's side: three nodes without HTTP and cluster, joined by links in memory. */
 final class ConvergeSide implements EntitySide {
   private static final AtomicLong INCARNATIONS = new AtomicLong(System.currentTimeMillis());
   private static final List<String> NAMES = List.of("node-1", "node-2", "node-3");

@@ -40,7 +40,7 @@ final class ConvergeStoreSide implements StoreSide {
   private final List<ReplicatedStore> stores = new ArrayList<>();
 
   /**
-   * No nodes yet.
+   * Creates a side without nodes.
    *
    * @param nodes how many there will be
    */

@@ -64,7 +64,7 @@ public class CounterBenchmark {
   private final Flag theirFlag = Flag.create();
   private final Flag theirFlagOn = theirFlag.switchOn();
 
-  /** Three writers have counted on both sides. */
+  /** Sets up counters that three writers have changed, on both sides. */
   public CounterBenchmark() {
     GCounter count = GCounter.empty();
     PNCounter upAndDown = PNCounter.empty();
@@ -93,121 +93,121 @@ public class CounterBenchmark {
     theirUpAndDownOfOther = peerUpAndDown.decrement(PEER_OTHER, 1).resetDelta();
   }
 
-  /** Ours: GCounter, count one more. */
+  /** Measures a GCounter increment in Converge. */
   @Benchmark
   public Object countConverge() {
     return ourCount.merge(ourCount.increment(SELF, 1));
   }
 
-  /** Theirs: GCounter, count one more. */
+  /** Measures a GCounter increment in Pekko. */
   @Benchmark
   public Object countPekko() {
     return theirCount.increment(PEER, 1);
   }
 
-  /** Ours: GCounter, merge. */
+  /** Measures a GCounter merge in Converge. */
   @Benchmark
   public Object mergeCountsConverge() {
     return ourCountOfSelf.merge(ourCountOfOther);
   }
 
-  /** Theirs: GCounter, merge. */
+  /** Measures a GCounter merge in Pekko. */
   @Benchmark
   public Object mergeCountsPekko() {
     return theirCountOfSelf.merge(theirCountOfOther);
   }
 
-  /** Ours: GCounter, value. */
+  /** Measures a GCounter read in Converge. */
   @Benchmark
   public Object valueConverge() {
     return ourCount.value();
   }
 
-  /** Theirs: GCounter, value. */
+  /** Measures a GCounter read in Pekko. */
   @Benchmark
   public Object valuePekko() {
     return theirCount.getValue();
   }
 
-  /** Ours: PNCounter, count one down. */
+  /** Measures a PNCounter decrement in Converge. */
   @Benchmark
   public Object countDownConverge() {
     return ourUpAndDown.merge(ourUpAndDown.decrement(SELF, 1));
   }
 
-  /** Theirs: PNCounter, count one down. */
+  /** Measures a PNCounter decrement in Pekko. */
   @Benchmark
   public Object countDownPekko() {
     return theirUpAndDown.decrement(PEER, 1);
   }
 
-  /** Ours: PNCounter, merge. */
+  /** Measures a PNCounter merge in Converge. */
   @Benchmark
   public Object mergeUpAndDownConverge() {
     return ourUpAndDownOfSelf.merge(ourUpAndDownOfOther);
   }
 
-  /** Theirs: PNCounter, merge. */
+  /** Measures a PNCounter merge in Pekko. */
   @Benchmark
   public Object mergeUpAndDownPekko() {
     return theirUpAndDownOfSelf.merge(theirUpAndDownOfOther);
   }
 
-  /** Ours: PNCounter, value. */
+  /** Measures a PNCounter read in Converge. */
   @Benchmark
   public Object upAndDownValueConverge() {
     return ourUpAndDown.value();
   }
 
-  /** Theirs: PNCounter, value. */
+  /** Measures a PNCounter read in Pekko. */
   @Benchmark
   public Object upAndDownValuePekko() {
     return theirUpAndDown.getValue();
   }
 
-  /** Ours: LWWRegister, write. */
+  /** Measures an LWWRegister write in Converge. */
   @Benchmark
   public Object writeConverge() {
     return ourRegister.merge(ourRegister.set(SELF, late, "c"));
   }
 
-  /** Theirs: LWWRegister, write (reads the clock). */
+  /** Measures an LWWRegister write in Pekko, which reads the clock. */
   @Benchmark
   public Object writePekko() {
     return theirRegister.withValue(PEER, "c", clock);
   }
 
-  /** Ours: LWWRegister, merge. */
+  /** Measures an LWWRegister merge in Converge. */
   @Benchmark
   public Object mergeWritesConverge() {
     return ourRegister.merge(ourWrite);
   }
 
-  /** Theirs: LWWRegister, merge. */
+  /** Measures an LWWRegister merge in Pekko. */
   @Benchmark
   public Object mergeWritesPekko() {
     return theirRegister.merge(theirWrite);
   }
 
-  /** Ours: flag, switch on. */
+  /** Measures enabling a flag in Converge. */
   @Benchmark
   public Object switchOnConverge() {
     return ourFlag.merge(ourFlag.enable(SELF));
   }
 
-  /** Theirs: flag, switch on. */
+  /** Measures enabling a flag in Pekko. */
   @Benchmark
   public Object switchOnPekko() {
     return theirFlag.switchOn();
   }
 
-  /** Ours: flag, merge. */
+  /** Measures a flag merge in Converge. */
   @Benchmark
   public Object mergeFlagsConverge() {
     return ourFlag.merge(ourFlagOn);
   }
 
-  /** Theirs: flag, merge. */
+  /** Measures a flag merge in Pekko. */
   @Benchmark
   public Object mergeFlagsPekko() {
     return theirFlag.merge(theirFlagOn);

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Where this process spends its CPU time, by groups of threads with one name but for numbers. What
- * is of no Java thread is the compiler's, the garbage collector's and the virtual machine's.
+ * This process's CPU time, by groups of threads whose names differ only in numbers. Time outside
+ * Java threads belongs to the compiler, the garbage collector and the VM.
  */
 final class CpuByThread {
   private static final OperatingSystemMXBean PROCESS =
@@ -36,17 +36,19 @@ final class CpuByThread {
     nanos.put(REST, Math.max(0, all - known));
   }
 
-  /** What was used until now. */
+  /** Returns the CPU time used so far. */
   static CpuByThread now() {
     return new CpuByThread();
   }
 
-  /** Microseconds since {@code start}, of the process and for each of {@code events}. */
+  /**
+   * Returns the microseconds since {@code start}, of the process and for each of {@code events}.
+   */
   double microsSince(CpuByThread start, int events) {
     return (all - start.all) / 1e3 / events;
   }
 
-  /** The groups that used most since {@code start}, in microseconds for each event. */
+  /** Returns the groups that used most since {@code start}, in microseconds for each event. */
   String groupsSince(CpuByThread start, int events) {
     return nanos.entrySet().stream()
         .map(group -> Map.entry(group.getKey(), group.getValue() - start.used(group.getKey())))

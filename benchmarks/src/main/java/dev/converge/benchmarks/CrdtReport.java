@@ -136,7 +136,10 @@ public final class CrdtReport {
     return String.format(Locale.ROOT, "%,.0f ± %,.0f", result.getScore(), result.getScoreError());
   }
 
-  /** The targets: by name those that have one, else never slower than 1.25 times above 100 ns. */
+  /**
+   * Judges a row by its named target, if it has one; otherwise anything above 100 ns may be at most
+   * 1.25 times slower.
+   */
   private static String verdict(String row, Pair pair, double ratio) {
     double target = 0;
     if (row.startsWith("Set") && row.contains("100000")) {

@@ -36,11 +36,11 @@ import org.openjdk.jmh.annotations.Warmup;
 public class EncodingBenchmark {
   private static final CausalCodec<ORSet<String>> CODEC = Codecs.orSet(Codecs.string());
 
-  /** How many elements the set has. */
+  /** The number of elements in the set. */
   @Param({"1000", "100000"})
   public int elements;
 
-  /** What they look like: {@code element-17}, or random UUIDs. */
+  /** The form of the elements: {@code element-17}, or random UUIDs. */
   @Param({"element-N", "UUID"})
   public String kind = "";
 
@@ -75,37 +75,37 @@ public class EncodingBenchmark {
     system.terminate();
   }
 
-  /** Ours, to bytes. */
+  /** Measures encoding in Converge. */
   @Benchmark
   public Object encodeConverge() {
     return CODEC.encode(ours);
   }
 
-  /** Theirs, to bytes. */
+  /** Measures encoding in Pekko. */
   @Benchmark
   public Object encodePekko() {
     return serializer.toBinary(theirs);
   }
 
-  /** Ours, from bytes. */
+  /** Measures decoding in Converge. */
   @Benchmark
   public Object decodeConverge() {
     return CODEC.decode(ourBytes);
   }
 
-  /** Theirs, from bytes. */
+  /** Measures decoding in Pekko. */
   @Benchmark
   public Object decodePekko() {
     return serializer.fromBinary(theirBytes, manifest);
   }
 
-  /** Ours, to bytes that are not compressed. */
+  /** Measures Converge's encoding without compression. */
   @Benchmark
   public Object encodePlainConverge() {
     return CODEC.encode(ours, Compression.NONE);
   }
 
-  /** Ours, from bytes that are not compressed. */
+  /** Measures Converge's decoding without compression. */
   @Benchmark
   public Object decodePlainConverge() {
     return CODEC.decode(ourPlainBytes);

@@ -26,10 +26,10 @@ public final class EncodingReport {
   private static final com.sun.management.ThreadMXBean THREADS =
       (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-  /** What was made last, so that it has to be made. */
+  /** The last result, kept so that the work cannot be optimized away. */
   static volatile Object kept = "";
 
-  /** What one operation took, round by round. */
+  /** One operation's timings, by round. */
   private static final class Figures {
     final String name;
     final Supplier<Object> operation;

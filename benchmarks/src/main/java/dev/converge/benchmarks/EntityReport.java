@@ -97,7 +97,7 @@ public final class EntityReport {
     report.print();
   }
 
-  /** Pekko's plugin knows no SQLite. */
+  /** Opens the databases of a side; Pekko's plugin does not support SQLite. */
   private ReportDatabases open(String side) throws Exception {
     String server = report.option("postgresql");
     String name = "report_" + opened.incrementAndGet();

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
-/** What is measured of a side; each method opens databases and a side of its own. */
+/** The measurements of a side; each method opens databases and a side of its own. */
 final class EntityRows {
   /** Commands under way at a time. */
   private static final int WINDOW = 500;
@@ -42,7 +42,8 @@ final class EntityRows {
   }
 
   /**
-   * Events to {@code entities} entities, one of them at one replica, more at all three by turns.
+   * Measures event throughput to {@code entities} entities: a single one at one replica, several at
+   * all three in turn.
    */
   static Throughput throughput(
       EntitySide.Factory factory, Databases databases, int entities, int events) throws Exception {
@@ -66,7 +67,9 @@ final class EntityRows {
     }
   }
 
-  /** Milliseconds from a command to its event at the last of three replicas: p50 and p99. */
+  /**
+   * Measures milliseconds from a command to its event at the last of three replicas: p50 and p99.
+   */
   static String convergence(EntitySide.Factory factory, Databases databases, int seconds)
       throws Exception {
     int events = seconds * RATE;
@@ -97,7 +100,10 @@ final class EntityRows {
     }
   }
 
-  /** Queries a second and node, and bytes of heap an entity and replica, with idle entities. */
+  /**
+   * Measures queries a second and node, and bytes of heap an entity and replica, with idle
+   * entities.
+   */
   static String[] idle(EntitySide.Factory factory, Databases databases, int entities)
       throws Exception {
     Arrivals arrivals = new Arrivals(entities);
@@ -123,7 +129,10 @@ final class EntityRows {
     }
   }
 
-  /** Milliseconds until an entity with that many events answers after a restart; the median. */
+  /**
+   * Measures milliseconds until an entity with that many events answers after a restart; the
+   * median.
+   */
   static String recovery(EntitySide.Factory factory, Databases databases, int events)
       throws Exception {
     Arrivals arrivals = new Arrivals(events);
@@ -167,7 +176,7 @@ final class EntityRows {
     failures.check();
   }
 
-  /** With numbers that are not counted. */
+  /** Warms up with event numbers that are not counted. */
   private static void warmUp(EntitySide side, List<String> ids, int events) throws Exception {
     pump(side, ids, -events, 0);
     LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(3));

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
  * One of the two that are compared: three replicas in this JVM, each with a database of its own.
  */
 interface EntitySide extends AutoCloseable {
-  /** What the tables call it. */
+  /** Returns the side's name in the tables. */
   String name();
 
   /** Sends a command; completes when its event is committed at that replica. */

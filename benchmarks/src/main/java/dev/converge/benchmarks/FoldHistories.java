@@ -20,7 +20,7 @@ import java.util.Set;
 final class FoldHistories {
   private static final int AUTHORS = 3;
 
-  /** How many events an author lags behind the others: all within are concurrent. */
+  /** The number of events by which an author lags the others; all within it are concurrent. */
   private static final int LAG = 30;
 
   private FoldHistories() {}
@@ -49,7 +49,7 @@ final class FoldHistories {
     }
   }
 
-  /** Resolvers by name. */
+  /** Returns the resolver of this name. */
   static ConflictResolver<Long, Write> resolver(String name) {
     return switch (name) {
       case "none" -> Resolvers.none();
@@ -61,7 +61,10 @@ final class FoldHistories {
     };
   }
 
-  /** Three authors in turn, one event a millisecond pair, each a little behind the others. */
+  /**
+   * Generates a history: three authors in turn, one event a millisecond pair, each a little behind
+   * the others.
+   */
   static List<ReplicatedEvent<Write>> tail(int size, int keys) {
     List<ReplicatedEvent<Write>> events = new ArrayList<>(size);
     for (int i = 0; i < size; i++) {
@@ -75,7 +78,10 @@ final class FoldHistories {
     return events;
   }
 
-  /** Events of a fourth author who was cut off, spread over the tail; nobody had seen another. */
+  /**
+   * Generates events of a fourth author who was cut off, spread over the tail; nobody had seen
+   * another.
+   */
   static List<ReplicatedEvent<Write>> late(int size, int tail, int keys) {
     List<ReplicatedEvent<Write>> events = new ArrayList<>(size);
     for (int i = 0; i < size; i++) {

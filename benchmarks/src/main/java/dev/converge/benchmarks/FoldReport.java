@@ -12,8 +12,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What a late event and a late batch cost in a tail of 10,000 events, beside the naive fold of the
- * same events: prints a table. The handler costs next to nothing and hides nothing, so what is
+ * The cost of a late event and a late batch in a tail of 10,000 events, beside the naive fold of
+ * the same events: prints a table. The handler costs next to nothing and hides nothing, so what is
  * measured is the fold itself, without early stops: the worst place, the beginning of the tail.
  *
  * <p>The figures are CPU time of the one thread, so that other work on the machine counts little;
@@ -94,7 +94,7 @@ public final class FoldReport {
         whole[times / 2]);
   }
 
-  /** Milliseconds of CPU time. */
+  /** Measures milliseconds of CPU time. */
   private static double cpu(Runnable what) {
     long start = THREADS.getCurrentThreadCpuTime();
     what.run();

@@ -63,10 +63,10 @@ public final class FootprintReport {
   private LocalCluster cluster;
   private double slowest;
 
-  /** How many writes a text is made of. */
+  /** The number of writes per text. */
   private final int pieces;
 
-  /** How many texts there are. */
+  /** The number of texts. */
   private int texts;
 
   private FootprintReport(String[] args, Path data) throws Exception {
@@ -236,7 +236,7 @@ public final class FootprintReport {
         disk() >> 20);
   }
 
-  /** MB of the node that has most. */
+  /** Returns the largest node's memory in MB. */
   private static long memory(String what) throws IOException {
     long most = 0;
     for (ProcessHandle node : ProcessHandle.current().children().toList()) {

@@ -22,7 +22,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Warmup(iterations = 3, time = 1)
 @Measurement(iterations = 5, time = 1)
 public class GrowOnlySetBenchmark {
-  /** How many elements the set has. */
+  /** The number of elements in the set. */
   @Param({"1000", "100000"})
   public int elements;
 
@@ -72,61 +72,61 @@ public class GrowOnlySetBenchmark {
     return set;
   }
 
-  /** Ours: a new element. */
+  /** Measures adding a new element in Converge. */
   @Benchmark
   public Object addConverge() {
     return ours.merge(ours.add("new"));
   }
 
-  /** Theirs: a new element. */
+  /** Measures adding a new element in Pekko. */
   @Benchmark
   public Object addPekko() {
     return theirs.add("new");
   }
 
-  /** Ours: is it there. */
+  /** Measures a membership test in Converge. */
   @Benchmark
   public boolean containsConverge() {
     return ours.contains("element-50");
   }
 
-  /** Theirs: is it there. */
+  /** Measures a membership test in Pekko. */
   @Benchmark
   public boolean containsPekko() {
     return theirs.contains("element-50");
   }
 
-  /** Ours: the merge of another's addition. */
+  /** Measures merging a remote addition in Converge. */
   @Benchmark
   public Object mergeDeltaConverge() {
     return ours.merge(ourDelta);
   }
 
-  /** Theirs: the merge of another's addition. */
+  /** Measures merging a remote addition in Pekko. */
   @Benchmark
   public Object mergeDeltaPekko() {
     return theirs.mergeDelta(theirDelta);
   }
 
-  /** Ours: two sets that come from one. */
+  /** Measures merging two sets with a common ancestor in Converge. */
   @Benchmark
   public Object mergeRelativesConverge() {
     return ourOne.merge(ourRelative);
   }
 
-  /** Theirs: two sets that come from one. */
+  /** Measures merging two sets with a common ancestor in Pekko. */
   @Benchmark
   public Object mergeRelativesPekko() {
     return theirOne.merge(theirRelative);
   }
 
-  /** Ours: two sets that were built apart. */
+  /** Measures merging two independently built sets in Converge. */
   @Benchmark
   public Object mergeStrangersConverge() {
     return ourOne.merge(ourStranger);
   }
 
-  /** Theirs: two sets that were built apart. */
+  /** Measures merging two independently built sets in Pekko. */
   @Benchmark
   public Object mergeStrangersPekko() {
     return theirOne.merge(theirStranger);

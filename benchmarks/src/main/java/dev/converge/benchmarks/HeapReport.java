@@ -15,8 +15,8 @@ import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
 import org.apache.pekko.cluster.ddata.protobuf.ReplicatedDataSerializer;
 
 /**
- * What an element of an observed-remove set of {@code element-N} takes of the heap, its string of
- * 56 bytes included: live bytes after a collection with the set, less those without it.
+ * The heap use per element of an observed-remove set of {@code element-N}, its string of 56 bytes
+ * included: live bytes after a collection with the set, less those without it.
  */
 final class HeapReport {
   private static final ReplicaId SELF = ReplicaId.of("self");
@@ -75,7 +75,10 @@ final class HeapReport {
     return set;
   }
 
-  /** The median of five: what else the process allocates or lets go comes between now and then. */
+  /**
+   * Returns the median of five: what else the process allocates or lets go comes between now and
+   * then.
+   */
   private static double perElement(int size, Supplier<Object> make) {
     double[] measured = new double[5];
     for (int i = 0; i < measured.length; i++) {

@@ -32,12 +32,12 @@ final class HttpConnection implements AutoCloseable {
     this.out = socket.getOutputStream();
   }
 
-  /** A request with all that {@link #exchange} sends. */
+  /** Builds a complete GET request for {@link #exchange}. */
   static byte[] get(String path) {
     return ("GET " + path + " HTTP/1.1\r\nHost: node\r\n\r\n").getBytes(StandardCharsets.UTF_8);
   }
 
-  /** As above, with a body of JSON, which is ASCII. */
+  /** Builds a complete POST request with an ASCII JSON body. */
   static byte[] post(String path, String json) {
     return ("POST "
             + path

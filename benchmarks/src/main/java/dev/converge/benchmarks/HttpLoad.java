@@ -22,7 +22,7 @@ final class HttpLoad {
   /** Makes requests; called by all connections at once. */
   interface Requests {
     /**
-     * The next request of a connection.
+     * Returns the next request of a connection.
      *
      * @param number unique over all connections, from 0; those of one connection ascend
      */
@@ -30,7 +30,7 @@ final class HttpLoad {
   }
 
   /**
-   * What came of it.
+   * The result of a load run.
    *
    * @param micros the latencies of the answers with a status below 300, ascending
    * @param failed how many had another status
@@ -41,7 +41,7 @@ final class HttpLoad {
       return micros.length * 1e9 / nanos;
     }
 
-    /** Milliseconds within which a part of all answers came. */
+    /** Returns the milliseconds within which a part of all answers came. */
     double millis(double part) {
       return micros.length == 0
           ? Double.NaN

@@ -13,16 +13,16 @@ interface HttpSide extends AutoCloseable {
     HttpSide open() throws Exception;
   }
 
-  /** Where the load goes. */
+  /** Returns the target of the load. */
   URI url();
 
-  /** The requests of a row; null if there is nothing like it here. */
+  /** Returns the requests of a row; null if there is nothing like it here. */
   HttpLoad.@Nullable Requests requests(String row);
 
-  /** The processes that do the work. */
+  /** Returns the processes that do the work. */
   Stream<ProcessHandle> processes();
 
-  /** The CPU time of all of them until now. */
+  /** Returns the CPU time of all of them until now. */
   default Duration cpu() {
     return processes()
         .map(process -> process.info().totalCpuDuration().orElse(Duration.ZERO))

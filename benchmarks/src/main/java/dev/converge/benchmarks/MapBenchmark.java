@@ -32,7 +32,7 @@ public class MapBenchmark {
   private static final ReplicaId OTHER = ReplicaId.of("other");
   private static final String PRESENT = "element-50";
 
-  /** How many keys the map has. */
+  /** The number of keys in the map. */
   @Param({"100", "10000"})
   public int elements;
 
@@ -83,97 +83,97 @@ public class MapBenchmark {
     }
   }
 
-  /** Ours: a new key. */
+  /** Measures putting a new key in Converge. */
   @Benchmark
   public Object putNewConverge() {
     return ours.merge(ours.put(SELF, late, "new", "w"));
   }
 
-  /** Theirs: a new key. */
+  /** Measures putting a new key in Pekko. */
   @Benchmark
   public Object putNewPekko() {
     return theirs.put(peer, "new", "w", clock);
   }
 
-  /** Ours: a new value. */
+  /** Measures replacing a value in Converge. */
   @Benchmark
   public Object putConverge() {
     return ours.merge(ours.put(SELF, late, PRESENT, "w"));
   }
 
-  /** Theirs: a new value. */
+  /** Measures replacing a value in Pekko. */
   @Benchmark
   public Object putPekko() {
     return theirs.put(peer, PRESENT, "w", clock);
   }
 
-  /** Ours: a value. */
+  /** Measures a look-up in Converge. */
   @Benchmark
   public Object getConverge() {
     return ours.get(PRESENT);
   }
 
-  /** Theirs: a value. */
+  /** Measures a look-up in Pekko. */
   @Benchmark
   public Object getPekko() {
     return theirs.get(PRESENT);
   }
 
-  /** Ours: a removal. */
+  /** Measures a removal in Converge. */
   @Benchmark
   public Object removeConverge() {
     return ours.merge(ours.remove(PRESENT));
   }
 
-  /** Theirs: a removal. */
+  /** Measures a removal in Pekko. */
   @Benchmark
   public Object removePekko() {
     return theirs.remove(peer, PRESENT);
   }
 
-  /** Ours: the merge of another's put. */
+  /** Measures merging a remote put in Converge. */
   @Benchmark
   public Object mergeDeltaConverge() {
     return ours.merge(ourDelta);
   }
 
-  /** Theirs: the merge of another's put. */
+  /** Measures merging a remote put in Pekko. */
   @Benchmark
   public Object mergeDeltaPekko() {
     return theirs.mergeDelta(theirDelta);
   }
 
-  /** Ours: two maps that come from one. */
+  /** Measures merging two maps with a common ancestor in Converge. */
   @Benchmark
   public Object mergeRelativesConverge() {
     return ourOne.merge(ourRelative);
   }
 
-  /** Theirs: two maps that come from one. */
+  /** Measures merging two maps with a common ancestor in Pekko. */
   @Benchmark
   public Object mergeRelativesPekko() {
     return theirOne.merge(theirRelative);
   }
 
-  /** Ours: one more element of the set under a key. */
+  /** Measures adding to the set under a key in Converge. */
   @Benchmark
   public Object addUnderKeyConverge() {
     return ourSets.merge(ourSets.update(PRESENT, set -> set.add(SELF, "y")));
   }
 
-  /** Theirs: one more element of the set under a key. */
+  /** Measures adding to the set under a key in Pekko. */
   @Benchmark
   public Object addUnderKeyPekko() {
     return theirSets.addBinding(peer, PRESENT, "y");
   }
 
-  /** Ours: the merge of another's addition under a new key. */
+  /** Measures merging a remote addition under a new key in Converge. */
   @Benchmark
   public Object mergeUnderKeyConverge() {
     return ourSets.merge(ourSetsDelta);
   }
 
-  /** Theirs: the merge of another's addition under a new key. */
+  /** Measures merging a remote addition under a new key in Pekko. */
   @Benchmark
   public Object mergeUnderKeyPekko() {
     return theirSets.mergeDelta(theirSetsDelta);

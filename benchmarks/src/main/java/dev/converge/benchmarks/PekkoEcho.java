@@ -61,7 +61,10 @@ final class PekkoEcho {
     System.exit(0);
   }
 
-  /** Most bodies are there with their request; to wait for them would cost a thread each time. */
+  /**
+   * Returns the body without waiting if it came with the request, as most do; waiting would cost a
+   * thread each time.
+   */
   private static CompletionStage<HttpEntity.Strict> body(HttpRequest request, ActorSystem system) {
     return request.entity() instanceof HttpEntity.Strict strict
         ? CompletableFuture.completedFuture(strict)

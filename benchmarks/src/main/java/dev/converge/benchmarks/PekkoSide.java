@@ -34,22 +34,22 @@ final class PekkoSide implements EntitySide {
   private static final String DB = "pekko-persistence-jdbc.shared-databases.";
 
   /**
-   * How often a replica polls another, and whether events are also published directly, as
-   * ShardingDirectReplication does.
+   * The interval at which a replica polls another, and whether events are also published directly,
+   * as ShardingDirectReplication does.
    */
   record Tuning(String name, String refreshInterval, boolean direct) {}
 
-  /** As it comes. */
+  /** Pekko's default settings. */
   static final Tuning DEFAULT = new Tuning("Pekko", "1s", false);
 
-  /** For speed. */
+  /** Settings tuned for speed. */
   static final Tuning TUNED = new Tuning("Pekko, tuned", "100ms", true);
 
   private final ReportDatabases databases;
   private final Arrivals arrivals;
   private final Tuning tuning;
 
-  /** By persistence id. */
+  /** The entities by persistence id. */
   private final Map<String, ActorRef<PekkoTicks.Command>> entities = new ConcurrentHashMap<>();
 
   private ActorSystem<Void> system;
@@ -133,7 +133,7 @@ final class PekkoSide implements EntitySide {
     return started;
   }
 
-  /** What ShardingDirectReplication does, without the sharding. */
+  /** Forwards events like ShardingDirectReplication, without the sharding. */
   private Behavior<PublishedEvent> forwarder() {
     return Behaviors.receiveMessage(
         event -> {

@@ -23,7 +23,7 @@ final class PekkoStoreSide implements StoreSide {
   /** Nothing but the defaults. */
   static final String DEFAULT = "";
 
-  /** What can be had by its settings. */
+  /** The best tuning that Pekko's settings allow. */
   static final String TUNED =
       "pekko.cluster.distributed-data { gossip-interval = 200ms, notify-subscribers-interval ="
           + " 20ms }";

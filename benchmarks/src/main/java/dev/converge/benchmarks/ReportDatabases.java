@@ -26,7 +26,7 @@ final class ReportDatabases {
   }
 
   /**
-   * Databases in files.
+   * Creates databases in files.
    *
    * @param kind makes the address of a file
    */
@@ -41,7 +41,7 @@ final class ReportDatabases {
   }
 
   /**
-   * Databases on a server, made anew.
+   * Creates databases on a server, made anew.
    *
    * @param server {@code jdbc:postgresql://host:port/}
    * @param prefix of the databases' names
@@ -90,7 +90,10 @@ final class ReportDatabases {
     }
   }
 
-  /** What was asked of all three since the beginning of the count, in H2, or ever; 0 in SQLite. */
+  /**
+   * Returns the total of all three databases: H2's statements since counting began, or PostgreSQL's
+   * transactions ever; 0 for SQLite.
+   */
   long counted() throws SQLException {
     if (is(Dialect.SQLITE)) {
       return 0;

@@ -14,7 +14,10 @@ final class SequenceClock {
 
   private SequenceClock() {}
 
-  /** The median of {@code runs} after {@code warmUp} runs that are not counted, in milliseconds. */
+  /**
+   * Returns the median of {@code runs} after {@code warmUp} runs that are not counted, in
+   * milliseconds.
+   */
   static double median(int warmUp, int runs, Supplier<?> work) {
     for (int i = 0; i < warmUp; i++) {
       sink += System.identityHashCode(work.get());
@@ -29,7 +32,7 @@ final class SequenceClock {
     return times[runs / 2];
   }
 
-  /** Bytes in use after garbage collection. */
+  /** Returns the bytes in use after garbage collection. */
   static long heap() {
     for (int i = 0; i < 4; i++) {
       System.gc();

@@ -7,11 +7,14 @@ import org.automerge.ObjectId;
 import org.automerge.ObjectType;
 import org.automerge.Transaction;
 
-/** What sequences are compared with. */
+/** The baselines that sequences are compared with. */
 final class SequencePeers {
   private SequencePeers() {}
 
-  /** A gap buffer: what an editor for one user does. Not replicated: the floor. */
+  /**
+   * Replays a trace in a gap buffer, as a single-user editor would. Not replicated, so it is the
+   * lower bound.
+   */
   static String gapBuffer(Trace trace) {
     GapBuffer buffer = new GapBuffer();
     buffer.replace(0, 0, trace.startContent());
@@ -23,7 +26,10 @@ final class SequencePeers {
     return buffer.toString();
   }
 
-  /** Automerge, a transaction for each patch: what an editor that sends each keystroke does. */
+  /**
+   * Replays a trace in Automerge with one transaction per patch, like an editor that sends each
+   * keystroke.
+   */
   static String automerge(Trace trace) {
     Document document = new Document();
     ObjectId text;
@@ -45,7 +51,7 @@ final class SequencePeers {
     return result;
   }
 
-  /** Of {@code char}s: the traces that it plays are ASCII. */
+  /** A gap buffer of {@code char}s, which suffices since the traces are ASCII. */
   private static final class GapBuffer {
     private char[] chars = new char[1024];
     private int gap;

@@ -31,7 +31,7 @@ public class SetBenchmark {
   private static final ReplicaId OTHER = ReplicaId.of("other");
   private static final String PRESENT = "element-50";
 
-  /** How many elements the set has. */
+  /** The number of elements in the set. */
   @Param({"100", "1000", "10000", "100000"})
   public int elements;
 
@@ -97,97 +97,97 @@ public class SetBenchmark {
     return set;
   }
 
-  /** Ours: a new element. */
+  /** Measures adding a new element in Converge. */
   @Benchmark
   public Object addConverge() {
     return ours.merge(ours.add(SELF, "new"));
   }
 
-  /** Theirs: a new element. */
+  /** Measures adding a new element in Pekko. */
   @Benchmark
   public Object addPekko() {
     return theirs.add(peerSelf, "new");
   }
 
-  /** Ours: an element that is there. */
+  /** Measures adding an existing element in Converge. */
   @Benchmark
   public Object addAgainConverge() {
     return ours.merge(ours.add(SELF, PRESENT));
   }
 
-  /** Theirs: an element that is there. */
+  /** Measures adding an existing element in Pekko. */
   @Benchmark
   public Object addAgainPekko() {
     return theirs.add(peerSelf, PRESENT);
   }
 
-  /** Ours: a removal. */
+  /** Measures a removal in Converge. */
   @Benchmark
   public Object removeConverge() {
     return ours.merge(ours.remove(PRESENT));
   }
 
-  /** Theirs: a removal. */
+  /** Measures a removal in Pekko. */
   @Benchmark
   public Object removePekko() {
     return theirs.remove(peerSelf, PRESENT);
   }
 
-  /** Ours: is it there. */
+  /** Measures a membership test in Converge. */
   @Benchmark
   public boolean containsConverge() {
     return ours.contains(PRESENT);
   }
 
-  /** Theirs: is it there. */
+  /** Measures a membership test in Pekko. */
   @Benchmark
   public boolean containsPekko() {
     return theirs.contains(PRESENT);
   }
 
-  /** Ours: the merge of another's addition. */
+  /** Measures merging a remote addition in Converge. */
   @Benchmark
   public Object mergeDeltaConverge() {
     return ours.merge(ourAddition);
   }
 
-  /** Theirs: the merge of another's addition. */
+  /** Measures merging a remote addition in Pekko. */
   @Benchmark
   public Object mergeDeltaPekko() {
     return theirs.mergeDelta(theirAddition);
   }
 
-  /** Ours: the merge of another's removal. */
+  /** Measures merging a remote removal in Converge. */
   @Benchmark
   public Object mergeRemovalConverge() {
     return ours.merge(ourRemoval);
   }
 
-  /** Theirs: the merge of another's removal. */
+  /** Measures merging a remote removal in Pekko. */
   @Benchmark
   public Object mergeRemovalPekko() {
     return theirs.mergeDelta(theirRemoval);
   }
 
-  /** Ours: two sets that come from one and differ in one hundredth. */
+  /** Measures merging two sets that have a common ancestor and differ by 1% in Converge. */
   @Benchmark
   public Object mergeRelativesConverge() {
     return ourOne.merge(ourRelative);
   }
 
-  /** Theirs: two sets that come from one and differ in one hundredth. */
+  /** Measures merging two sets that have a common ancestor and differ by 1% in Pekko. */
   @Benchmark
   public Object mergeRelativesPekko() {
     return theirOne.merge(theirRelative);
   }
 
-  /** Ours: two sets that were built apart and differ in one hundredth. */
+  /** Measures merging two independently built sets that differ by 1% in Converge. */
   @Benchmark
   public Object mergeStrangersConverge() {
     return ourOne.merge(ourStranger);
   }
 
-  /** Theirs: two sets that were built apart and differ in one hundredth. */
+  /** Measures merging two independently built sets that differ by 1% in Pekko. */
   @Benchmark
   public Object mergeStrangersPekko() {
     return theirOne.merge(theirStranger);

@@ -58,12 +58,12 @@ final class SideBySide<F> {
     return Integer.parseInt(option(name, Integer.toString(otherwise)));
   }
 
-  /** Names with commas between them. */
+  /** Reads an option of comma-separated names. */
   List<String> list(String name, String otherwise) {
     return List.of(option(name, otherwise).split(","));
   }
 
-  /** The sides that were chosen, in their order. */
+  /** Returns the sides that were chosen, in their order. */
   Map<String, F> sides() {
     return sides;
   }

@@ -26,7 +26,7 @@ public final class StoreRows {
     return side;
   }
 
-  /** Milliseconds until an update is seen at both other nodes. */
+  /** Measures milliseconds until an update is seen at both other nodes. */
   static String latency(StoreSide.Factory factory, int updates) {
     try (StoreSide side = open(factory, 3)) {
       long[] micros = new long[updates];
@@ -51,9 +51,9 @@ public final class StoreRows {
   }
 
   /**
-   * Updates a second at one of three nodes, with some in flight, after as many to warm up. A set is
-   * measured from its first element on, as it gets slower while it grows; sets of a thousand are
-   * written to before.
+   * Measures updates a second at one of three nodes, with some in flight, after as many to warm up.
+   * A set is measured from its first element on, as it gets slower while it grows; sets of a
+   * thousand are written to before.
    */
   static String throughput(StoreSide.Factory factory, int updates, String what) {
     try (StoreSide side = open(factory, 3)) {
@@ -87,7 +87,7 @@ public final class StoreRows {
     flying.forEach(stage -> stage.toCompletableFuture().join());
   }
 
-  /** Seconds until a node that joins has all keys. */
+  /** Measures seconds until a node that joins has all keys. */
   static String join(StoreSide.Factory factory, int keys) {
     try (StoreSide side = open(factory, 2)) {
       run(keys, i -> side.increment(i % 2, "key-" + i));
@@ -98,7 +98,7 @@ public final class StoreRows {
     }
   }
 
-  /** Seconds until a node that joins has a large set. */
+  /** Measures seconds until a node that joins has a large set. */
   static String set(StoreSide.Factory factory, int elements) {
     try (StoreSide side = open(factory, 2)) {
       run(elements, i -> side.add(i % 2, "set", new UUID(i * 7_919L, ~i).toString()));
@@ -110,7 +110,10 @@ public final class StoreRows {
     }
   }
 
-  /** Heap of three nodes after a tenth of many creations and deletions of keys, and after all. */
+  /**
+   * Measures the heap of three nodes after a tenth of many creations and deletions of keys, and
+   * after all.
+   */
   static String churn(StoreSide.Factory factory, int keys) {
     try (StoreSide side = open(factory, 3)) {
       long first = 0;
@@ -136,7 +139,7 @@ public final class StoreRows {
     return side.keys(0) + side.keys(1) + side.keys(2) == 0;
   }
 
-  /** Bytes in use after collections that have come to rest. */
+  /** Returns the bytes in use after collections that have come to rest. */
   static long heap() {
     Runtime runtime = Runtime.getRuntime();
     long least = Long.MAX_VALUE;

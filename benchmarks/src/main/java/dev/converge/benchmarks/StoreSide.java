@@ -10,7 +10,7 @@ interface StoreSide extends AutoCloseable {
   /** Makes a side. */
   @FunctionalInterface
   interface Factory {
-    /** A side without nodes. */
+    /** Returns a side without nodes. */
     StoreSide open();
   }
 
@@ -20,19 +20,19 @@ interface StoreSide extends AutoCloseable {
   /** Adds 1 to a counter, which is created at first use. Completes when it is done at that node. */
   CompletionStage<?> increment(int node, String key);
 
-  /** What the counter is at that node; 0 if it is not there. */
+  /** Returns the counter's value at a node; 0 if it is absent. */
   long count(int node, String key);
 
   /** Adds to a set. */
   CompletionStage<?> add(int node, String key, String element);
 
-  /** How many elements it has at that node. */
+  /** Returns the set's size at a node. */
   int size(int node, String key);
 
   /** Removes a key. */
   CompletionStage<?> delete(int node, String key);
 
-  /** How many keys there are at that node. */
+  /** Returns the number of keys at a node. */
   int keys(int node);
 
   /** Completes all of them. */

@@ -14,7 +14,7 @@ final class StoreSystems implements AutoCloseable {
   final List<ActorSystem> systems = new ArrayList<>();
 
   /**
-   * None yet.
+   * Creates an empty instance.
    *
    * @param more settings that win
    */

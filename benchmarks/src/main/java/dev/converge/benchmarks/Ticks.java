@@ -38,7 +38,7 @@ final class Ticks {
     return new Tick(ByteBuffer.wrap(bytes).getLong());
   }
 
-  /** Ours, as one replica hosts it. */
+  /** Returns the Converge entity type for one replica. */
   static EntityType<Tick, Tick, Count> type(Arrivals arrivals, int replica) {
     return new EntityType<>("tick", new Codec(), id -> new Ours(arrivals, replica));
   }
@@ -84,7 +84,7 @@ final class Ticks {
     }
   }
 
-  /** For Pekko's side. */
+  /** The serializer for Pekko's side. */
   public static final class Serializer extends SerializerWithStringManifest {
     @Override
     public int identifier() {
