@@ -24,10 +24,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A fleet connects, all of it writes at the same moment, and a table shows the backlog drain. */
+/** A fleet connects, its teams write in turn, and a table shows the backlog drain. */
 @Command(
     name = "edge-fleet",
-    description = "Thousands of devices, each with its own connection, write at the same moment.",
+    description =
+        "Thousands of devices, each with its own connection, write and follow each other.",
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 public final class EdgeFleet implements ExampleMain {
@@ -57,19 +58,32 @@ public final class EdgeFleet implements ExampleMain {
       description = "How long the devices stay online at the end, for a look at /v1/devices.")
   private int stay;
 
+  @Option(
+      names = "--at-once",
+      paramLabel = "N",
+      description = "How many devices have unconfirmed writes at a time.")
+  private int atOnce = 300;
+
+  private final Random random = new Random(1);
+  private int teamsStarted;
   private final Tally tally = new Tally();
   private final List<Team> teams = new ArrayList<>();
 
   @Override
   public Integer call() throws StartupException, InterruptedException {
-    if (devices < 1 || devices > MAX_DEVICES || writes < 0 || writes > MAX_WRITES || stay < 0) {
+    if (devices < 1
+        || devices > MAX_DEVICES
+        || writes < 0
+        || writes > MAX_WRITES
+        || stay < 0
+        || atOnce < 1) {
       throw new ParameterException(
           spec.commandLine(),
           "--devices is 1 to "
               + MAX_DEVICES
               + ", --writes 0 to "
               + MAX_WRITES
-              + ", --stay 0 or more");
+              + ", --stay 0 or more, --at-once 1 or more");
     }
     ScheduledThreadPoolExecutor thread =
         new ScheduledThreadPoolExecutor(1, new ThreadPoolExecutor.DiscardPolicy());
@@ -123,22 +137,23 @@ public final class EdgeFleet implements ExampleMain {
     say(
         String.format(
             Locale.ROOT,
-            "Each makes %,d writes. A write is confirmed when a majority of nodes has it.",
-            writes));
+            "Each makes %,d writes, %,d devices at a time. Confirmed means on a majority of nodes.",
+            writes,
+            Math.min(atOnce, devices)));
     say("  time   online   backlog  confirmed    equal      p99    kB up  kB down");
     tally.bytesUp.set(0);
     tally.bytesDown.set(0);
     long began = System.nanoTime();
-    Random random = new Random(1);
-    teams.forEach(team -> team.write(writes, random));
-    long all = tally.written.get();
+    long all = (long) devices * writes;
     long progress = 0;
     long progressAt = System.nanoTime();
     boolean isDone = false;
     while (!isDone && System.nanoTime() - progressAt < PATIENCE.toNanos()) {
       isDone =
           Await.until(
-              ROW_EVERY, () -> tally.confirmed() == all && equal() == devices, done -> done);
+              ROW_EVERY,
+              () -> startTeams() && tally.confirmed() == all && equal() == devices,
+              done -> done);
       int confirmed = tally.confirmed();
       long equal = equal();
       say(
@@ -147,7 +162,7 @@ public final class EdgeFleet implements ExampleMain {
               "%4.0f s %,8d %,9d %,10d %,8d %6.1f s %,8d %,8d",
               secondsSince(began),
               tally.online.get(),
-              all - confirmed,
+              tally.written.get() - confirmed,
               confirmed,
               equal,
               tally.percentile(0.99),
@@ -160,6 +175,15 @@ public final class EdgeFleet implements ExampleMain {
     }
     report(all, secondsSince(began));
     return isDone;
+  }
+
+  /** Lets further teams write as the backlog drains; returns true once all have written. */
+  private boolean startTeams() {
+    long room = (long) atOnce * writes + tally.confirmed();
+    while (teamsStarted < teams.size() && tally.written.get() <= room) {
+      teams.get(teamsStarted++).write(writes, random);
+    }
+    return teamsStarted == teams.size();
   }
 
   private void report(long all, double seconds) {
@@ -192,7 +216,7 @@ public final class EdgeFleet implements ExampleMain {
   }
 
   private long equal() {
-    return teams.stream().mapToLong(Team::equal).sum();
+    return teams.stream().limit(teamsStarted).mapToLong(Team::equal).sum();
   }
 
   private static double secondsSince(long nanos) {

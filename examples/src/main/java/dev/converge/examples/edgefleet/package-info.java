@@ -1,4 +1,4 @@
-/** Thousands of devices that write at the same moment. */
+/** Thousands of devices that write and follow each other. */
 @NullMarked
 package dev.converge.examples.edgefleet;
 
