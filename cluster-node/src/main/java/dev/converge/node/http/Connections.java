@@ -130,7 +130,7 @@ final class Connections {
 
   private void deviceStreamed(int more) {
     deviceStreams.addAndGet(more);
-    end(streams.addAndGet(more));
+    countStream(more);
   }
 
   /**
@@ -250,6 +250,13 @@ final class Connections {
       byName.merge(who.name(), more, (before, now) -> before + now == 0 ? null : before + now);
     }
     metrics.streams(more);
+    countStream(more);
+  }
+
+  private void countStream(int more) {
+    if (more < 0) {
+      lastEnd = System.nanoTime() | 1;
+    }
     end(streams.addAndGet(more));
   }
 
@@ -263,7 +270,7 @@ final class Connections {
     return flow.watchTermination(
         (none, ended) -> {
           more.accept(1);
-          ended.whenComplete((done, error) -> more.accept(-1));
+          StreamEnd.then(ended, () -> more.accept(-1));
           return none;
         });
   }

@@ -70,7 +70,7 @@ final class LargeAnswers {
         .watchTermination(
             (none, ended) -> {
               underWay.addAndGet(length);
-              ended.whenComplete((done, error) -> underWay.addAndGet(-length));
+              StreamEnd.then(ended, () -> underWay.addAndGet(-length));
               return none;
             });
   }

@@ -63,7 +63,7 @@ final class StreamWatch {
             (end, ended) -> {
               Watched watched = new Watched(request, who, reason, end);
               open.add(watched);
-              ended.whenComplete((done, error) -> open.remove(watched));
+              StreamEnd.then(ended, () -> open.remove(watched));
               return NotUsed.getInstance();
             });
   }

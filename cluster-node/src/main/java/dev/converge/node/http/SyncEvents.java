@@ -120,7 +120,7 @@ final class SyncEvents {
         .map(this::event)
         .watchTermination(
             (none, ended) -> {
-              ended.whenComplete((done, error) -> link.close());
+              StreamEnd.then(ended, link::close);
               return none;
             });
   }

@@ -87,7 +87,7 @@ final class SyncSocket {
         Flow.<Message>create()
             .watchTermination(
                 (none, ended) -> {
-                  ended.whenComplete((done, error) -> link.close());
+                  StreamEnd.then(ended, link::close);
                   return none;
                 })
             .mapAsync(1, this::whole)
