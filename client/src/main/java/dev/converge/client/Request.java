@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class Request {
   static final String RUN = "Converge-Run";
 
+  /** The time by which a timer may fire before the end of the call. */
+  private static final long CUT_SHORT_NANOS = 2_000_000;
+
   /** The default time for which a node may wait for others. */
   private static final Duration WAIT_FOR_OTHERS = Duration.ofSeconds(10);
 
@@ -54,6 +57,9 @@ final class Request {
   private int lost;
   private int otherRuns;
   private @Nullable ProblemException standing;
+
+  /** The reason why the latest attempt got no answer. */
+  private volatile @Nullable Throwable lastFailure;
 
   /**
    * An answer that is no problem.
@@ -266,7 +272,11 @@ final class Request {
       answer.completeExceptionally(cause);
       return;
     }
-    after(at, Outcome.of(cause), cause);
+    // An attempt that the end of the call cuts short says less than the one before it.
+    Throwable before = lastFailure;
+    lastFailure = cause;
+    boolean isCutShort = end - System.nanoTime() < CUT_SHORT_NANOS;
+    after(at, Outcome.of(cause), isCutShort && before != null ? before : cause);
   }
 
   private void came(Nodes.Node at, HttpResponse<String> response, List<String> tokens) {
