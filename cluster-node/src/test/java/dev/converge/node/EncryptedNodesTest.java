@@ -17,6 +17,7 @@ import dev.converge.node.security.Authorities;
 import dev.converge.node.security.CertificateAuthority;
 import dev.converge.node.security.NodeTls;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -311,7 +312,11 @@ class EncryptedNodesTest {
     Set<String> told = new TreeSet<>();
     devices
         .scrape()
-        .forEach(family -> told.add(family.getMetadata().getPrometheusName() + "_total"));
+        .forEach(
+            family ->
+                told.add(
+                    family.getMetadata().getPrometheusName()
+                        + (family instanceof CounterSnapshot ? "_total" : "")));
     HttpClient client = client(Authorities.trusting(folder.resolve("ca.crt")));
     await()
         .atMost(LIMIT)
