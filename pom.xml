@@ -366,6 +366,29 @@
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.4.2</version>
         </plugin>
+        <plugin>
+          <!-- Modules that run on devices name this plugin: it refuses what Android 8 (API 26) lacks. -->
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>animal-sniffer-maven-plugin</artifactId>
+          <version>1.24</version>
+          <configuration>
+            <signature>
+              <groupId>com.toasttab.android</groupId>
+              <artifactId>gummy-bears-api-26</artifactId>
+              <version>0.12.0</version>
+            </signature>
+            <!-- D8 turns records into plain classes. -->
+            <ignores><ignore>java.lang.Record</ignore></ignores>
+            <annotations><annotation>dev.converge.crdt.platform.BeyondApi26</annotation></annotations>
+          </configuration>
+          <executions>
+            <execution>
+              <id>android-api</id>
+              <phase>verify</phase>
+              <goals><goal>check</goal></goals>
+            </execution>
+          </executions>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>

@@ -1,5 +1,7 @@
 package dev.converge.crdt;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import dev.converge.crdt.causal.Causal;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.causal.CausalType;
@@ -173,10 +175,10 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
     if (creation.size() == 1) {
       return List.of(creation.firstKey());
     }
-    return creation.entrySet().stream()
-        .sorted(Map.Entry.comparingByValue(Comparator.naturalOrder()))
-        .map(Map.Entry::getKey)
-        .toList();
+    return listOf(
+        creation.entrySet().stream()
+            .sorted(Map.Entry.comparingByValue(Comparator.naturalOrder()))
+            .map(Map.Entry::getKey));
   }
 
   private static Dot smaller(Dot a, Dot b) {
@@ -189,9 +191,9 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
     StringBuilder text = new StringBuilder();
     for (String name : types()) {
       DotStore value = store().get(name);
-      text.append(text.isEmpty() ? "" : ", shadowed ").append(name).append('=');
+      text.append(text.length() == 0 ? "" : ", shadowed ").append(name).append('=');
       text.append(value == null ? "(empty)" : value);
     }
-    return text.isEmpty() ? "(unwritten)" : text.toString();
+    return text.length() == 0 ? "(unwritten)" : text.toString();
   }
 }

@@ -2,6 +2,7 @@ package dev.converge.node.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.platform.Sha256;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.FoldOptions;
 import dev.converge.engine.fold.Folded;
@@ -14,7 +15,6 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.Upcaster;
 import dev.converge.pekko.wire.EventRecord;
-import dev.converge.pekko.wire.Sha256;
 import dev.converge.pekko.wire.WireException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

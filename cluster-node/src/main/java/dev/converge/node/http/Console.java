@@ -2,7 +2,7 @@ package dev.converge.node.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.converge.pekko.wire.Sha256;
+import dev.converge.crdt.platform.Sha256;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;

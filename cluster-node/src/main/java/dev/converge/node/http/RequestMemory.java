@@ -1,8 +1,8 @@
 package dev.converge.node.http;
 
 import com.fasterxml.jackson.databind.node.BooleanNode;
+import dev.converge.crdt.platform.Sha256;
 import dev.converge.engine.event.OriginId;
-import dev.converge.pekko.wire.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.converge.node.telemetry;
 
+import dev.converge.crdt.platform.Sha256;
 import dev.converge.edge.client.store.DurableFiles;
 import dev.converge.node.json.Json;
-import dev.converge.pekko.wire.Sha256;
 import dev.converge.telemetry.TelemetryType;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;

@@ -1,7 +1,8 @@
 package dev.converge.crdt.binary;
 
+import dev.converge.crdt.platform.ByteArrays;
+import dev.converge.crdt.platform.Hex;
 import java.util.Arrays;
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +43,7 @@ public final class Bytes implements Comparable<Bytes> {
 
   @Override
   public int compareTo(Bytes other) {
-    return Arrays.compareUnsigned(bytes, other.bytes);
+    return ByteArrays.compareUnsigned(bytes, other.bytes);
   }
 
   @Override
@@ -58,6 +59,6 @@ public final class Bytes implements Comparable<Bytes> {
   /** Formats as hexadecimal. */
   @Override
   public String toString() {
-    return HexFormat.of().formatHex(bytes);
+    return Hex.format(bytes);
   }
 }

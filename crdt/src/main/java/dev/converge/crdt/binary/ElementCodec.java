@@ -1,7 +1,7 @@
 package dev.converge.crdt.binary;
 
+import dev.converge.crdt.platform.ByteArrays;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -36,8 +36,7 @@ public interface ElementCodec<E> {
     BinaryWriter second = new BinaryWriter();
     write(first, a);
     write(second, b);
-    return Arrays.compareUnsigned(
-        first.buffer(), 0, first.size(), second.buffer(), 0, second.size());
+    return ByteArrays.compareUnsigned(first.buffer(), first.size(), second.buffer(), second.size());
   }
 
   /** Writes many values, whose number is known to the reader. Later ones may lean on earlier. */

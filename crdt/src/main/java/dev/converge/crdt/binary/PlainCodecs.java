@@ -113,8 +113,8 @@ final class PlainCodecs {
       public void write(BinaryWriter out, LWWRegister<T> register) {
         out.writeBoolean(register.value().isPresent());
         if (register.value().isPresent()) {
-          Replicas.write(out, register.writer().orElseThrow());
-          out.writeVarint(register.time().orElseThrow().packed());
+          Replicas.write(out, register.writer().get());
+          out.writeVarint(register.time().get().packed());
           value.write(out, register.value().get());
         }
       }

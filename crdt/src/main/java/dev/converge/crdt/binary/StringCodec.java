@@ -1,5 +1,6 @@
 package dev.converge.crdt.binary;
 
+import dev.converge.crdt.platform.ByteArrays;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -69,8 +70,7 @@ final class StringCodec implements ElementCodec<String> {
 
   private static int shared(BinaryWriter last, BinaryWriter current) {
     int most = Math.min(MAX_SHARED, Math.min(last.size(), current.size()));
-    int differs = Arrays.mismatch(last.buffer(), 0, most, current.buffer(), 0, most);
-    return differs < 0 ? most : differs;
+    return ByteArrays.commonPrefix(last.buffer(), current.buffer(), most);
   }
 
   @Override

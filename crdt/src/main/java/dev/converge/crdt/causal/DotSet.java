@@ -1,5 +1,7 @@
 package dev.converge.crdt.causal;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
@@ -216,7 +218,7 @@ public abstract sealed class DotSet extends DotStore {
 
     @Override
     public List<Dot> dots() {
-      return dots.stream().toList();
+      return listOf(dots.stream());
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import dev.converge.crdt.binary.Bytes;
+import dev.converge.crdt.platform.Hex;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.UUID;
@@ -126,7 +127,7 @@ abstract class JsonValue {
               case "int" -> Integer.valueOf(text);
               case "double" -> Double.valueOf(text);
               case "uuid" -> UUID.fromString(text);
-              case "bytes" -> Bytes.of(java.util.HexFormat.of().parseHex(text));
+              case "bytes" -> Bytes.of(Hex.parse(text));
               default -> throw in.malformed("no type of values is named " + DotText.shown(type));
             };
         if (!value.toString().equals(text)) {

@@ -350,8 +350,8 @@ abstract class PlainForm<T> {
     void write(LWWRegister<Object> register, JsonGenerator out, SerializerProvider provider)
         throws IOException {
       if (register.value().isPresent()) {
-        out.writeStringField("writer", register.writer().orElseThrow().toString());
-        out.writeStringField("time", register.time().orElseThrow().toString());
+        out.writeStringField("writer", register.writer().get().toString());
+        out.writeStringField("time", register.time().get().toString());
         out.writeFieldName("value");
         provider.defaultSerializeValue(register.value().get(), out);
       }

@@ -45,7 +45,7 @@ final class StoreWriter {
       out.writeStartObject();
       out.writeFieldName("key");
       provider.defaultSerializeValue(e.getKey(), out);
-      write((CausalCrdt<?>) map.get(e.getKey()).orElseThrow());
+      write((CausalCrdt<?>) map.get(e.getKey()).get());
       out.writeEndObject();
     }
     out.writeEndArray();
@@ -102,7 +102,7 @@ final class StoreWriter {
 
   static void writeWhole(JsonGenerator out, BigInteger number) throws IOException {
     if (number.abs().compareTo(JsonValue.MAX_SAFE) <= 0) {
-      out.writeNumber(number.longValueExact());
+      out.writeNumber(number.longValue());
     } else {
       out.writeString(number.toString());
     }

@@ -64,7 +64,7 @@ final class Sequences {
   /** Returns the current index of {@code anchor}; empty if its element is not in the list yet. */
   static OptionalInt indexOf(Editor editor, Anchor anchor) {
     boolean after = anchor.side() == Anchor.Side.AFTER;
-    if (anchor.element().isEmpty()) {
+    if (!anchor.element().isPresent()) {
       return OptionalInt.of(after ? editor.tree.visible() : 0);
     }
     Dot dot = anchor.element().get();

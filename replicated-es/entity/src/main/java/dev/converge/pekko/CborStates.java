@@ -15,11 +15,11 @@ import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.ser.std.StdSerializer;
 import com.fasterxml.jackson.databind.type.CollectionType;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import dev.converge.crdt.platform.ByteArrays;
 import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -102,7 +102,7 @@ final class CborStates {
       for (Object value : (Set<?>) set) {
         elements.add(Map.entry(mapper.writeValueAsBytes(value), value));
       }
-      elements.sort((a, b) -> Arrays.compareUnsigned(a.getKey(), b.getKey()));
+      elements.sort((a, b) -> ByteArrays.compareUnsigned(a.getKey(), b.getKey()));
       out.writeStartArray();
       for (Map.Entry<byte[], Object> element : elements) {
         provider.defaultSerializeValue(element.getValue(), out);

@@ -2,6 +2,7 @@ package dev.converge.pekko;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.crdt.platform.BeyondApi26;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;
 import java.time.Duration;
@@ -96,6 +97,7 @@ public interface EntityRef<C, E, S> {
    * <p>Any number may subscribe. It ends with an error if the entity stops (see above), and is
    * completed when the node stops; subscribe again.
    */
+  @BeyondApi26("only nodes implement this interface")
   Flow.Publisher<EntityAnswer<S>> changes();
 
   /** Returns the conflicts that wait for a person, in the order of the fold. */

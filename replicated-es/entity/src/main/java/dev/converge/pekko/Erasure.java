@@ -2,6 +2,7 @@ package dev.converge.pekko;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.platform.Backports;
 import dev.converge.pekko.wire.EventRecord;
 import java.nio.charset.StandardCharsets;
 
@@ -30,7 +31,7 @@ public record Erasure(Dot dot, HybridTimestamp time, String reason) {
    * @throws IllegalArgumentException if it is blank or too long
    */
   public static void checkReason(String reason) {
-    if (reason.isBlank() || reason.length() > MAX_REASON) {
+    if (Backports.isBlank(reason) || reason.length() > MAX_REASON) {
       throw new IllegalArgumentException(
           "the reason of an erasure has 1 to " + MAX_REASON + " characters, not all blank");
     }

@@ -1,8 +1,8 @@
 package dev.converge.pekko;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.crdt.platform.Hex;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +39,6 @@ public record StateHash(VersionVector version, byte[] hash, int codecVersion) {
   /** Returns the hash in hexadecimal, and what it is of. */
   @Override
   public String toString() {
-    return HexFormat.of().formatHex(hash) + " of " + version;
+    return Hex.format(hash) + " of " + version;
   }
 }

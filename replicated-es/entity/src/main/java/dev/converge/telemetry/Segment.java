@@ -1,9 +1,9 @@
 package dev.converge.telemetry;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.crdt.platform.Sha256;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
-import dev.converge.pekko.wire.Sha256;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -65,7 +65,7 @@ final class ConfigFile {
       config = config.httpOnly();
     }
     List<String> gateways = transport.texts("gateways");
-    config = config.gateway(gateways.toArray(String[]::new)).settings(settings(storage, transport));
+    config = config.gateway(gateways.toArray(new String[0])).settings(settings(storage, transport));
     storage.end();
     transport.end();
     if (all.has("types")) {

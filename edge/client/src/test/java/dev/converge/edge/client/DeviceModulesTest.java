@@ -5,13 +5,9 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * What decides on a device has no clock, thread, socket or file; and what Android lacks is not
- * used.
- */
+/** What decides on a device has no clock, thread, socket or file. */
 class DeviceModulesTest {
   private static final JavaClasses ALL =
       new ClassFileImporter()
@@ -53,21 +49,6 @@ class DeviceModulesTest {
         .callMethod(System.class, "nanoTime")
         .orShould()
         .callMethod(Math.class, "random")
-        .check(ALL);
-  }
-
-  @Test
-  void what_android_lacks_is_not_used() {
-    noClasses()
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage("java.net.http..")
-        .orShould()
-        .callMethod(Stream.class, "toList")
-        .orShould()
-        .callMethod(String.class, "isBlank")
-        .orShould()
-        .callMethod(String.class, "strip")
         .check(ALL);
   }
 }

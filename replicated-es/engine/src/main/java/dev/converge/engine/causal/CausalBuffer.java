@@ -1,5 +1,7 @@
 package dev.converge.engine.causal;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
@@ -128,7 +130,7 @@ public class CausalBuffer<E> {
       return event.context().vector().lastDots().stream()
           .filter(dot -> !vector.contains(dot))
           .findFirst()
-          .orElseThrow();
+          .get();
     }
     for (Dot dot : event.context().cloud()) {
       if (!vector.contains(dot)) {
@@ -171,7 +173,7 @@ public class CausalBuffer<E> {
 
   /** Returns the causal contexts of the waiting events. */
   public final List<CausalContext> contexts() {
-    return waiting.values().stream().map(ReplicatedEvent::context).toList();
+    return listOf(waiting.values().stream().map(ReplicatedEvent::context));
   }
 
   /** Returns the dots of the events that wait, sorted. */

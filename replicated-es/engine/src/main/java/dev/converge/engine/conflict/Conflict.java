@@ -50,7 +50,7 @@ public interface Conflict<S, E> {
    * rivals there are.
    */
   default Rival<E> earliestRival() {
-    return among().earliest().orElseThrow();
+    return among().earliest().get();
   }
 
   /**
@@ -58,6 +58,6 @@ public interface Conflict<S, E> {
    * replicas · log n), however many rivals there are.
    */
   default Rival<E> latestRival() {
-    return among().latest().orElseThrow();
+    return among().latest().get();
   }
 }

@@ -1,5 +1,6 @@
 package dev.converge.engine.conflict;
 
+import dev.converge.crdt.platform.Backports;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -141,7 +142,7 @@ public sealed interface Decision<E> {
   }
 
   private static void requireReason(String reason) {
-    if (reason.isBlank()) {
+    if (Backports.isBlank(reason)) {
       throw new IllegalArgumentException(
           "a decision that changes what happens says why: give a reason");
     }

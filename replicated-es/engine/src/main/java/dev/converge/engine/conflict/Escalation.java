@@ -1,5 +1,7 @@
 package dev.converge.engine.conflict;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.event.ReplicatedEvent;
@@ -109,10 +111,10 @@ public record Escalation(
       }
     }
     List<Dot> settles =
-        resolution.sides().stream()
-            .filter(seen::contains)
-            .filter(side -> conflict.open.contains(side))
-            .toList();
+        listOf(
+            resolution.sides().stream()
+                .filter(seen::contains)
+                .filter(side -> conflict.open.contains(side)));
     if (settles.isEmpty()) {
       return conflict.isOpen()
           ? Decision.discard(

@@ -1,5 +1,7 @@
 package dev.converge.engine.conflict;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -70,12 +72,13 @@ final class InTurn<S, E> implements ConflictResolver<S, E> {
   public Optional<Resolution> resolution(E event) {
     return parts.stream()
         .map(part -> part.resolver().resolution(event))
-        .flatMap(Optional::stream)
+        .filter(Optional::isPresent)
+        .map(Optional::get)
         .findFirst();
   }
 
   @Override
   public String toString() {
-    return parts.stream().map(Part::resolver).toList().toString();
+    return listOf(parts.stream().map(Part::resolver)).toString();
   }
 }

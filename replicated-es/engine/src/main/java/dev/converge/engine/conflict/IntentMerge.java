@@ -52,7 +52,7 @@ final class IntentMerge<S, E, T> implements ConflictResolver<S, E> {
     for (ListEdit<T> edit : edits.apply(event)) {
       Optional<Rival<E>> keeper =
           edit instanceof ListEdit.Remove ? whoPuts(edit.id(), conflict) : Optional.empty();
-      if (keeper.isEmpty()) {
+      if (!keeper.isPresent()) {
         left.add(edit);
       } else {
         stays.add(

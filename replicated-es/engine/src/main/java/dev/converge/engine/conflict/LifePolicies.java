@@ -28,7 +28,7 @@ final class LifePolicies {
           E event = conflict.event().payload();
           boolean isDelete = deletes.test(event);
           Optional<Rival<E>> rival = conflict.among().ofKind(isDelete ? UPDATE : DELETE).latest();
-          if (rival.isEmpty()) {
+          if (!rival.isPresent()) {
             return Decision.apply();
           }
           String what = key.apply(event);
@@ -65,7 +65,7 @@ final class LifePolicies {
         key,
         creates,
         (conflict, first) -> {
-          Rival<E> last = conflict.among().ofKind(CREATE).latest().orElseThrow();
+          Rival<E> last = conflict.among().ofKind(CREATE).latest().get();
           E mine = conflict.event().payload();
           return Decision.replace(
               merge.apply(last.effect().orElse(last.event().payload()), mine),

@@ -22,7 +22,7 @@ record Part<S, E>(String prefix, ConflictResolver<S, E> resolver) {
   Set<String> kinds(E event) {
     return resolver.kinds(event).stream()
         .map(kind -> prefix + kind)
-        .collect(Collectors.toUnmodifiableSet());
+        .collect(Collectors.collectingAndThen(Collectors.toList(), Set::copyOf));
   }
 
   /** Returns the resolver's decision; empty if the event has no rival under the resolver's keys. */

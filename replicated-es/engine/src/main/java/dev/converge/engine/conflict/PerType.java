@@ -1,5 +1,7 @@
 package dev.converge.engine.conflict;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -98,7 +100,7 @@ public final class PerType<S, E> {
 
     @Override
     public String toString() {
-      return parts.stream().map(Part::resolver).toList().toString();
+      return listOf(parts.stream().map(Part::resolver)).toString();
     }
   }
 }

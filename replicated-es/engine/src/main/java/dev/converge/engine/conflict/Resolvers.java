@@ -87,7 +87,7 @@ public final class Resolvers {
                 .ifPresent(
                     rival ->
                         reason
-                            .append(reason.isEmpty() ? "field " : "; field ")
+                            .append(reason.length() == 0 ? "field " : "; field ")
                             .append(field)
                             .append(": ")
                             .append(
@@ -199,8 +199,8 @@ public final class Resolvers {
         event -> Set.of(String.valueOf(priority.applyAsInt(event))),
         conflict -> {
           Rivals<E> rivals = conflict.among();
-          int highest = rivals.kinds().stream().mapToInt(Integer::parseInt).max().orElseThrow();
-          Rival<E> other = rivals.ofKind(String.valueOf(highest)).latest().orElseThrow();
+          int highest = rivals.kinds().stream().mapToInt(Integer::parseInt).max().getAsInt();
+          Rival<E> other = rivals.ofKind(String.valueOf(highest)).latest().get();
           int mine = priority.applyAsInt(conflict.event().payload());
           String what = key.apply(conflict.event().payload()) + ": ";
           if (mine < highest) {

@@ -3,9 +3,9 @@ package dev.converge.engine.event;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.platform.Hex;
+import dev.converge.crdt.platform.Sha256;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +35,6 @@ import org.jspecify.annotations.Nullable;
 public final class ContentHash {
   /** The length of a hash, in bytes. */
   public static final int LENGTH = 32;
-
-  private static final MessageDigest SHA_256 = lookedUp();
 
   private final byte[] bytes;
 
@@ -88,7 +86,7 @@ public final class ContentHash {
       fields.values().forEach((number, value) -> form.i32(number).i32(value.length).bytes(value));
     }
     form.i32(payload.length);
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.digest();
     form.feed(digest);
     digest.update(payload);
     return new ContentHash(digest.digest());
@@ -113,7 +111,7 @@ public final class ContentHash {
    * @throws IllegalArgumentException if the text is not 64 hexadecimal digits
    */
   public static ContentHash parse(String hex) {
-    return ofBytes(HexFormat.of().parseHex(hex));
+    return ofBytes(Hex.parse(hex));
   }
 
   /** Returns a copy of the 32 bytes. */
@@ -123,7 +121,7 @@ public final class ContentHash {
 
   /** Returns 64 lower-case hexadecimal digits. */
   public String hex() {
-    return HexFormat.of().formatHex(bytes);
+    return Hex.format(bytes);
   }
 
   @Override
@@ -140,22 +138,5 @@ public final class ContentHash {
   @Override
   public String toString() {
     return hex().substring(0, 12);
-  }
-
-  /** Clones an unused digest, since looking one up by name takes longer than hashing. */
-  static MessageDigest sha256() {
-    try {
-      return (MessageDigest) SHA_256.clone();
-    } catch (CloneNotSupportedException e) {
-      return lookedUp();
-    }
-  }
-
-  private static MessageDigest lookedUp() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every Java platform has SHA-256", e);
-    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.converge.engine.event;
 
+import dev.converge.crdt.platform.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -112,7 +113,7 @@ public final class EventFields {
 
   /** Returns the first 8 bytes of the SHA-256 of a command, as a number. */
   public static long hashOf(byte[] command) {
-    MessageDigest digest = ContentHash.sha256();
+    MessageDigest digest = Sha256.digest();
     return ByteBuffer.wrap(digest.digest(command)).getLong();
   }
 

@@ -39,6 +39,6 @@ public record HeldConflict<E>(Escalation escalation, List<Judged<E>> sides) {
   /** Returns the escalated event. */
   Judged<E> escalated() {
     Dot id = escalation.id();
-    return sides.stream().filter(side -> side.dot().equals(id)).findFirst().orElseThrow();
+    return sides.stream().filter(side -> side.dot().equals(id)).findFirst().get();
   }
 }

@@ -1,5 +1,7 @@
 package dev.converge.engine.fold;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -228,10 +230,10 @@ public final class IndexedFold<S, E> {
   public List<ReplicatedEvent<E>> unservedBy(
       FoldCheckpoint<S, E> start, Collection<ReplicatedEvent<E>> events) {
     IndexedFold<S, E> fold = new IndexedFold<>(model, options, start);
-    return events.stream()
-        .filter(event -> !start.vector().contains(event.dot()))
-        .filter(event -> fold.needsTail(event, VersionVector.empty()))
-        .toList();
+    return listOf(
+        events.stream()
+            .filter(event -> !start.vector().contains(event.dot()))
+            .filter(event -> fold.needsTail(event, VersionVector.empty())));
   }
 
   /**

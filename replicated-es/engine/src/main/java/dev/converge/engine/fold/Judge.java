@@ -106,7 +106,7 @@ final class Judge<S, E> {
   /** Returns the state after an entry that is decided. */
   S apply(Entry<S, E> entry, S before) {
     Optional<E> effect = entry.decision().effectOf(entry.event.payload());
-    if (effect.isEmpty()) {
+    if (!effect.isPresent()) {
       return before;
     }
     applied++;

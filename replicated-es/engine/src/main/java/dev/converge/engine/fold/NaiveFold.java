@@ -1,5 +1,7 @@
 package dev.converge.engine.fold;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -78,7 +80,7 @@ public final class NaiveFold<S, E> {
     ReplicatedEvent<E> event = seeing(written);
     List<Rival<E>> rivals = first == null ? rivals(event) : List.of();
     Decision<E> decision = first == null ? decide(written, event, rivals) : duplicate(event, first);
-    List<Dot> concurrentWith = rivals.stream().map(Rival::dot).toList();
+    List<Dot> concurrentWith = listOf(rivals.stream().map(Rival::dot));
     Optional<E> effect = decision.effectOf(event.payload());
     if (effect.isPresent()) {
       UnaryOperator<Dot> counted =

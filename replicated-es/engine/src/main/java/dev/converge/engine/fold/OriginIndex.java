@@ -1,5 +1,7 @@
 package dev.converge.engine.fold;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
@@ -369,10 +371,10 @@ final class OriginIndex<S, E> {
    * of that).
    */
   Collection<CountedRequest> released() {
-    return Stream.concat(released.stream(), numbered.stream())
-        .filter(this::isKnown)
-        .sorted(Comparator.comparing(CountedRequest::time).thenComparing(CountedRequest::dot))
-        .toList();
+    return listOf(
+        Stream.concat(released.stream(), numbered.stream())
+            .filter(this::isKnown)
+            .sorted(Comparator.comparing(CountedRequest::time).thenComparing(CountedRequest::dot)));
   }
 
   private boolean isKnown(CountedRequest counted) {

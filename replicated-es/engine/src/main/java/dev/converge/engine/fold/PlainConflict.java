@@ -1,5 +1,7 @@
 package dev.converge.engine.fold;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import dev.converge.engine.conflict.Conflict;
 import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Rival;
@@ -53,7 +55,7 @@ final class PlainConflict<S, E> implements Conflict<S, E> {
   public Rivals<E> among(Collection<String> keys) {
     return new Choice<>(
         resolver,
-        rivals.stream().filter(r -> r.sharedKeys().stream().anyMatch(keys::contains)).toList(),
+        listOf(rivals.stream().filter(r -> r.sharedKeys().stream().anyMatch(keys::contains))),
         null);
   }
 
@@ -89,9 +91,9 @@ final class PlainConflict<S, E> implements Conflict<S, E> {
 
     @Override
     public List<Rival<E>> list() {
-      return all.stream()
-          .filter(r -> kind == null || resolver.kinds(r.event().payload()).contains(kind))
-          .toList();
+      return listOf(
+          all.stream()
+              .filter(r -> kind == null || resolver.kinds(r.event().payload()).contains(kind)));
     }
   }
 }

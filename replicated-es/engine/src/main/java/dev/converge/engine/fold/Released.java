@@ -1,5 +1,7 @@
 package dev.converge.engine.fold;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -122,7 +124,7 @@ final class Released<S, E> {
         last,
         vector,
         dropped,
-        kept.values().stream().map(Entry::judged).toList(),
+        listOf(kept.values().stream().map(Entry::judged)),
         List.copyOf(requests),
         List.copyOf(conflicts),
         repeated,

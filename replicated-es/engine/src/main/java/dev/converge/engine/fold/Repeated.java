@@ -1,5 +1,7 @@
 package dev.converge.engine.fold;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
@@ -171,7 +173,7 @@ final class Repeated {
       Resolution resolution, CausalContext seen, Function<Dot, @Nullable Dot> counted) {
     Function<Dot, Dot> name = side -> counted(side, seen, counted);
     return Resolution.of(
-        name.apply(resolution.conflict()), resolution.sides().stream().map(name).toList());
+        name.apply(resolution.conflict()), listOf(resolution.sides().stream().map(name)));
   }
 
   /**

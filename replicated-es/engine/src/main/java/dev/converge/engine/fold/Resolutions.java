@@ -1,5 +1,7 @@
 package dev.converge.engine.fold;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.conflict.Decision;
@@ -136,7 +138,7 @@ final class Resolutions<S, E> {
       if (find(id).filter(Escalation::isOpen).isPresent()) {
         Judged<E> event = conflict.escalated();
         List<Dot> rivals =
-            conflict.escalation().sides().stream().filter(side -> !side.equals(id)).toList();
+            listOf(conflict.escalation().sides().stream().filter(side -> !side.equals(id)));
         open.add(new Folded<>(event.event(), event.decision(), rivals, null, true));
       }
     }
@@ -167,7 +169,7 @@ final class Resolutions<S, E> {
   private List<Judged<E>> sides(Entry<S, E> conflict) {
     List<Entry<S, E>> sides = new ArrayList<>(conflicts.rivals(conflict.touched, null, conflict));
     sides.add(conflict);
-    return sides.stream().map(Entry::judged).sorted((a, b) -> a.dot().compareTo(b.dot())).toList();
+    return listOf(sides.stream().map(Entry::judged).sorted((a, b) -> a.dot().compareTo(b.dot())));
   }
 
   private @Nullable Escalation escalation(Dot id, @Nullable Entry<S, E> before) {

@@ -1,5 +1,7 @@
 package dev.converge.engine.replica;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -48,11 +50,11 @@ final class InFlight<E> {
   }
 
   List<ReplicatedEvent<E>> of(ReplicaId replica) {
-    return events.values().stream().filter(event -> event.replica().equals(replica)).toList();
+    return listOf(events.values().stream().filter(event -> event.replica().equals(replica)));
   }
 
   List<CausalContext> contexts() {
-    return events.values().stream().map(ReplicatedEvent::context).toList();
+    return listOf(events.values().stream().map(ReplicatedEvent::context));
   }
 
   /** Returns the latest time of all, at least {@code least}. */

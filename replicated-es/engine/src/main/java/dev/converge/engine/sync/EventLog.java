@@ -1,5 +1,7 @@
 package dev.converge.engine.sync;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
@@ -122,7 +124,7 @@ public final class EventLog<E> {
 
   /** Returns the events in memory, by replica, then sequence number. */
   public List<ReplicatedEvent<E>> events() {
-    return byReplica.values().stream().flatMap(List::stream).toList();
+    return listOf(byReplica.values().stream().flatMap(List::stream));
   }
 
   /** Returns the event with this dot. */
@@ -236,12 +238,12 @@ public final class EventLog<E> {
    * @param limit how many at most
    */
   public List<Dot> concurrentWith(ReplicatedEvent<E> event, int limit) {
-    return byReplica.values().stream()
-        .flatMap(List::stream)
-        .filter(event::concurrentWith)
-        .limit(limit)
-        .map(ReplicatedEvent::dot)
-        .toList();
+    return listOf(
+        byReplica.values().stream()
+            .flatMap(List::stream)
+            .filter(event::concurrentWith)
+            .limit(limit)
+            .map(ReplicatedEvent::dot));
   }
 
   private record Cursor<E>(List<ReplicatedEvent<E>> events, int index) {

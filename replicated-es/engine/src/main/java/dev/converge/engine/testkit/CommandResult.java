@@ -1,5 +1,7 @@
 package dev.converge.engine.testkit;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.ReplicatedEvent;
@@ -29,7 +31,7 @@ public record CommandResult<S, E, C>(
 
   /** Returns the payloads of the new events. */
   public List<E> events() {
-    return persisted.stream().map(ReplicatedEvent::payload).toList();
+    return listOf(persisted.stream().map(ReplicatedEvent::payload));
   }
 
   /**

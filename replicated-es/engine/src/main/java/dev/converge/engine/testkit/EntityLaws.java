@@ -1,5 +1,7 @@
 package dev.converge.engine.testkit;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.FoldException;
@@ -194,8 +196,11 @@ public final class EntityLaws<S, E> {
   /** Checks for impurity several times, since dependence on time or chance does not always show. */
   private Optional<Breach<E>> isUnsteady(List<ReplicatedEvent<E>> events) {
     Optional<Breach<E>> breach = Optional.empty();
-    for (int i = 0; i < TRIES && breach.isEmpty(); i++) {
-      breach = impure(events).or(() -> changesWithTime(events));
+    for (int i = 0; i < TRIES && !breach.isPresent(); i++) {
+      breach = impure(events);
+      if (!breach.isPresent()) {
+        breach = changesWithTime(events);
+      }
     }
     return breach;
   }
@@ -262,7 +267,7 @@ public final class EntityLaws<S, E> {
     if (expected.equals(actual)) {
       return Optional.empty();
     }
-    List<ReplicatedEvent<E>> inOrder = expected.history().stream().map(Folded::event).toList();
+    List<ReplicatedEvent<E>> inOrder = listOf(expected.history().stream().map(Folded::event));
     return Optional.of(
         new Breach<>(
             Law.CONVERGENT,
@@ -305,7 +310,7 @@ public final class EntityLaws<S, E> {
   private static void pause() {
     long start = System.nanoTime();
     while (System.nanoTime() - start < PAUSE_NANOS) {
-      Thread.onSpinWait();
+      // Spins, as a sleep takes far longer than the pause.
     }
   }
 }

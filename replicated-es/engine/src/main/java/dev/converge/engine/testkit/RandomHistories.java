@@ -1,5 +1,7 @@
 package dev.converge.engine.testkit;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -105,7 +107,7 @@ public final class RandomHistories {
 
   private static <E> List<ReplicatedEvent<E>> seen(
       CausalContext context, List<ReplicatedEvent<E>> events) {
-    return events.stream().filter(event -> context.contains(event.dot())).toList();
+    return listOf(events.stream().filter(event -> context.contains(event.dot())));
   }
 
   /** Returns the last dots that an event must be later than. */

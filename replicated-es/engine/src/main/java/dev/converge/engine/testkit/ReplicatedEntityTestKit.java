@@ -1,5 +1,7 @@
 package dev.converge.engine.testkit;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
@@ -233,12 +235,16 @@ public final class ReplicatedEntityTestKit<S, E, C> {
 
   /** Returns the history without finality, which replicas may learn at different times. */
   private static <E> List<Folded<E>> decided(TestReplica<?, E, ?> replica) {
-    return replica.history().stream()
-        .map(
-            one ->
-                new Folded<>(
-                    one.event(), one.decision(), one.concurrentWith(), one.duplicateOf(), false))
-        .toList();
+    return listOf(
+        replica.history().stream()
+            .map(
+                one ->
+                    new Folded<>(
+                        one.event(),
+                        one.decision(),
+                        one.concurrentWith(),
+                        one.duplicateOf(),
+                        false)));
   }
 
   private static void requireEqual(

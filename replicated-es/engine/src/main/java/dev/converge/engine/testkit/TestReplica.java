@@ -1,5 +1,7 @@
 package dev.converge.engine.testkit;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridLogicalClock;
@@ -149,7 +151,7 @@ public final class TestReplica<S, E, C> {
     return new CommandResult<>(
         command,
         List.copyOf(events),
-        events.stream().map(event -> became(event.dot()).decision()).toList(),
+        listOf(events.stream().map(event -> became(event.dot()).decision())),
         state(),
         outcome.reply(),
         Optional.ofNullable(outcome.refusal()));

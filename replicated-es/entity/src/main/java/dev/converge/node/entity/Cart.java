@@ -104,7 +104,7 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
     if (command instanceof CheckedOut) {
       return Effect.persist(new CheckedOut(author.state().quantities()));
     }
-    String item = command.item().orElseThrow();
+    String item = command.item().get();
     boolean noEffect =
         !state.items().containsKey(item)
             && (command instanceof Removed
@@ -149,7 +149,7 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
       if (command instanceof CheckedOut) {
         checkedOut = true;
       } else {
-        String item = command.item().orElseThrow();
+        String item = command.item().get();
         requireRoom(state, item);
         quantities.put(item, wanted(state, command));
       }
@@ -175,7 +175,7 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
     if (event instanceof Decided decided) {
       return decided(state, decided, context);
     }
-    String item = event.item().orElseThrow();
+    String item = event.item().get();
     Map<Dot, Contribution> contributions =
         new LinkedHashMap<>(state.items().getOrDefault(item, Map.of()));
     if (event instanceof Added added) {

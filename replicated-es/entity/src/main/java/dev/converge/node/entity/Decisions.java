@@ -1,5 +1,7 @@
 package dev.converge.node.entity;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.conflict.Resolution;
 import dev.converge.engine.fold.EventContext;
@@ -20,12 +22,12 @@ final class Decisions {
 
   /** Returns the sides that whoever is shown this conflict sees. */
   static List<String> sides(OpenConflict<?> conflict) {
-    return conflict.escalation().sides().stream().map(Dot::toString).toList();
+    return listOf(conflict.escalation().sides().stream().map(Dot::toString));
   }
 
   /** Builds the resolution from an event's conflict name and sides. */
   static Resolution resolution(String conflict, List<String> sides) {
-    return Resolution.of(Dot.parse(conflict), sides.stream().map(Dot::parse).toList());
+    return Resolution.of(Dot.parse(conflict), listOf(sides.stream().map(Dot::parse)));
   }
 
   /** Returns the sides that an event names, by the names of those that count. */

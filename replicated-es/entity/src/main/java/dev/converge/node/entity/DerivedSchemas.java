@@ -1,5 +1,7 @@
 package dev.converge.node.entity;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
@@ -110,7 +112,7 @@ final class DerivedSchemas {
     } else if (enclosing.contains(type)) {
       return Schemas.any();
     }
-    return new DerivedSchemas(mapper, Stream.concat(enclosing.stream(), Stream.of(type)).toList())
+    return new DerivedSchemas(mapper, listOf(Stream.concat(enclosing.stream(), Stream.of(type))))
         .composite(type);
   }
 

@@ -1,5 +1,7 @@
 package dev.converge.node.entity;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
@@ -196,7 +198,7 @@ public final class Document
       // A chosen side is written once more, which must not repeat an increment.
       case MANUAL ->
           assigned(
-              edits.stream().map(PathEdit::field).distinct().toList(),
+              listOf(edits.stream().map(PathEdit::field).distinct()),
               PathEdits.apply(seen.values(), edits),
               creates);
     };
@@ -205,7 +207,7 @@ public final class Document
   private static Edited assigned(
       Collection<String> names, Map<String, JsonNode> values, boolean creates) {
     return new Edited(
-        names.stream().map(name -> PathEdit.assign(List.of(name), values.get(name))).toList(),
+        listOf(names.stream().map(name -> PathEdit.assign(List.of(name), values.get(name)))),
         creates);
   }
 

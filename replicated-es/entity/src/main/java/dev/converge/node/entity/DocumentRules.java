@@ -1,5 +1,7 @@
 package dev.converge.node.entity;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.engine.conflict.Conflict;
 import dev.converge.engine.conflict.ConflictResolver;
@@ -55,7 +57,7 @@ final class DocumentRules implements ConflictResolver<Document.State, DocumentEv
   private static Collection<String> fields(Update update) {
     return update instanceof Write write
         ? write.fields().keySet()
-        : update.edits().stream().map(PathEdit::field).distinct().toList();
+        : listOf(update.edits().stream().map(PathEdit::field).distinct());
   }
 
   /**
@@ -118,7 +120,7 @@ final class DocumentRules implements ConflictResolver<Document.State, DocumentEv
   }
 
   private Decision<DocumentEvent> decideDelete(Optional<Rival<DocumentEvent>> update) {
-    if (update.isEmpty()) {
+    if (!update.isPresent()) {
       return Decision.apply("deleted more than once");
     }
     return policy.onDeleteUpdate() == OnDeleteUpdate.UPDATE_WINS
@@ -145,7 +147,7 @@ final class DocumentRules implements ConflictResolver<Document.State, DocumentEv
       }
     }
     Optional<Rival<DocumentEvent>> other = conflict.among().ofKind(WRITE).latest();
-    if (other.isEmpty()) {
+    if (!other.isPresent()) {
       return Decision.apply("update-wins over the deletion " + conflict.latestRival().dot());
     }
     return Decision.apply(

@@ -1,5 +1,7 @@
 package dev.converge.node.entity;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.Dot;
@@ -129,7 +131,7 @@ public final class DocumentType
   }
 
   private static List<PathEdit> edits(Fields fields) {
-    return fields.array("edits").stream().map(PathEdit::read).toList();
+    return listOf(fields.array("edits").stream().map(PathEdit::read));
   }
 
   @Override

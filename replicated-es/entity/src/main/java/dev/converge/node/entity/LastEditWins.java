@@ -1,5 +1,7 @@
 package dev.converge.node.entity;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.engine.conflict.Conflict;
 import dev.converge.engine.conflict.Decision;
@@ -11,6 +13,7 @@ import dev.converge.node.entity.DocumentEvent.Update;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The resolver {@code last-edit-wins}: of concurrent changes to one path, the one that was made
@@ -47,12 +50,15 @@ final class LastEditWins {
     List<PathEdit> kept = new ArrayList<>();
     List<String> lost = new ArrayList<>();
     for (PathEdit edit : update.edits()) {
-      later(DocumentRules.FIELD + edit.field()).stream()
-          .filter(rival -> beats(rival, edit))
-          .findFirst()
-          .ifPresentOrElse(
-              rival -> lost.add("'" + edit.dotted() + "' was edited later by " + rival.dot()),
-              () -> kept.add(edit));
+      Optional<Rival<DocumentEvent>> winner =
+          later(DocumentRules.FIELD + edit.field()).stream()
+              .filter(rival -> beats(rival, edit))
+              .findFirst();
+      if (winner.isPresent()) {
+        lost.add("'" + edit.dotted() + "' was edited later by " + winner.get().dot());
+      } else {
+        kept.add(edit);
+      }
     }
     if (lost.isEmpty()) {
       return Decision.apply(RULE + "no later edit of the same fields");
@@ -64,13 +70,13 @@ final class LastEditWins {
   }
 
   private List<Rival<DocumentEvent>> later(String kind) {
-    return conflict.among().ofKind(kind).list().stream()
-        .filter(rival -> rival.effect().isPresent() && madeAt(rival.event()) > madeAt)
-        .toList();
+    return listOf(
+        conflict.among().ofKind(kind).list().stream()
+            .filter(rival -> rival.effect().isPresent() && madeAt(rival.event()) > madeAt));
   }
 
   private boolean beats(Rival<DocumentEvent> rival, PathEdit edit) {
-    return DocumentRules.effect(rival.effect().orElseThrow()) instanceof Update update
+    return DocumentRules.effect(rival.effect().get()) instanceof Update update
         && update.edits().stream()
             .anyMatch(theirs -> collide(theirs, edit) && !isOverwritten(theirs));
   }

@@ -1,5 +1,7 @@
 package dev.converge.node.entity;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
@@ -53,10 +55,10 @@ public final class Value extends ReplicatedEntity<ValueOperation, ValueOperation
       JsonNode only = NullNode.instance;
       return switch (type) {
         case "gset", "orset", "rwset" ->
-            Json.array().addAll(keys().stream().filter(this::has).toList());
+            Json.array().addAll(listOf(keys().stream().filter(this::has)));
         case "ewflag", "dwflag" -> BooleanNode.valueOf(has(only));
         case "mvregister" ->
-            Json.array().addAll(at(only).stream().map(Tag::value).distinct().toList());
+            Json.array().addAll(listOf(at(only).stream().map(Tag::value).distinct()));
         case "lwwmap" -> {
           ObjectNode map = Json.object();
           keys().forEach(key -> map.set(key.asText(), at(key).get(0).value()));

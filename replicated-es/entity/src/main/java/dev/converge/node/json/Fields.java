@@ -1,5 +1,7 @@
 package dev.converge.node.json;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
@@ -127,7 +129,7 @@ public final class Fields {
     if (!value.isArray()) {
       throw wrong(field, value, "an array");
     }
-    return value.valueStream().toList();
+    return listOf(value.valueStream());
   }
 
   /** Returns the names of all fields, in their order. */

@@ -1,5 +1,7 @@
 package dev.converge.pekko.wire;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
@@ -19,6 +21,7 @@ import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import dev.converge.crdt.platform.BeyondApi26;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -173,7 +176,7 @@ public final class TypeGraph {
       for (JsonSubTypes.Type each : listed.value()) {
         visit(base.constructType(each.value()));
       }
-    } else if (type.isSealed()) {
+    } else if (!permitted(type).isEmpty()) {
       visitSealed(bean.getType(), info == null);
     } else {
       problems.add(
@@ -188,7 +191,7 @@ public final class TypeGraph {
       plainSealed.add(type.getRawClass());
     }
     Map<String, Class<?>> byName = new HashMap<>();
-    for (Class<?> leaf : leaves(type.getRawClass()).distinct().toList()) {
+    for (Class<?> leaf : listOf(leaves(type.getRawClass()).distinct())) {
       Class<?> other = byName.put(nameOf(leaf), leaf);
       if (isPlain && other != null) {
         // Left unnamed, so that one is never read as the other.
@@ -205,9 +208,18 @@ public final class TypeGraph {
   }
 
   private static Stream<Class<?>> leaves(Class<?> type) {
-    return type.isSealed() && !type.isEnum() && Modifier.isAbstract(type.getModifiers())
-        ? Stream.of(type.getPermittedSubclasses()).flatMap(TypeGraph::leaves)
+    return !permitted(type).isEmpty() && !type.isEnum() && Modifier.isAbstract(type.getModifiers())
+        ? permitted(type).stream().flatMap(TypeGraph::leaves)
         : Stream.of(type);
+  }
+
+  @BeyondApi26("on Android no class counts as sealed")
+  private static List<Class<?>> permitted(Class<?> type) {
+    try {
+      return type.isSealed() ? List.of(type.getPermittedSubclasses()) : List.of();
+    } catch (NoSuchMethodError onAndroid) {
+      return List.of();
+    }
   }
 
   private void visitConcrete(BeanDescription bean) {

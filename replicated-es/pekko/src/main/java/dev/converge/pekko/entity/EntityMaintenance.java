@@ -1,6 +1,7 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.crdt.platform.Sha256;
 import dev.converge.pekko.EntitiesStatus;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.RepairReport;
@@ -9,7 +10,6 @@ import dev.converge.pekko.StateHash;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.replication.PeerRequests;
-import dev.converge.pekko.wire.Sha256;
 import dev.converge.pekko.wire.WireException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.converge.pekko.migration;
 
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.platform.Sha256;
 import dev.converge.engine.event.OriginId;
-import dev.converge.pekko.wire.Sha256;
 import java.nio.charset.StandardCharsets;
 
 /**

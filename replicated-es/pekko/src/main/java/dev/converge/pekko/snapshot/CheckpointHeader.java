@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.wire.Sha256;
+import dev.converge.crdt.platform.Sha256;
 import dev.converge.pekko.wire.WireException;
 import java.io.IOException;
 import java.security.MessageDigest;

@@ -1,6 +1,7 @@
 package dev.converge.pekko.wire;
 
 import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.platform.Sha256;
 import java.security.MessageDigest;
 
 /**

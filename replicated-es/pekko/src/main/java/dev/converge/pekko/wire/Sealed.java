@@ -2,6 +2,7 @@ package dev.converge.pekko.wire;
 
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.platform.Sha256;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.zip.DataFormatException;

@@ -1,8 +1,7 @@
-package dev.converge.pekko.wire;
+package dev.converge.crdt.platform;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 
 /** SHA-256. Thread-safe. */
 public final class Sha256 {
@@ -39,6 +38,6 @@ public final class Sha256 {
 
   /** Returns the hash of the concatenated parts in hexadecimal. */
   public static String hex(byte[]... parts) {
-    return HexFormat.of().formatHex(of(parts));
+    return Hex.format(of(parts));
   }
 }
