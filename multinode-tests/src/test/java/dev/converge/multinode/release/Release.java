@@ -17,6 +17,9 @@ final class Release {
   /** The last one, by its commit. */
   static final Release LAST = new Release("3b84951");
 
+  /** The first one with devices. */
+  static final Release WITH_DEVICES = new Release("a01615c7");
+
   private final String name;
   private final @Nullable Path lib;
 
@@ -43,7 +46,7 @@ final class Release {
     }
   }
 
-  /** Returns the release's own jars: crdt, engine, pekko, client and cluster-node. */
+  /** Returns the release's own jars. */
   List<Path> jars() {
     try (Stream<Path> files = Files.list(lib == null ? file("lib") : lib)) {
       return files.sorted().toList();
