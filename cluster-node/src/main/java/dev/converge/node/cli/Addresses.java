@@ -148,9 +148,17 @@ final class Addresses {
   /**
    * Returns the caller's token; empty if none is given.
    *
-   * @throws CommandFailedException if the file cannot be read
+   * @throws CommandFailedException if the file cannot be read, or the token is none
    */
   Optional<String> token() throws CommandFailedException {
+    Optional<String> token = readToken();
+    if (token.isPresent() && !token.get().chars().allMatch(c -> c > ' ' && c < 0x7f)) {
+      throw new CommandFailedException("The token has characters that no token has.");
+    }
+    return token;
+  }
+
+  private Optional<String> readToken() throws CommandFailedException {
     if (tokenFile == null) {
       return Optional.ofNullable(environment.get("CONVERGE_TOKEN"))
           .map(String::strip)

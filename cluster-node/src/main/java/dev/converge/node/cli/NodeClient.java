@@ -54,15 +54,12 @@ final class NodeClient {
    * @param limit how long it waits for an answer
    * @param token who asks; empty for nobody
    * @param authorities of the nodes' certificates, as a PEM file; empty for those of the JVM
-   * @throws CommandFailedException if the file cannot be read, or the token is none
+   * @throws CommandFailedException if the file cannot be read
    */
   NodeClient(Duration limit, Optional<String> token, Optional<Path> authorities)
       throws CommandFailedException {
     this.limit = limit;
     this.token = token;
-    if (token.isPresent() && !token.get().chars().allMatch(c -> c > ' ' && c < 0x7f)) {
-      throw new CommandFailedException("The token has characters that no token has.");
-    }
     HttpClient.Builder builder =
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT);
     if (authorities.isPresent()) {

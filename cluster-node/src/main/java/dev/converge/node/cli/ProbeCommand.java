@@ -2,17 +2,24 @@ package dev.converge.node.cli;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigValueFactory;
+import dev.converge.edge.client.shell.HttpTransport;
+import dev.converge.edge.client.shell.Transport;
+import dev.converge.edge.client.shell.WebSocketTransport;
 import dev.converge.node.cli.Probe.Result;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -57,7 +64,8 @@ final class ProbeCommand implements Callable<Integer> {
   @Option(
       names = "--name",
       paramLabel = "NAME",
-      description = "Of the key and the counter. Each of several probes needs one of its own.")
+      description =
+          "Of the key, the counter and the device. Each of several probes needs one of its own.")
   private String name = "converge-probe";
 
   @Option(
@@ -65,6 +73,18 @@ final class ProbeCommand implements Callable<Integer> {
       paramLabel = "[HOST:]PORT",
       description = "Tell Prometheus, at /metrics; to this machine alone unless a host is named.")
   private @Nullable String listen;
+
+  @Option(
+      names = "--device",
+      description =
+          "Measure as devices see it: cold start, reconnect, and from a write until other devices show it. Writes the counter alone.")
+  private boolean isDevice;
+
+  @Option(
+      names = "--loss",
+      paramLabel = "PERCENT",
+      description = "With --device: drop this share of the messages, each with its connection.")
+  private int loss;
 
   /** Durations as configurations have them, such as 500ms. */
   static final class Times implements ITypeConverter<Duration> {
@@ -89,9 +109,43 @@ final class ProbeCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--name has 1 to 64 characters of [A-Za-z0-9._-], not " + name);
     }
+    if (isDevice && !name.matches("[A-Za-z0-9-]{1,40}")) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--name of a device has 1 to 40 characters of [A-Za-z0-9-], not " + name);
+    }
+    if (loss < 0 || loss > 100 || (loss > 0 && !isDevice)) {
+      throw new ParameterException(
+          spec.commandLine(), "--loss is from 0 to 100, and needs --device");
+    }
     ProbeMetrics metrics = new ProbeMetrics();
     serve(metrics);
     Duration patience = limit.compareTo(Duration.ofSeconds(5)) > 0 ? limit : Duration.ofSeconds(5);
+    return isDevice ? asDevices(nodes, patience, metrics) : asClient(nodes, patience, metrics);
+  }
+
+  private int asDevices(List<URI> nodes, Duration patience, ProbeMetrics metrics)
+      throws CommandFailedException, InterruptedException {
+    String token = addresses.token().orElse(null);
+    File authorities = addresses.authorities().map(Path::toFile).orElse(null);
+    Random random = new Random();
+    Function<URI, Transport> transports =
+        node ->
+            new LossyTransport(
+                new WebSocketTransport(
+                    new HttpTransport(
+                        List.of(node.toString()), token, authorities, patience.toMillis())),
+                () -> random.nextInt(100) < loss);
+    try (DeviceProbe probe = new DeviceProbe(nodes, transports, name, limit, metrics)) {
+      probe.warmUp(patience);
+      return rounds(probe);
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailedException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private int asClient(List<URI> nodes, Duration patience, ProbeMetrics metrics)
+      throws CommandFailedException, InterruptedException {
     try (Probe probe = new Probe(addresses.client(patience), nodes, name, limit, metrics)) {
       Map<URI, Duration> coldStarts = probe.connect(patience);
       for (URI node : nodes) {
@@ -102,18 +156,24 @@ final class ProbeCommand implements Callable<Integer> {
                     ? " does not begin a stream"
                     : " shows its state after " + shown(time)));
       }
-      return rounds(probe, nodes);
+      return rounds(
+          () -> {
+            List<Result> results = probe.round();
+            return new ProbeRound(
+                results.stream().allMatch(result -> isWell(result, nodes)),
+                Columns.lines(table(results, nodes)));
+          });
     }
   }
 
-  private int rounds(Probe probe, List<URI> nodes) throws InterruptedException {
+  private int rounds(ProbeRound.Source probe) throws InterruptedException {
     boolean isFirst = true;
     while (true) {
       long next = System.nanoTime() + (every == null ? 0 : every.toNanos());
-      List<Result> results = probe.round();
-      boolean isWell = results.stream().allMatch(result -> isWell(result, nodes));
+      ProbeRound round = probe.next();
+      boolean isWell = round.isWell();
       if (isFirst || !isWell) {
-        Columns.lines(table(results, nodes)).forEach(this::say);
+        round.lines().forEach(this::say);
       }
       isFirst = false;
       if (every == null || (!isWell && listen == null)) {

@@ -27,10 +27,16 @@ final class ProbeMetrics {
           "converge_probe_visible", "From a write until a stream tells it.", "from", "to", "what");
   private final Histogram connects =
       times("converge_probe_connect", "From opening a stream to its first event.", "node");
+  private final Histogram syncs =
+      times(
+          "converge_probe_device_sync",
+          "From a device's connecting until it is in step.",
+          "node",
+          "what");
   private final Counter failures =
       Counter.builder()
           .name("converge_probe_failures")
-          .help("Writes without an answer, or not visible, within the limit.")
+          .help("Steps that failed or took longer than the limit.")
           .labelNames("from", "to", "what")
           .register(registry);
 
@@ -55,6 +61,10 @@ final class ProbeMetrics {
 
   void connected(URI node, Duration time) {
     connects.labelValues(node.toString()).observe(seconds(time));
+  }
+
+  void synced(URI node, String what, Duration time) {
+    syncs.labelValues(node.toString(), what).observe(seconds(time));
   }
 
   void failed(URI from, URI to, String what) {

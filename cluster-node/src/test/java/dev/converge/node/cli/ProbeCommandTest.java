@@ -3,6 +3,7 @@ package dev.converge.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.converge.edge.client.shell.HttpTransport;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.RestartingNode;
 import dev.converge.node.cli.local.FreePorts;
@@ -16,10 +17,13 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -37,7 +41,7 @@ class ProbeCommandTest {
 
   @BeforeAll
   static void start() throws Exception {
-    int port = FreePorts.row(5, new Random());
+    int port = FreePorts.row(6, new Random());
     freePort = port + 4;
     Peer one = new Peer("node-1", at(port), at(port + 1));
     Peer two = new Peer("node-2", at(port + 2), at(port + 3));
@@ -84,14 +88,7 @@ class ProbeCommandTest {
     assertThat(table.lines().filter(line -> line.contains("shows its state after"))).hasSize(2);
     assertThat(table.lines().filter(line -> line.matches(".* (key|entity) +\\d+ ms .*\\d+ ms.*")))
         .hasSize(4);
-    String metrics =
-        HttpClient.newHttpClient()
-            .send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + freePort + "/metrics"))
-                    .build(),
-                BodyHandlers.ofString())
-            .body();
-    assertThat(metrics)
+    assertThat(get("http://127.0.0.1:" + freePort + "/metrics"))
         .contains(
             String.format(
                 "converge_probe_visible_seconds_count{from=\"%s\",to=\"%s\",what=\"entity\"} 1",
@@ -107,6 +104,95 @@ class ProbeCommandTest {
     } finally {
       NODES.get(0).faults().heal();
     }
+  }
+
+  private static String get(String url) throws Exception {
+    return HttpClient.newHttpClient()
+        .send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.ofString())
+        .body();
+  }
+
+  private static DeviceProbe devices(String name, Duration limit, BooleanSupplier isLost) {
+    return new DeviceProbe(
+        urls.stream().map(URI::create).toList(),
+        node ->
+            new LossyTransport(new HttpTransport(List.of(node.toString()), null, 30_000), isLost),
+        name,
+        limit,
+        new ProbeMetrics());
+  }
+
+  @Test
+  void devicesMeasureColdStartReconnectAndVisibility() throws Exception {
+    int port = freePort + 1;
+    assertThat(probe("--device", "--limit", "60s", "--metrics", String.valueOf(port)))
+        .as("%s", out)
+        .isZero();
+    assertThat(out.toString().lines().filter(line -> line.matches("\\S+( +\\d+ ms){5}")))
+        .hasSize(2);
+    assertThat(
+            get("http://127.0.0.1:" + port + "/metrics")
+                .replace(urls.get(0), "one")
+                .replace(urls.get(1), "two")
+                .replace("\"", ""))
+        .contains(
+            "converge_probe_device_sync_seconds_count{node=one,what=cold-start} 1",
+            "converge_probe_device_sync_seconds_count{node=two,what=reconnect} 1",
+            "converge_probe_visible_seconds_count{from=two,to=one,what=device} 1");
+  }
+
+  @Test
+  void devicesThatLoseMessagesCountOnceAndLeaveOneCounterAndOneName() throws Exception {
+    Random random = new Random(1);
+    AtomicInteger lost = new AtomicInteger();
+    try (DeviceProbe probe =
+        devices(
+            "lossy",
+            Duration.ofSeconds(60),
+            () -> random.nextInt(10) == 0 && lost.incrementAndGet() > 0)) {
+      for (int i = 0; i < 2; i++) {
+        ProbeRound round = probe.next();
+        assertThat(round.isWell()).as("%s", round).isTrue();
+      }
+    }
+    assertThat(lost).hasPositiveValue();
+    assertThat(get(urls.get(0) + "/v1/entities/counter/lossy")).contains("{\"value\":4}");
+    assertThat(get(urls.get(0) + "/v1/entities/counter")).containsOnlyOnce("lossy");
+    assertThat(get(urls.get(0) + "/v1/devices")).containsOnlyOnce("lossy");
+  }
+
+  @Test
+  void aDeviceDoesNotTakeAnotherWriteForOneFromBehindACut() throws Exception {
+    NODES.get(0).faults().cut(Set.of("node-2"));
+    try (DeviceProbe probe = devices("cut", Duration.ofMillis(700), () -> false)) {
+      ProbeRound round = probe.next();
+      assertThat(round.isWell()).isFalse();
+      assertThat(round.lines().subList(1, 3)).allMatch(row -> row.contains("failed"));
+    } finally {
+      NODES.get(0).faults().heal();
+    }
+  }
+
+  @Test
+  void aRevokedProbeIsExitCodeOneAndSaysWhy() throws Exception {
+    for (String url : urls) {
+      HttpClient.newHttpClient()
+          .send(
+              HttpRequest.newBuilder(URI.create(url + "/v1/devices/out")).DELETE().build(),
+              BodyHandlers.discarding());
+    }
+    assertThat(probe("--device", "--name", "out", "--limit", "60s")).isEqualTo(1);
+    assertThat(out.toString()).contains("cold-start: revoked");
+  }
+
+  @Test
+  void optionsThatFitNoDeviceAreRefused() {
+    assertThat(probe("--loss", "5")).isEqualTo(2);
+    assertThat(probe("--device", "--name", "a.b")).isEqualTo(2);
+    assertThat(probe("--device", "--ca", "missing.crt")).isEqualTo(1);
+    assertThat(out.toString())
+        .contains("needs --device", "--name of a device", "missing.crt")
+        .doesNotContain("\tat ");
   }
 
   @Test
