@@ -390,11 +390,50 @@ class FleetTest {
     assertThat(writer.write(at, large, next))
         .extracting(Verdict::rule)
         .containsExactly(null, "too-many");
+    assertThat(get("/v1/devices/" + writer.name).at("/problem/code").asText())
+        .isEqualTo("too-many");
     SyncSocketClient again = device("writer", writer.name).say(writer.frame(Long.MAX_VALUE, next));
     assertThat(again.next(Frame.Slow.class).millis()).isPositive();
     assertThat(again.next(Frame.Verdicts.class).items())
         .extracting(Verdict::is)
         .containsExactly(Verdict.Is.WAIT);
+  }
+
+  @Test
+  void aDeviceThatIsTurnedAwayIsListedWithTheReasonButNotUnderAnothersName() throws Exception {
+    assertThat(refusal("writer", new Phone("future").hello(2, 3))).isEqualTo("upgrade-required");
+    assertThat(get("/v1/devices/future").toString().replace("\"", ""))
+        .contains(
+            "online:false",
+            "protocol:3",
+            "problem:{code:upgrade-required,detail:The servers are older");
+    device("writer", "future");
+    assertThat(get("/v1/devices/future").has("problem")).isFalse();
+
+    String token = enrol("fleet", "{'device':'greedy'}");
+    refusal("writer", hello("greedy"));
+    assertThat(get("/v1/devices/greedy").has("problem")).isFalse();
+    refusal(token, hello("greedy", Filter.all("note", "south/")));
+    assertThat(get("/v1/devices/greedy").at("/problem/detail").asText()).contains("south/");
+  }
+
+  @Test
+  void theListSaysWhyAWriteWaitsUntilThatOneIsDecided() throws Exception {
+    String path = "/v1/devices/" + writer.name;
+    WriteItem late = patch("late", "'n':1");
+    writer.write(at, 1_000, late);
+    writer.write(at, writer.item("note", "bad", "{'command':'fly'}", ""));
+    assertThat(get(path).at("/problem/code").asText()).isEqualTo("late-batch");
+    assertThat(get(path).at("/lastRefusal/detail").asText()).contains("no command 'fly'");
+    await().atMost(LIMIT).until(() -> writer.write(at, late).get(0).place() != null);
+    assertThat(get(path).has("problem")).isFalse();
+
+    ask(
+        "writer",
+        "POST",
+        "/v1/sync",
+        "[{'frame':'hello','protocol':[1,1],'device':'newer','run':'r','now':0,'types':{'note':99}}]");
+    assertThat(get("/v1/devices/newer").at("/problem/code").asText()).isEqualTo("schema");
   }
 
   @Test

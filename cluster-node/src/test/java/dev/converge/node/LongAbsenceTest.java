@@ -18,6 +18,7 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.entity.CounterType;
 import dev.converge.node.json.Json;
+import dev.converge.node.recording.LiveRecording;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.wire.LogEntry;
 import java.math.BigInteger;
@@ -128,9 +129,13 @@ class LongAbsenceTest {
     int expected = 2 * EVENTS;
     for (String source : List.of("index", "scan")) {
       ConvergeNode node = start();
+      LiveRecording recording = new LiveRecording("http://" + at, source, 1);
       try (EdgeClient phone = open(source)) {
         awaitConfirmed(phone, "changed", ++expected);
         awaitConfirmed(phone, "new", EVENTS);
+        assertThat(LiveRecording.replay(recording.text(), List.of(COUNTER)))
+            .as("a replay from the checkpoint")
+            .contains("1 decided the same", "The replay ends the same.");
         reader.connect(at);
         assertThat(reader.changes(at, checkpoint, 0).items())
             .extracting(EntityState::id)

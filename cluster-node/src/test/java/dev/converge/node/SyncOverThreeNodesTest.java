@@ -12,7 +12,9 @@ import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.entity.CartType;
 import dev.converge.node.json.Json;
+import dev.converge.node.recording.LiveRecording;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -147,6 +149,7 @@ class SyncOverThreeNodesTest {
   void a_write_that_two_gateways_took_counts_once_with_what_was_made_on_top_of_it()
       throws Exception {
     Phone phone = new Phone("moving", Filter.of("cart", "m"));
+    LiveRecording recording = new LiveRecording("http://" + at(1), "moving", 4);
     cutOffTheFirst();
     WriteItem tea = phone.item("cart", "m", add("tea"), "");
     assertThat(phone.write(at(0), tea).get(0).is()).isEqualTo(Is.APPLIED);
@@ -162,6 +165,9 @@ class SyncOverThreeNodesTest {
       int node = i;
       await(() -> items(phone, node).contains("{'items':{'milk':1}"));
     }
+    phone.write(at(1), phone.item("cart", "m", add("honey"), "", milk));
+    assertThat(LiveRecording.replay(recording.text(), List.of(new CartType())))
+        .contains("4 decided the same", "The replay ends the same.");
   }
 
   @Test

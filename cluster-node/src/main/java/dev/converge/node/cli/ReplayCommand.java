@@ -4,21 +4,25 @@ import dev.converge.engine.fold.FoldException;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.InvalidConfigException;
-import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
+import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.CrdtTypes;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.entity.Plugins;
 import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.node.history.HistoryFile;
 import dev.converge.node.history.Replay;
 import dev.converge.node.json.BadInputException;
+import dev.converge.node.recording.Findings;
+import dev.converge.node.recording.TrafficReplay;
+import dev.converge.node.telemetry.TelemetryService;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -27,63 +31,80 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Folds an exported history again, without a node. */
+/** Replays an exported history or recorded sync traffic, without a node. */
 @Command(
     name = "replay",
     description = {
       "Fold an exported history again, from its beginning, and print what it comes to. Equal"
           + " histories have equal hashes, so two nodes' exports can be compared. Get one by:"
-          + " curl http://127.0.0.1:8551/v1/entities/TYPE/ID/export > FILE"
+          + " curl http://127.0.0.1:8551/v1/entities/TYPE/ID/export > FILE",
+      "Or decide recorded writes of devices again; exit code 1 unless all ends the same. Record by:"
+          + " curl 'http://127.0.0.1:8551/v1/recording?seconds=60' > FILE"
     },
     mixinStandardHelpOptions = true)
 final class ReplayCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(paramLabel = "FILE", description = "The exported history.")
+  @Parameters(paramLabel = "FILE", description = "The exported history, or the recording.")
   private Path file = Path.of("");
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
       description =
-          "A node's configuration, for the document types in it. By default those of the local"
+          "A node's configuration, for its entity types. By default those of the local"
               + " cluster.")
   private @Nullable Path config;
 
   @Override
   public Integer call() throws CommandFailedException, InvalidConfigException {
-    Map<String, DocumentTypeConfig> documents =
-        config == null
-            ? ConfigLoader.localDocuments()
-            : ConfigLoader.load(config).node().documents();
-    Replay replay = replay(documents);
+    List<HostedType<?, ?, ?>> types = types();
     PrintWriter out = spec.commandLine().getOut();
-    out.println("events   " + replay.events() + ", of which " + replay.decided() + " were judged");
-    out.println("version  " + replay.version());
-    out.println("state    " + replay.state());
-    out.println("hash     " + replay.hash());
-    out.flush();
-    return 0;
-  }
-
-  private Replay replay(Map<String, DocumentTypeConfig> documents) throws CommandFailedException {
     try (BufferedReader in = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-      HistoryFile history = HistoryFile.read(in);
-      for (HostedType<?, ?, ?> type :
-          CrdtTypes.addedTo(ReadyMadeTypes.with(documents), List.of(), EntitiesConfig.DEFAULT)) {
-        if (type.type().name().equals(history.type())) {
-          return Replay.of(history, type);
-        }
+      if (TrafficReplay.isRecording(in)) {
+        Findings findings = TrafficReplay.of(in, types);
+        findings.lines().forEach(out::println);
+        return findings.isSame() ? 0 : 1;
       }
-      throw new CommandFailedException(
-          file
-              + " is of the entity type '"
-              + history.type()
-              + "', which is not known here; --config FILE declares document types");
+      Replay replay = fold(HistoryFile.read(in), types);
+      out.println(
+          "events   " + replay.events() + ", of which " + replay.decided() + " were judged");
+      out.println("version  " + replay.version());
+      out.println("state    " + replay.state());
+      out.println("hash     " + replay.hash());
+      return 0;
     } catch (BadInputException | FoldException e) {
       throw new CommandFailedException(file + ": " + e.getMessage());
     } catch (IOException e) {
       throw new CommandFailedException("cannot read " + file + ": " + e);
+    } finally {
+      out.flush();
     }
+  }
+
+  private List<HostedType<?, ?, ?>> types() throws InvalidConfigException {
+    NodeConfig node = config == null ? null : ConfigLoader.load(config).node();
+    List<HostedType<?, ?, ?>> types =
+        new ArrayList<>(
+            node == null
+                ? ReadyMadeTypes.with(ConfigLoader.localDocuments())
+                : ReadyMadeTypes.with(node.documents(), Plugins.in(node.entities().plugins())));
+    TelemetryService.addType(types, List.of());
+    return CrdtTypes.addedTo(
+        types, List.of(), node == null ? EntitiesConfig.DEFAULT : node.entities());
+  }
+
+  private Replay fold(HistoryFile history, List<HostedType<?, ?, ?>> types)
+      throws CommandFailedException {
+    for (HostedType<?, ?, ?> type : types) {
+      if (type.type().name().equals(history.type())) {
+        return Replay.of(history, type);
+      }
+    }
+    throw new CommandFailedException(
+        file
+            + " is of the entity type '"
+            + history.type()
+            + "', which is not known here; --config FILE declares document types");
   }
 }

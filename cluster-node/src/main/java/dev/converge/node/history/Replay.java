@@ -11,11 +11,8 @@ import dev.converge.engine.sync.SyncLimits;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
-import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.Upcaster;
 import dev.converge.pekko.wire.EventRecord;
-import dev.converge.pekko.wire.WireException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -48,8 +45,9 @@ public record Replay(long events, String version, JsonNode state, long decided, 
   public static <C, E, S> Replay of(HistoryFile file, HostedType<C, E, S> type) {
     ReplicatedEntity<C, E, S> entity = type.type().factory().apply(file.id());
     List<ReplicatedEvent<E>> events = new ArrayList<>(file.events().size());
+    EventDecoder<E> decoder = new EventDecoder<>(type.type(), entity.schemaVersion());
     for (EventRecord record : file.events()) {
-      events.add(event(record, type.type(), entity.schemaVersion()));
+      events.add(decoder.event(record));
     }
     EntityReplica<S, E> replica =
         new EntityReplica<>(
@@ -73,35 +71,6 @@ public record Replay(long events, String version, JsonNode state, long decided, 
         state,
         history.stream().filter(folded -> folded.decision().why().isPresent()).count(),
         hash(state, history));
-  }
-
-  private static <E> ReplicatedEvent<E> event(
-      EventRecord record, EntityType<?, E, ?> type, int schemaVersion) {
-    if (record.schemaVersion() > Math.max(schemaVersion, type.events().newestVersion())) {
-      throw new BadInputException(
-          "event "
-              + record.dot()
-              + " is of schema version "
-              + record.schemaVersion()
-              + ", this program knows "
-              + schemaVersion
-              + "; use a newer one");
-    }
-    try {
-      byte[] payload = record.payload();
-      for (int version = record.schemaVersion(); version < schemaVersion; version++) {
-        Upcaster upcaster = type.upcasters().get(version);
-        payload = upcaster == null ? payload : upcaster.upcast(payload);
-      }
-      ReplicatedEvent<E> event = record.event(type.events().decode(payload));
-      if (!event.hasContent(record.payload())) {
-        throw new BadInputException(
-            "event " + record.dot() + " does not match its hash: the file was changed");
-      }
-      return event;
-    } catch (WireException | IllegalArgumentException e) {
-      throw new BadInputException("event " + record.dot() + " cannot be read: " + e.getMessage());
-    }
   }
 
   private static String hash(JsonNode state, List<? extends Folded<?>> history) {

@@ -92,8 +92,8 @@ public final class HttpApi {
     Limits limits =
         Limits.of(system.settings().config(), config.httpAccess(), config.edge().maxConnections());
     AccessGuard access = AccessGuard.of(config, edge.map(Edge::registry));
-    Connections connections =
-        new Connections(limits, metrics.http(), new StreamWatch(access, system));
+    StreamWatch watch = new StreamWatch(access, system);
+    Connections connections = new Connections(limits, metrics.http(), watch);
     Materializer materializer = Materializer.matFromSystem(system.classicSystem());
     new StreamRoutes(store, host, hosted, connections, materializer).addTo(router);
     new NodeRoutes(cluster, hosted.names(), ready, drain).addTo(router, config.faultsEnabled());
@@ -112,6 +112,7 @@ public final class HttpApi {
               metrics.sync(),
               materializer)
           .addTo(router);
+      new RecordingRoutes(edge.get().recorder(), watch).addTo(router);
       new DeviceRoutes(edge.get(), hosted, config.edge().enrollers()).addTo(router);
     }
     OpenApi.addTo(router, hosted);

@@ -3,12 +3,15 @@ package dev.converge.node.sync;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.json.Json;
 import dev.converge.node.metrics.SyncMetrics;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The figures of one session that operators see. Small, as it outlives the session. Times are the
@@ -19,13 +22,33 @@ final class Activity {
   static final long ONLINE_FOR = 75_000;
 
   private static final int LONGEST_TEXT = 64;
+  private static final int LONGEST_DETAIL = 300;
   private static final int MOST_TYPES = 16;
+
+  /** The reason of a problem or a verdict, with the write that it is about. */
+  private record Reason(String code, String detail, @Nullable WriteName write) {
+    Reason {
+      detail = cut(detail, LONGEST_DETAIL);
+    }
+
+    static Reason of(Verdict verdict) {
+      return new Reason(
+          Objects.requireNonNullElse(verdict.rule(), "wait"),
+          String.valueOf(verdict.why()),
+          verdict.name());
+    }
+
+    ObjectNode json() {
+      return Json.object().put("code", code).put("detail", detail);
+    }
+  }
 
   private final String session;
   private final String tenant;
   private final String device;
   private final String client;
   private final Map<String, Integer> types = new TreeMap<>();
+  private final int protocol;
   private final long since;
   private String transport = "http";
   private boolean isDisconnected;
@@ -35,24 +58,36 @@ final class Activity {
   private long refused;
   private long behind;
   private long clockOffset;
+  private @Nullable Reason problem;
+  private @Nullable Reason waiting;
+  private @Nullable Reason lastRefusal;
 
   Activity(String session, String tenant, Frame.Hello hello, long now) {
     this.session = session;
     this.tenant = tenant;
     this.device = hello.device();
-    this.client = cut(hello.client());
+    this.client = cut(hello.client(), LONGEST_TEXT);
     hello.types().entrySet().stream()
         .sorted(Map.Entry.comparingByKey())
         .limit(MOST_TYPES)
-        .forEach(type -> types.put(cut(type.getKey()), type.getValue()));
+        .forEach(type -> types.put(cut(type.getKey(), LONGEST_TEXT), type.getValue()));
+    this.protocol = hello.highest();
     this.since = now;
     hello(hello, now);
   }
 
-  private static String cut(String text) {
-    return text.codePointCount(0, text.length()) <= LONGEST_TEXT
+  /** Describes a device that was given no session. */
+  static Activity turnedAway(Frame.Hello hello, Frame.Problem why, long now) {
+    Activity activity = new Activity("", "", hello, now);
+    activity.failed(why);
+    activity.disconnected();
+    return activity;
+  }
+
+  private static String cut(String text, int longest) {
+    return text.codePointCount(0, text.length()) <= longest
         ? text
-        : text.substring(0, text.offsetByCodePoints(0, LONGEST_TEXT));
+        : text.substring(0, text.offsetByCodePoints(0, longest));
   }
 
   String device() {
@@ -60,6 +95,7 @@ final class Activity {
   }
 
   synchronized void hello(Frame.Hello hello, long now) {
+    problem = null;
     pending = hello.pending();
     oldestAt = now - hello.oldest();
     clockOffset = hello.now() - now;
@@ -87,7 +123,26 @@ final class Activity {
     behind = rows;
   }
 
+  synchronized void failed(Frame.Problem why) {
+    if (!why.code().equals(Frame.Problem.UNKNOWN_FRAME)
+        && !why.code().equals(Frame.Problem.HELLO_FIRST)) {
+      problem = new Reason(why.code(), why.detail(), null);
+    }
+  }
+
+  /** Keeps the reason of the first write that waits until that one is decided: others pass it. */
+  private void noteReason(Verdict verdict) {
+    if (waiting == null || verdict.name().equals(waiting.write())) {
+      boolean waits = verdict.is() == Verdict.Is.WAIT || verdict.is() == Verdict.Is.AGAIN;
+      waiting = waits ? Reason.of(verdict) : null;
+    }
+    if (verdict.is() == Verdict.Is.REFUSED) {
+      lastRefusal = Reason.of(verdict);
+    }
+  }
+
   synchronized void decided(List<Verdict> verdicts) {
+    verdicts.forEach(this::noteReason);
     long unsettled =
         verdicts.stream()
             .filter(one -> one.is() == Verdict.Is.WAIT || one.is() == Verdict.Is.AGAIN)
@@ -119,8 +174,17 @@ final class Activity {
             .put("online", isOnline(now))
             .put("node", node)
             .put("client", client)
-            .put("transport", transport)
-            .put("session", session);
+            .put("protocol", protocol);
+    if (!session.isEmpty()) {
+      json.put("transport", transport).put("session", session);
+    }
+    Reason holdsUp = problem != null ? problem : waiting;
+    if (holdsUp != null) {
+      json.set("problem", holdsUp.json());
+    }
+    if (lastRefusal != null) {
+      json.set("lastRefusal", lastRefusal.json());
+    }
     types.forEach(json.putObject("types")::put);
     return json.put("since", Instant.ofEpochMilli(since).toString())
         .put("lastSeen", Instant.ofEpochMilli(lastSeen).toString())

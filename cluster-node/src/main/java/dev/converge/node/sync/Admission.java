@@ -17,8 +17,8 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.history.Author;
 import dev.converge.node.json.BadInputException;
-import dev.converge.node.json.Fields;
 import dev.converge.node.json.Numbers;
+import dev.converge.node.recording.DeviceCommands;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreLimitException;
@@ -303,10 +303,7 @@ final class Admission {
                       ref.decide(conflict, choice(type, item.command(), open, conflict), options))
               .thenCompose(answer -> stands(type.type(), ref, item, answer));
     }
-    Fields fields = Fields.of("the command", item.command());
-    C given = type.command(fields.text("command"), fields);
-    C command = item.how() == WriteItem.Corrected.UNKNOWN ? given : type.madeAt(given, item.at());
-    fields.end();
+    C command = DeviceCommands.parse(type, item);
     return options ->
         ref.run(command, options).thenCompose(answer -> stands(type.type(), ref, item, answer));
   }

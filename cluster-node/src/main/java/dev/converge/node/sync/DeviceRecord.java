@@ -55,6 +55,11 @@ record DeviceRecord(
         : who;
   }
 
+  /** Tells whether {@code who} may speak under the device's name, even if it is revoked. */
+  boolean isOwner(String device, Principal who) {
+    return who.device().map(device::equals).orElse(!isEnrolled());
+  }
+
   /** Says why {@code who} may not sync as this device; null if it may. */
   Frame.@Nullable Problem refusal(String device, Principal who) {
     if (who.device().isPresent() && !who.device().get().equals(device)) {

@@ -5,6 +5,7 @@ import dev.converge.node.entity.HostedType;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,6 +36,18 @@ final class DeviceTypes {
       }
     }
     return found;
+  }
+
+  /** Finds a type whose writes the device holds back, because this node could not read them. */
+  Optional<Frame.Problem> newerOnDevice(Frame.Hello hello) {
+    return versions(hello).entrySet().stream()
+        .filter(type -> hello.types().getOrDefault(type.getKey(), 1) > type.getValue().present())
+        .findFirst()
+        .map(
+            type ->
+                Frame.Problem.of(
+                    Frame.Problem.SCHEMA,
+                    "the device has a newer version of '" + type.getKey() + "' than this node"));
   }
 
   /** Returns the shortest deduplication window of any type, in milliseconds. */

@@ -6,11 +6,13 @@ import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.metrics.SyncMetrics;
+import dev.converge.node.recording.Recorder;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.PeerQuestions;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.threads.Worker;
@@ -42,6 +44,7 @@ public final class Edge implements AutoCloseable {
   private final Gateway gateway;
   private final RoomRelay relay;
   private final DeviceDirectory directory;
+  private final Recorder recorder;
   private boolean isTracking;
 
   /**
@@ -61,7 +64,7 @@ public final class Edge implements AutoCloseable {
       NodeConfig config,
       Entities entities,
       Replicas replicas,
-      ReplicaLog log,
+      JournalDatabase log,
       PeerQuestions peers,
       Collection<HostedType<?, ?, ?>> types,
       Conflicts conflicts,
@@ -77,6 +80,7 @@ public final class Edge implements AutoCloseable {
             edge.maxWrites(),
             edge.maxWriteBytes(),
             (int) Math.min(config.maxBodyBytes(), Integer.MAX_VALUE));
+    recorder = new Recorder(entities, log, types);
     NodeSide node = new ThisNode();
     worker = new Worker("edge", 2, ended);
     heldBefore = log.held();
@@ -107,6 +111,11 @@ public final class Edge implements AutoCloseable {
   /** Returns the list of devices for operators. */
   public DeviceDirectory directory() {
     return directory;
+  }
+
+  /** Returns the recorder of the gateway's traffic. */
+  public Recorder recorder() {
+    return recorder;
   }
 
   private synchronized void track() {
@@ -170,6 +179,11 @@ public final class Edge implements AutoCloseable {
     public CompletionStage<Optional<Listing>> changed(
         VersionVector place, Wanted want, String after, int limit) {
       return index.since(place, want, after, limit);
+    }
+
+    @Override
+    public Optional<Recorder> recording() {
+      return Optional.of(recorder).filter(Recorder::isOn);
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.metrics.SyncMetrics;
+import dev.converge.node.recording.Exchanged;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreLimitException;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,6 +100,9 @@ public final class Gateway implements AutoCloseable {
     private final List<Frame> answer = new ArrayList<>();
     private @Nullable OpenSession session;
 
+    /** The name in the session, or in a hello that was turned away; empty without either. */
+    private String device = "";
+
     private Exchange(Principal who, Consumer<OpenSession> onHello) {
       this.who = who;
       this.onHello = onHello;
@@ -115,6 +120,7 @@ public final class Gateway implements AutoCloseable {
     Exchange exchange = new Exchange(who, onHello);
     exchange.session = session.map(id -> sessions.find(id, who)).orElse(null);
     if (exchange.session != null) {
+      exchange.device = exchange.session.device();
       exchange.session.activity().spoke(node.now());
     }
     return exchange;
@@ -159,6 +165,7 @@ public final class Gateway implements AutoCloseable {
     if (isClosed) {
       exchange.answer.add(STOPS);
     }
+    long began = node.now();
     CompletionStage<Void> all = CompletableFuture.allOf();
     for (Frame frame : frames) {
       all =
@@ -173,9 +180,16 @@ public final class Gateway implements AutoCloseable {
               metrics.problem(problem.code());
               if (exchange.session != null && !isClosed) {
                 SyncLog.problem(exchange.session, problem);
+                exchange.session.activity().failed(problem);
               }
             }
           }
+          node.recording()
+              .ifPresent(
+                  recorder ->
+                      recorder.offer(
+                          new Exchanged(
+                              exchange.device, began, node.now(), frames, exchange.answer)));
           return exchange.answer;
         });
   }
@@ -185,16 +199,14 @@ public final class Gateway implements AutoCloseable {
   }
 
   private CompletionStage<List<Frame>> take(Exchange exchange, Frame frame) {
+    if (frame instanceof Frame.Hello hello) {
+      exchange.device = hello.device();
+      return node.device(hello.device())
+          .thenApply(record -> List.of(hello(exchange, hello, record)));
+    }
     Frame.Problem foreign = Scoped.refusal(exchange.who.scopes(), frame);
     if (foreign != null) {
       return say(foreign);
-    }
-    if (frame instanceof Frame.Hello hello) {
-      Frame.Problem refusal = GatewaySession.refusal(hello);
-      return refusal != null
-          ? say(refusal)
-          : node.device(hello.device())
-              .thenApply(record -> List.of(hello(exchange, hello, record)));
     }
     OpenSession open = exchange.session;
     if (open == null || open.end() != null) {
@@ -225,11 +237,21 @@ public final class Gateway implements AutoCloseable {
   }
 
   private Frame hello(Exchange exchange, Frame.Hello hello, DeviceRecord record) {
-    Frame.Problem refusal = record.refusal(hello.device(), exchange.who);
-    if (refusal != null) {
-      return refusal;
-    }
     long now = node.now();
+    Optional<Frame.Problem> refusal =
+        Stream.of(
+                Scoped.refusal(exchange.who.scopes(), hello),
+                GatewaySession.refusal(hello),
+                record.refusal(hello.device(), exchange.who))
+            .filter(Objects::nonNull)
+            .findFirst();
+    if (refusal.isPresent()) {
+      SyncLog.turnedAway(hello, refusal.get());
+      if (record.isOwner(hello.device(), exchange.who)) {
+        sessions.remember(Activity.turnedAway(hello, refusal.get(), now));
+      }
+      return refusal.get();
+    }
     OpenSession open = exchange.session;
     if (open != null && open.device().equals(hello.device())) {
       open.hello(hello, now);
@@ -240,6 +262,7 @@ public final class Gateway implements AutoCloseable {
     exchange.session = open;
     exchange.onHello.accept(open);
     SyncLog.greeted(open);
+    types.newerOnDevice(hello).ifPresent(open.activity()::failed);
     return new Frame.Welcome(
         Frame.PROTOCOL,
         name,

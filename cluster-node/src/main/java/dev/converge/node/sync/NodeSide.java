@@ -1,6 +1,7 @@
 package dev.converge.node.sync;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.recording.Recorder;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.SessionToken;
@@ -43,6 +44,11 @@ interface NodeSide {
   default CompletionStage<Optional<Listing>> changed(
       VersionVector place, Wanted want, String after, int limit) {
     return CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  /** Returns the recorder, while somebody records the traffic. */
+  default Optional<Recorder> recording() {
+    return Optional.empty();
   }
 
   /** Looks a device up in the registry. */

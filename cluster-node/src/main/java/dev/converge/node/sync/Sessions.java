@@ -85,11 +85,14 @@ final class Sessions {
       count.accept(open.size());
     }
     session.activity().disconnected();
-    ended
-        .asMap()
-        .merge(session.device(), session.activity(), (a, b) -> a.lastSeen() > b.lastSeen() ? a : b);
+    remember(session.activity());
     session.end(why);
     rooms.leaveAll(session);
+  }
+
+  /** Keeps the figures of a session that has ended, or never began, for operators. */
+  void remember(Activity past) {
+    ended.asMap().merge(past.device(), past, (a, b) -> a.lastSeen() > b.lastSeen() ? a : b);
   }
 
   /** Ends silent sessions; those in a room sooner, as others still see their cursors. */

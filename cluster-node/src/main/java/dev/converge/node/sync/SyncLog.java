@@ -52,6 +52,17 @@ final class SyncLog {
         .log("{} problem={} detail={}", open, problem.code(), quoted(problem.detail()));
   }
 
+  static void turnedAway(Frame.Hello hello, Frame.Problem problem) {
+    LOG.atInfo()
+        .addKeyValue("device", hello.device())
+        .log(
+            "sync=- device={} client={} problem={} detail={}",
+            hello.device(),
+            quoted(hello.client()),
+            problem.code(),
+            quoted(problem.detail()));
+  }
+
   static void failed(@Nullable OpenSession open, Throwable cause) {
     LOG.warn("{} got no answer", open == null ? "a device" : open, cause);
   }

@@ -21,10 +21,6 @@ import dev.converge.edge.protocol.Compression;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.Parts;
 import dev.converge.node.json.Json;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.HashSet;
@@ -222,22 +218,10 @@ class JavaDeviceTest {
       for (int i = 0; i < 3; i++) {
         phone.pause();
         settle(phone);
-        transports.add(call("GET", "/v1/devices/socket", "").path("transport").asText());
+        transports.add(gateway.call("GET", "/v1/devices/socket", "").path("transport").asText());
       }
       assertThat(transports).contains("websocket");
     }
-  }
-
-  private static JsonNode call(String method, String path, String body) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(gateway.url() + path))
-            .header("Content-Type", "application/json")
-            .method(method, HttpRequest.BodyPublishers.ofString(body))
-            .build();
-    HttpResponse<byte[]> answer =
-        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofByteArray());
-    assertThat(answer.statusCode()).isBetween(200, 204);
-    return answer.body().length == 0 ? Json.object() : Json.read(answer.body());
   }
 
   @Test
@@ -245,10 +229,12 @@ class JavaDeviceTest {
       throws Exception {
     String enrol = "{\"device\":\"lost\"}";
     EdgeConfig config =
-        gateway.device("lost").credential(call("POST", "/v1/devices", enrol).get("token").asText());
+        gateway
+            .device("lost")
+            .credential(gateway.call("POST", "/v1/devices", enrol).get("token").asText());
     try (EdgeClient phone = EdgeClient.open(config)) {
       settle(phone);
-      call("DELETE", "/v1/devices/lost", "");
+      gateway.call("DELETE", "/v1/devices/lost", "");
       await(() -> phone.stopped().isPresent());
       phone.document("note", "kept").patch(Map.of("title", "tea"));
     }
@@ -259,10 +245,10 @@ class JavaDeviceTest {
     }
     try (EdgeClient phone =
         EdgeClient.open(
-            config.credential(call("POST", "/v1/devices", enrol).get("token").asText()))) {
+            config.credential(gateway.call("POST", "/v1/devices", enrol).get("token").asText()))) {
       settle(phone);
     }
-    assertThat(call("GET", "/v1/entities/note/kept", "").at("/state/fields/title").asText())
+    assertThat(gateway.call("GET", "/v1/entities/note/kept", "").at("/state/fields/title").asText())
         .isEqualTo("tea");
   }
 }

@@ -46,6 +46,7 @@ final class FuzzedRequests {
           "/v1/replicas",
           "/v1/replicas/introduce",
           "/v1/backup",
+          "/v1/recording",
           "/v1/openapi.json",
           "/v1/telemetry/d",
           "/health/live",

@@ -120,7 +120,7 @@ export function DevicesPage({ params }) {
     pageHead(
       'Devices',
       'Phones, tills and browsers that sync with any node.',
-      manualLink('fleets.html#monitoring', 'What to do about a device'),
+      manualLink('fleets.html#a-device-is-stuck', 'What to do about a device'),
     ),
     panel(
       'list',

@@ -33,10 +33,19 @@ export const idList = (type, { ids }) =>
 /** @param {number | undefined} value */
 const optional = (value) => (value === undefined ? '–' : number(value));
 
+/** @param {Pick<Device, 'online' | 'revoked' | 'problem'>} device */
+const deviceState = ({ online, revoked, problem }) =>
+  revoked
+    ? badge('bad', 'revoked')
+    : [
+        online ? badge('good', 'online') : badge('plain', 'offline'),
+        problem && [' ', badge('warn', problem.code), h('p', { class: 'muted small' }, problem.detail)],
+      ];
+
 /** @param {Device} device */
-const deviceCells = ({ device, online, revoked, node, client, lastSeen, pending, oldestMillis, behind, refused }) => [
+const deviceCells = ({ device, node, client, lastSeen, pending, oldestMillis, behind, refused, ...state }) => [
   [h('strong', null, device), h('p', { class: 'muted small' }, client)],
-  revoked ? badge('bad', 'revoked') : online ? badge('good', 'online') : badge('plain', 'offline'),
+  deviceState(state),
   node ? h(NodeName, { name: node }) : '–',
   lastSeen ? moment(new Date(lastSeen)) : '–',
   pending && oldestMillis ? badge('warn', `${number(pending)}, for ${duration(oldestMillis)}`) : optional(pending),

@@ -68,6 +68,7 @@ export type Device = {
   lastSeen?: string;
   pending?: number;
   oldestMillis?: number;
+  problem?: { code: string; detail: string };
   behind?: number;
   refused?: number;
 };

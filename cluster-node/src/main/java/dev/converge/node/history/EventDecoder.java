@@ -1,0 +1,61 @@
+package dev.converge.node.history;
+
+import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.node.json.BadInputException;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.Upcaster;
+import dev.converge.pekko.snapshot.CheckpointForm;
+import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.wire.WireException;
+
+/**
+ * A reader of exported events, which brings older payloads to the present schema.
+ *
+ * @param schemaVersion the version that this program's entity has
+ * @param <E> events
+ */
+public record EventDecoder<E>(EntityType<?, E, ?> type, int schemaVersion)
+    implements CheckpointForm.Payloads<E> {
+  /**
+   * Reads an event.
+   *
+   * @throws BadInputException if it is damaged, or of a newer schema
+   */
+  public ReplicatedEvent<E> event(EventRecord record) {
+    if (record.schemaVersion() > Math.max(schemaVersion, type.events().newestVersion())) {
+      throw new BadInputException(
+          "event "
+              + record.dot()
+              + " is of schema version "
+              + record.schemaVersion()
+              + ", this program knows "
+              + schemaVersion
+              + "; use a newer one");
+    }
+    try {
+      ReplicatedEvent<E> event = record.event(decode(record.payload(), record.schemaVersion()));
+      if (!event.hasContent(record.payload())) {
+        throw new BadInputException(
+            "event " + record.dot() + " does not match its hash: the file was changed");
+      }
+      return event;
+    } catch (WireException | IllegalArgumentException e) {
+      throw new BadInputException("event " + record.dot() + " cannot be read: " + e.getMessage());
+    }
+  }
+
+  @Override
+  public byte[] encode(E payload) {
+    return type.events().encode(payload);
+  }
+
+  @Override
+  public E decode(byte[] bytes, int from) {
+    byte[] payload = bytes;
+    for (int version = from; version < schemaVersion; version++) {
+      Upcaster upcaster = type.upcasters().get(version);
+      payload = upcaster == null ? payload : upcaster.upcast(payload);
+    }
+    return type.events().decode(payload);
+  }
+}

@@ -1,0 +1,22 @@
+package dev.converge.node.recording;
+
+import dev.converge.edge.protocol.WriteItem;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.json.Fields;
+
+/** The reading of a device's command, which a gateway and a replay have to do alike. */
+public final class DeviceCommands {
+  private DeviceCommands() {}
+
+  /**
+   * Returns the command of a write, with the time at which it was made if that is known.
+   *
+   * @throws dev.converge.node.json.BadInputException if it is none of the type's
+   */
+  public static <C> C parse(HostedType<C, ?, ?> type, WriteItem item) {
+    Fields fields = Fields.of("the command", item.command());
+    C given = type.command(fields.text("command"), fields);
+    fields.end();
+    return item.how() == WriteItem.Corrected.UNKNOWN ? given : type.madeAt(given, item.at());
+  }
+}

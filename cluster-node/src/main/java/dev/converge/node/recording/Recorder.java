@@ -1,0 +1,158 @@
+package dev.converge.node.recording;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.Entities;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.ReadLevel;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+
+/** The recordings of one gateway; {@code docs/formats.md} has their form. Thread-safe. */
+public final class Recorder {
+  static final String FORMAT = "converge-sync-recording";
+  static final int VERSION = 1;
+
+  private static final int PAGE = 500;
+  private static final Duration READ_LIMIT = Duration.ofSeconds(10);
+
+  /** An empty line now and then keeps the connection open, and finds a reader that has gone. */
+  private static final long HEARTBEAT = Duration.ofSeconds(5).toNanos();
+
+  private final List<Tap> taps = new CopyOnWriteArrayList<>();
+  private final Entities entities;
+  private final JournalDatabase journal;
+  private final Map<String, HostedType<?, ?, ?>> types = new HashMap<>();
+
+  /** Creates the recorder of a node that serves these types. */
+  public Recorder(
+      Entities entities, JournalDatabase journal, Collection<HostedType<?, ?, ?>> types) {
+    this.entities = entities;
+    this.journal = journal;
+    types.forEach(type -> this.types.put(type.type().name(), type));
+  }
+
+  /** Tells whether anybody is recording messages. */
+  public boolean isOn() {
+    return !taps.isEmpty();
+  }
+
+  /** Passes a message to the recordings. Does not block. */
+  public void offer(Exchanged message) {
+    taps.forEach(tap -> tap.offer(message));
+  }
+
+  /**
+   * Writes a recording, and blocks until it is whole. It has all messages that come after its first
+   * line was written.
+   *
+   * @param prefix of the names of the devices to record
+   * @param mostWrites the number of verdicts after which it ends early
+   */
+  public void record(String prefix, Duration time, int mostWrites, OutputStream out)
+      throws IOException, InterruptedException {
+    Tap tap = new Tap(prefix, mostWrites);
+    long end = System.nanoTime() + time.toNanos();
+    taps.add(tap);
+    try {
+      line(
+          out,
+          Json.object()
+              .put("format", FORMAT)
+              .put("version", VERSION)
+              .put("replica", entities.self().toString()));
+      for (long now = System.nanoTime(); tap.isOpen() && end - now > 0; now = System.nanoTime()) {
+        out.flush();
+        List<byte[]> lines = tap.take(now + Math.min(end - now, HEARTBEAT));
+        lines(out, lines.isEmpty() ? List.of(new byte[0]) : lines);
+      }
+    } finally {
+      taps.remove(tap);
+    }
+    String why = tap.close();
+    lines(out, tap.take(end));
+    for (String key : tap.written()) {
+      HostedType<?, ?, ?> type = types.get(Keys.typeOf(key));
+      if (type != null) {
+        entity(type, Keys.idOf(key), out);
+      }
+    }
+    line(out, Json.object().put("end", why));
+  }
+
+  /** Writes the events of an entity that are in its present state, then that state. */
+  private <S> void entity(HostedType<?, ?, S> type, String id, OutputStream out)
+      throws IOException, InterruptedException {
+    ObjectNode last = Json.object().put("type", type.type().name()).put("id", id);
+    try {
+      String key = type.type().key(id);
+      // Read before the state, so that it covers no event which that lacks.
+      List<StoredCheckpoint> checkpoints = journal.checkpoints(key);
+      EntityAnswer<S> now =
+          entities
+              .get(type.type(), id)
+              .get(ReadLevel.local(), READ_LIMIT)
+              .toCompletableFuture()
+              .get();
+      events(key, now.version(), out);
+      if (!checkpoints.isEmpty()) {
+        last.put("checkpoint", checkpoints.get(checkpoints.size() - 1).bytes());
+      }
+      last.put("version", SessionToken.of(now.version()).text())
+          .set("state", type.state(now.state()));
+    } catch (ExecutionException | IllegalArgumentException | JournalException e) {
+      last.put("unreadable", String.valueOf(Failures.cause(e).getMessage()));
+    }
+    line(out, last);
+  }
+
+  private void events(String key, VersionVector version, OutputStream out) throws IOException {
+    long position = 0;
+    VersionVector sent = VersionVector.empty();
+    while (!sent.covers(version)) {
+      List<LogRow> page = journal.entityRows(key, position, PAGE);
+      if (page.isEmpty()) {
+        return;
+      }
+      for (LogRow row : page) {
+        position = row.position();
+        if (row.entry() instanceof LogEntry.Event event && version.contains(event.record().dot())) {
+          Dot dot = event.record().dot();
+          sent = sent.with(dot.replica(), dot.sequence());
+          line(out, Json.object().put("lsn", row.lsn()).put("event", event.encoded()));
+        }
+      }
+    }
+  }
+
+  private static void line(OutputStream out, JsonNode line) throws IOException {
+    lines(out, List.of(FrameCodec.bytes(line)));
+  }
+
+  private static void lines(OutputStream out, List<byte[]> lines) throws IOException {
+    for (byte[] line : lines) {
+      out.write(line);
+      out.write('\n');
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package dev.converge.node.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.node.RestartingNode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+/** Replays of a recording in the first form, which every later version has to read. */
+class ReplayCommandTest {
+  @TempDir Path folder;
+  private final StringWriter out = new StringWriter();
+
+  private int replay(UnaryOperator<String> change, String resolver) throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("traffic.jsonl"),
+            change.apply(Files.readString(Path.of("src/test/resources/recording-1.jsonl"))));
+    Path config =
+        Files.writeString(
+            folder.resolve("node.conf"),
+            "converge { node { name = a, data-dir = data }, http.port = 1, remote.port = 2, documents.note { on-delete-update = update-wins, resolver = "
+                + resolver
+                + " } }");
+    CommandLine line = Main.commandLine(Main.class, RestartingNode::start);
+    line.setOut(new PrintWriter(out, true));
+    line.setErr(new PrintWriter(out, true));
+    return line.execute("replay", file.toString(), "--config", config.toString());
+  }
+
+  @Test
+  void theFirstFormEndsTheSame() throws IOException {
+    assertThat(replay(text -> text, "field-merge")).as("%s", out).isZero();
+    assertThat(out.toString()).contains("5 decided the same", "4 end in the same state");
+  }
+
+  @Test
+  void anotherResolverEndsInAnotherState() throws IOException {
+    assertThat(replay(text -> text, "manual")).isEqualTo(1);
+    assertThat(out.toString()).contains("differs   the state of note/tour");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      "c":\\{"command":"replace" | "c":{"command":"patch" | differs   the write ~van-1.
+      "is":"applied","place":"[^"]*" | "is":"refused","rule":"command" | recorded  refused
+      "is":"refused" | "is":"applied","place":"AQA" | not in the journal
+      \\{"end".* | '' | was cut after line
+      \\{"lsn".* | '' | lacks events of "cart/tour"
+      "event":".... | "event":" | ': line '
+      "version":1 | "version":2 | of version 2, this program reads 1
+      "type":"cart","id" | "type":"boat","id" | "boat" is not known here
+      (?s)\\{"device".*(?=\\{"end") | '' | nothing to compare
+      """)
+  void aChangedOrDamagedRecordingIsExitCodeOneWithTheReason(
+      String pattern, String replacement, String reason) throws IOException {
+    assertThat(replay(text -> text.replaceFirst(pattern, replacement), "field-merge")).isEqualTo(1);
+    assertThat(out.toString()).contains(reason).doesNotContain("\tat ");
+  }
+}
