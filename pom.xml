@@ -58,6 +58,8 @@
     <banned.exception>none:none</banned.exception>
     <sqlite.version>3.53.4.0</sqlite.version>
     <java-websocket.version>1.6.0</java-websocket.version>
+    <hivemq-client.version>1.4.2</hivemq-client.version>
+    <netty.version>4.2.21.Final</netty.version>
     <hikari.version>5.1.0</hikari.version>
     <postgresql.version>42.7.13</postgresql.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -182,6 +184,24 @@
         <groupId>org.xerial</groupId>
         <artifactId>sqlite-jdbc</artifactId>
         <version>${sqlite.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.hivemq</groupId>
+        <artifactId>hivemq-mqtt-client</artifactId>
+        <version>${hivemq-client.version}</version>
+      </dependency>
+      <dependency>
+        <!-- Pekko and the MQTT client's RxJava name different versions. -->
+        <groupId>org.reactivestreams</groupId>
+        <artifactId>reactive-streams</artifactId>
+        <version>1.0.4</version>
       </dependency>
       <dependency>
         <groupId>org.java-websocket</groupId>

@@ -11,8 +11,6 @@
   <name>Converge: multinode-tests</name>
   <description>Pekko's Multi-Node TestKit from JUnit 5, and convergence on real JVMs under real faults.</description>
   <properties>
-    <!-- Of the test conductor; no other part of Converge uses Netty. -->
-    <netty.version>4.2.7.Final</netty.version>
     <longest.run>1800</longest.run>
   </properties>
   <dependencies>
@@ -131,15 +129,4 @@
       </build>
     </profile>
   </profiles>
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>${netty.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
 </project>

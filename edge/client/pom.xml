@@ -29,6 +29,12 @@
       <artifactId>Java-WebSocket</artifactId>
     </dependency>
     <dependency>
+      <!-- Devices that sync over MQTT add it. -->
+      <groupId>com.hivemq</groupId>
+      <artifactId>hivemq-mqtt-client</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
