@@ -23,6 +23,7 @@ import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.store.StoreLimits;
 import dev.converge.node.sync.DeviceRegistry;
 import dev.converge.node.sync.Edge;
+import dev.converge.node.sync.mqtt.MqttGateway;
 import dev.converge.node.telemetry.TelemetryService;
 import dev.converge.node.tracing.Telemetry;
 import dev.converge.pekko.Entities;
@@ -279,6 +280,18 @@ final class NodeWiring {
     parts.add("introduction", introduction::close);
     replication.over().thenAccept(over::complete);
     awaitWrites(replication.replicas());
+    if (edge.isPresent() && config.edge().mqtt().isPresent()) {
+      MqttGateway mqtt =
+          new MqttGateway(
+              config.name(),
+              config.edge(),
+              edge.get().gateway(),
+              http::authenticate,
+              metrics.sync(),
+              system.executionContext()::execute,
+              ended);
+      parts.add("MQTT", mqtt::close);
+    }
     return new Departure(config.drainTime(), http, lastRows);
   }
 

@@ -7,6 +7,7 @@ import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.config.NodeConfigBuilder;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.EntityType;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -34,10 +36,13 @@ public final class NodesInJvm implements AutoCloseable {
   private final List<NodeClient> clients = new ArrayList<>();
 
   private NodesInJvm(
-      Path data, int count, List<? extends EntityType<?, ?, ?>> types, Path plugins) {
+      Path data,
+      int count,
+      List<? extends EntityType<?, ?, ?>> types,
+      UnaryOperator<NodeConfigBuilder> settings) {
     this.data = data;
     this.types = types;
-    this.configs = configs(data, count, plugins);
+    this.configs = configs(data, count, settings);
   }
 
   /** Starts so many, which host these types of the caller's own too. */
@@ -53,7 +58,16 @@ public final class NodesInJvm implements AutoCloseable {
    */
   public static NodesInJvm start(int count, List<? extends EntityType<?, ?, ?>> types, Path plugins)
       throws StartupException {
-    NodesInJvm all = new NodesInJvm(temporaryFolder(), count, types, plugins);
+    return start(count, types, node -> node.entities(EntitiesConfig.DEFAULT.withPlugins(plugins)));
+  }
+
+  /** Starts nodes with further settings. */
+  public static NodesInJvm start(
+      int count,
+      List<? extends EntityType<?, ?, ?>> types,
+      UnaryOperator<NodeConfigBuilder> settings)
+      throws StartupException {
+    NodesInJvm all = new NodesInJvm(temporaryFolder(), count, types, settings);
     boolean done = false;
     try {
       HttpClient http = NodeClient.newHttpClient();
@@ -70,7 +84,8 @@ public final class NodesInJvm implements AutoCloseable {
     }
   }
 
-  private static List<NodeConfig> configs(Path data, int count, Path plugins) {
+  private static List<NodeConfig> configs(
+      Path data, int count, UnaryOperator<NodeConfigBuilder> settings) {
     int port = FreePorts.row(2 * count, new Random());
     List<Peer> peers = new ArrayList<>();
     for (int i = 0; i < count; i++) {
@@ -80,17 +95,17 @@ public final class NodesInJvm implements AutoCloseable {
               new Endpoint("127.0.0.1", port + i),
               new Endpoint("127.0.0.1", port + count + i)));
     }
-    EntitiesConfig entities = EntitiesConfig.DEFAULT.withPlugins(plugins);
+
     return peers.stream()
         .map(
             self ->
-                NodeConfig.builder(self.name())
+                settings
+                    .apply(NodeConfig.builder(self.name()))
                     .dataDir(data.resolve(self.name()))
                     .http(self.http())
                     .remote(self.remote())
                     .peers(peers)
                     .faultsEnabled(true)
-                    .entities(entities)
                     .build())
         .toList();
   }

@@ -1,5 +1,6 @@
 package dev.converge.node.cli;
 
+import dev.converge.edge.client.mqtt.Broker;
 import dev.converge.node.cli.local.LocalLayout;
 import java.io.IOException;
 import java.net.URI;
@@ -102,6 +103,12 @@ final class Addresses {
       local.add(URI.create(scheme + LocalLayout.HOST + ":" + (httpPort + n)));
     }
     return local;
+  }
+
+  /** Returns a device's gateways: the brokers that were named, or else the nodes. */
+  List<URI> gateways() {
+    List<URI> named = named();
+    return named.stream().anyMatch(url -> Broker.isAddress(url.toString())) ? named : all();
   }
 
   private List<URI> named() {

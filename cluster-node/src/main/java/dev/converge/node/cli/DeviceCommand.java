@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
     description =
         "Be a device: write entities offline, unplug it, plug it in again. Two terminals with two"
             + " folders are two devices. Commands come from the keyboard or a pipe; 'help' lists"
-            + " them.",
+            + " them. --url may name an MQTT broker.",
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 final class DeviceCommand implements Callable<Integer> {
@@ -65,7 +65,7 @@ final class DeviceCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     EdgeConfig config =
         EdgeConfig.in(data.toFile())
-            .gateway(addresses.all().stream().map(URI::toString).toArray(String[]::new));
+            .gateway(addresses.gateways().stream().map(URI::toString).toArray(String[]::new));
     Optional<String> token = addresses.token();
     if (token.isPresent()) {
       config = config.credential(token.get());

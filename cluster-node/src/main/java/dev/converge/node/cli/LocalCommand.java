@@ -1,12 +1,14 @@
 package dev.converge.node.cli;
 
 import dev.converge.node.cli.local.ChildCommand;
+import dev.converge.node.cli.local.LocalBroker;
 import dev.converge.node.cli.local.LocalCluster;
 import dev.converge.node.cli.local.LocalLayout;
 import dev.converge.node.lifecycle.StartupException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -57,6 +59,15 @@ final class LocalCommand implements Callable<Integer> {
               + " printed says how to sign in.")
   private boolean secure;
 
+  @Option(
+      names = "--mqtt",
+      arity = "0..1",
+      fallbackValue = "11883",
+      paramLabel = "P",
+      description =
+          "Also run the MQTT broker Mosquitto, on port ${FALLBACK-VALUE} or this one, and serve devices over it.")
+  private @Nullable Integer mqttPort;
+
   LocalCommand(Class<?> mainClass) {
     this.mainClass = mainClass;
   }
@@ -64,9 +75,14 @@ final class LocalCommand implements Callable<Integer> {
   @Override
   public Integer call() throws StartupException, InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
+    LocalLayout layout = layout();
+    if (mqttPort != null) {
+      // The broker ends with this JVM.
+      out.println("An MQTT broker for devices runs at " + LocalBroker.start(mqttPort).url());
+    }
     LocalCluster cluster =
         LocalCluster.start(
-            layout(),
+            layout,
             ChildCommand.of(mainClass.getName()),
             fresh,
             line -> {
@@ -83,7 +99,13 @@ final class LocalCommand implements Callable<Integer> {
   private LocalLayout layout() {
     try {
       return new LocalLayout(
-          nodes, data, httpPort, remotePort, Optional.ofNullable(config), secure);
+          nodes,
+          data,
+          httpPort,
+          remotePort,
+          Optional.ofNullable(config),
+          secure,
+          mqttPort == null ? OptionalInt.empty() : OptionalInt.of(mqttPort));
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
     }

@@ -1,6 +1,7 @@
 package dev.converge.node.config;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Whether devices may sync with a node, and how much they may send. Immutable.
@@ -13,6 +14,7 @@ import java.util.List;
  * @param bytesPerDay the same in bytes of commands
  * @param enrollers the names of tokens that may enrol devices, besides those of operators
  * @param telemetry where and how long readings are kept
+ * @param mqtt the broker over which devices are served too
  */
 public record EdgeConfig(
     boolean enabled,
@@ -22,7 +24,8 @@ public record EdgeConfig(
     int writesPerMinute,
     long bytesPerDay,
     List<String> enrollers,
-    TelemetryConfig telemetry) {
+    TelemetryConfig telemetry,
+    Optional<MqttConfig> mqtt) {
   /** The defaults of {@code reference-converge.conf}. */
   public static final EdgeConfig DEFAULT = new EdgeConfig(true, 500, 256 << 10);
 
@@ -59,8 +62,39 @@ public record EdgeConfig(
         TelemetryConfig.DEFAULT);
   }
 
+  /** Creates settings without a broker. */
+  public EdgeConfig(
+      boolean enabled,
+      int maxWrites,
+      int maxWriteBytes,
+      int maxConnections,
+      int writesPerMinute,
+      long bytesPerDay,
+      List<String> enrollers,
+      TelemetryConfig telemetry) {
+    this(
+        enabled,
+        maxWrites,
+        maxWriteBytes,
+        maxConnections,
+        writesPerMinute,
+        bytesPerDay,
+        enrollers,
+        telemetry,
+        Optional.empty());
+  }
+
+  /** Returns these settings with a broker. */
+  public EdgeConfig withMqtt(MqttConfig broker) {
+    return with(telemetry, Optional.of(broker));
+  }
+
   /** Returns these settings with other tiers of telemetry. */
   public EdgeConfig withTelemetry(TelemetryConfig tiers) {
+    return with(tiers, mqtt);
+  }
+
+  private EdgeConfig with(TelemetryConfig tiers, Optional<MqttConfig> broker) {
     return new EdgeConfig(
         enabled,
         maxWrites,
@@ -69,7 +103,8 @@ public record EdgeConfig(
         writesPerMinute,
         bytesPerDay,
         enrollers,
-        tiers);
+        tiers,
+        broker);
   }
 
   /** Reads it from {@code converge.edge}. */
@@ -87,7 +122,8 @@ public record EdgeConfig(
                 "writes-per-minute", 0, 1_000_000, "must be a whole number from 0 to 1000000"),
             quotas.bytes("bytes-per-day", 0, 1L << 40, "must be a size from 0 to 1 TiB"),
             edge.texts("enrollers", name -> !name.isEmpty(), "must be a list of names of tokens"),
-            TelemetryConfig.of(edge.section("telemetry")));
+            TelemetryConfig.of(edge.section("telemetry")),
+            MqttConfig.of(edge.section("mqtt")));
     quotas.finish();
     return config;
   }

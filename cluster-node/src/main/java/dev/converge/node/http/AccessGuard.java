@@ -257,16 +257,10 @@ final class AccessGuard {
    */
   CompletionStage<Principal> who(HttpRequest request) {
     Optional<String> token = shown(request);
-    if (devices.isPresent() && token.isPresent() && DeviceRegistry.isDeviceToken(token.get())) {
-      return whose(devices.get(), token.get());
-    }
-    if (credentials.isEmpty()) {
-      return nobody();
+    if (token.isPresent() || credentials.isEmpty()) {
+      return who(token);
     }
     Credentials known = credentials.get();
-    if (token.isPresent()) {
-      return whose(known, token.get());
-    }
     Optional<String> program =
         tls.flatMap(
             it ->
@@ -286,6 +280,16 @@ final class AccessGuard {
                                 + program.get()
                                 + "', as your certificate calls you; ./converge token create makes"
                                 + " it known")));
+  }
+
+  /** Authenticates a caller by a token alone. Fails as {@link #who(HttpRequest)}. */
+  CompletionStage<Principal> who(Optional<String> token) {
+    if (devices.isPresent() && token.isPresent() && DeviceRegistry.isDeviceToken(token.get())) {
+      return whose(devices.get(), token.get());
+    }
+    return token.isPresent() && credentials.isPresent()
+        ? whose(credentials.get(), token.get())
+        : nobody();
   }
 
   /** Returns the token of a request, from a header or by its cookie. */

@@ -5,6 +5,7 @@ import dev.converge.node.cluster.ClusterRuntime;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.metrics.NodeMetrics;
+import dev.converge.node.security.access.Principal;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.sync.Conflicts;
 import dev.converge.node.sync.Edge;
@@ -29,17 +30,20 @@ import org.apache.pekko.stream.Materializer;
 /** The whole HTTP API of a node, listening. */
 public final class HttpApi {
   private final HttpServer server;
+  private final AccessGuard access;
   private final Connections connections;
   private final Optional<Gateway> gateway;
   private final ExecutorService blocking;
 
   private HttpApi(
       HttpServer server,
+      AccessGuard access,
       Connections connections,
       Optional<Gateway> gateway,
       ExecutorService blocking) {
     this.gateway = gateway;
     this.server = server;
+    this.access = access;
     this.connections = connections;
     this.blocking = blocking;
   }
@@ -128,7 +132,7 @@ public final class HttpApi {
             connections,
             new RequestSpans(telemetry, config.tracing().showsIds()),
             limits.underWay());
-    return new HttpApi(server, connections, edge.map(Edge::gateway), blocking);
+    return new HttpApi(server, access, connections, edge.map(Edge::gateway), blocking);
   }
 
   /** Returns the connection limit to configure in Pekko HTTP. */
@@ -139,6 +143,14 @@ public final class HttpApi {
   /** Returns conflicts and decisions in the form of this API, for devices. */
   public static Conflicts conflicts(Entities entities) {
     return ConflictChoice.forDevices(new EntityJson(entities.names()));
+  }
+
+  /**
+   * Finds the holder of a token, or of none, for other transports. Fails with a reason for the
+   * caller.
+   */
+  public CompletionStage<Principal> authenticate(Optional<String> token) {
+    return access.who(token);
   }
 
   /** Makes clients close their connections after the next response; the node keeps serving. */

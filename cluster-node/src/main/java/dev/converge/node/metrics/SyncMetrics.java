@@ -27,6 +27,7 @@ public final class SyncMetrics {
    */
   public record Backlog(String tenant, long writes, long oldestMillis) {}
 
+  private final PrometheusRegistry registry;
   private final Gauge sessions;
   private final Gauge indexLag;
   private final Counter failures;
@@ -42,6 +43,7 @@ public final class SyncMetrics {
 
   /** Metrics that {@code registry} tells. */
   public SyncMetrics(PrometheusRegistry registry) {
+    this.registry = registry;
     this.sessions =
         Gauge.builder()
             .name("converge_sync_sessions")
@@ -152,6 +154,11 @@ public final class SyncMetrics {
       tenants.add(tenant);
     }
     return tenants.contains(tenant) ? tenant : "other";
+  }
+
+  /** Registers the metrics of MQTT, which only a node with a broker has. Called once. */
+  public MqttMetrics registerMqtt() {
+    return new MqttMetrics(registry);
   }
 
   /** Sets whom a scrape asks for the devices that are online. */

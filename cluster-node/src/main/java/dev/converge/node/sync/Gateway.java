@@ -99,6 +99,7 @@ public final class Gateway implements AutoCloseable {
     private final Consumer<OpenSession> onHello;
     private final List<Frame> answer = new ArrayList<>();
     private @Nullable OpenSession session;
+    private @Nullable String onlyDevice;
 
     /** The name in the session, or in a hello that was turned away; empty without either. */
     private String device = "";
@@ -106,6 +107,12 @@ public final class Gateway implements AutoCloseable {
     private Exchange(Principal who, Consumer<OpenSession> onHello) {
       this.who = who;
       this.onHello = onHello;
+    }
+
+    /** Holds a hello to this name; null for any. */
+    Exchange onlyFor(@Nullable String device) {
+      onlyDevice = device;
+      return this;
     }
 
     /** A problem ends the exchange, unless it is about a frame that only newer gateways know. */
@@ -133,9 +140,14 @@ public final class Gateway implements AutoCloseable {
    * @param transport its name, for operators
    */
   public SyncLink link(Optional<String> session, Principal who, String transport) {
-    SyncLink link = new SyncLink(this, who, transport);
+    SyncLink link = new SyncLink(this, who, transport, null);
     session.map(id -> sessions.find(id, who)).ifPresent(link::carry);
     return link;
+  }
+
+  /** Opens a link on which only one device may speak, as the transport vouches for its name. */
+  public SyncLink linkOf(String device, Principal who, String transport) {
+    return new SyncLink(this, who, transport, device);
   }
 
   /**
@@ -200,6 +212,12 @@ public final class Gateway implements AutoCloseable {
 
   private CompletionStage<List<Frame>> take(Exchange exchange, Frame frame) {
     if (frame instanceof Frame.Hello hello) {
+      if (exchange.onlyDevice != null && !exchange.onlyDevice.equals(hello.device())) {
+        return say(
+            Frame.Problem.of(
+                Frame.Problem.NOT_ALLOWED,
+                "this link is for the device '" + exchange.onlyDevice + "'"));
+      }
       exchange.device = hello.device();
       return node.device(hello.device())
           .thenApply(record -> List.of(hello(exchange, hello, record)));

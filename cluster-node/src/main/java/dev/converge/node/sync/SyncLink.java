@@ -12,21 +12,23 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A device's WebSocket or event stream: it carries one session at a time, and lets the gateway
- * speak unasked. Thread-safe.
+ * A device's WebSocket, event stream or MQTT link: it carries one session at a time, and lets the
+ * gateway speak unasked. Thread-safe.
  */
 public final class SyncLink {
   private final Gateway gateway;
   private final Principal who;
   private final String transport;
+  private final @Nullable String onlyDevice;
   private volatile @Nullable OpenSession session;
   private volatile CompletableFuture<Void> woken = new CompletableFuture<>();
   private volatile boolean isClosed;
 
-  SyncLink(Gateway gateway, Principal who, String transport) {
+  SyncLink(Gateway gateway, Principal who, String transport, @Nullable String onlyDevice) {
     this.gateway = gateway;
     this.who = who;
     this.transport = transport;
+    this.onlyDevice = onlyDevice;
   }
 
   /** Answers a message, compressed or not. Does not fail. */
@@ -41,7 +43,9 @@ public final class SyncLink {
 
   private Gateway.Exchange exchange() {
     OpenSession open = session;
-    return gateway.exchange(Optional.ofNullable(open).map(OpenSession::id), who, this::carry);
+    return gateway
+        .exchange(Optional.ofNullable(open).map(OpenSession::id), who, this::carry)
+        .onlyFor(onlyDevice);
   }
 
   void carry(OpenSession open) {

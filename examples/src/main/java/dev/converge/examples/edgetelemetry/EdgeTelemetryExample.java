@@ -3,12 +3,17 @@ package dev.converge.examples.edgetelemetry;
 import dev.converge.examples.NodeClient;
 import dev.converge.examples.NodesInJvm;
 import dev.converge.node.cli.ExampleMain;
+import dev.converge.node.cli.local.LocalBroker;
+import dev.converge.node.config.EdgeConfig;
+import dev.converge.node.config.MqttConfig;
 import dev.converge.node.lifecycle.StartupException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.URI;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Two nodes, two sensors, and a cable that is pulled. */
@@ -19,14 +24,35 @@ import picocli.CommandLine.Spec;
 public final class EdgeTelemetryExample implements ExampleMain {
   @Spec private CommandSpec spec = CommandSpec.create();
 
+  @Option(names = "--mqtt", description = "Sync over an MQTT broker; Mosquitto is started for it.")
+  private boolean overMqtt;
+
   @Override
   public Integer call() throws StartupException, InterruptedException, IOException {
     PrintWriter out = new PrintWriter(spec.commandLine().getOut(), true);
+    return (overMqtt ? overBroker(out) : direct(out)) ? 0 : 1;
+  }
+
+  private static boolean overBroker(PrintWriter out)
+      throws StartupException, InterruptedException, IOException {
+    try (LocalBroker broker = LocalBroker.start()) {
+      out.println("Two nodes start. The sensors know only the broker, " + broker.url() + ".");
+      EdgeConfig edge = EdgeConfig.DEFAULT.withMqtt(new MqttConfig(broker.url(), true));
+      try (NodesInJvm cluster = NodesInJvm.start(2, List.of(), node -> node.edge(edge))) {
+        URI address = URI.create(broker.url());
+        return new TwoSensors(cluster.clients(), NodeClient.newHttpClient(), out)
+            .run(address, address);
+      }
+    }
+  }
+
+  private static boolean direct(PrintWriter out)
+      throws StartupException, InterruptedException, IOException {
     out.println("Two nodes start, one as the gateway of each sensor.");
     try (NodesInJvm cluster = NodesInJvm.start(2, List.of())) {
       List<NodeClient> nodes = cluster.clients();
       TwoSensors sensors = new TwoSensors(nodes, NodeClient.newHttpClient(), out);
-      return sensors.run(nodes.get(0).url(), nodes.get(1).url()) ? 0 : 1;
+      return sensors.run(nodes.get(0).url(), nodes.get(1).url());
     }
   }
 }

@@ -12,12 +12,14 @@ import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,10 +32,12 @@ final class DeviceRun {
   private static final int NODES = 3;
   private static final int WRITES = 20;
   private static final int PAUSE_MICROS = 60_000;
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+
+  /** Each message that a broker loses costs a device its whole time for an answer. */
+  private static final Duration LIMIT = Duration.ofMinutes(10);
 
   private final MultiNode group;
-  private final List<FaultyGate> gates;
+  private final List<Gate> gates;
   private final Fault.Rate rate;
   private final String cart;
   private final Path folder;
@@ -58,8 +62,7 @@ final class DeviceRun {
     }
   }
 
-  private DeviceRun(
-      MultiNode group, List<FaultyGate> gates, Fault.Rate rate, String cart, Path folder) {
+  private DeviceRun(MultiNode group, List<Gate> gates, Fault.Rate rate, String cart, Path folder) {
     this.group = group;
     this.gates = gates;
     this.rate = rate;
@@ -67,21 +70,28 @@ final class DeviceRun {
     this.folder = folder;
   }
 
-  /** Runs it; the same seed has the same dice, though not the same times. */
-  static Outcome run(MultiNode group, Fault fault, int percent, long seed, Path folder)
+  /**
+   * Runs it, over a broker if there is one; the same seed has the same dice, though not the same
+   * times.
+   */
+  static Outcome run(
+      MultiNode group, Optional<URI> broker, Fault fault, int percent, long seed, Path folder)
       throws IOException {
-    String cart = fault.name() + "-" + percent + "-" + seed + "-" + System.currentTimeMillis();
+    String cart = fault.name() + "-" + percent + "-" + seed + "-" + System.nanoTime();
     Fault.Rate rate = new Fault.Rate(fault, percent, new Random(seed));
-    List<FaultyGate> gates = new ArrayList<>();
+    List<Gate> gates = new ArrayList<>();
     try {
-      for (int node = 1; node <= NODES; node++) {
+      if (broker.isPresent()) {
+        gates.add(new FaultyBrokerGate(broker.get()));
+      }
+      for (int node = 1; node <= NODES && broker.isEmpty(); node++) {
         int next = node % NODES + 1;
         gates.add(
             new FaultyGate(group.servicePort("node-" + node), group.servicePort("node-" + next)));
       }
       return new DeviceRun(group, gates, rate, cart, folder.resolve(cart)).run();
     } finally {
-      gates.forEach(FaultyGate::close);
+      gates.forEach(Gate::close);
     }
   }
 
@@ -142,7 +152,7 @@ final class DeviceRun {
 
   /** Returns the gateways, rotated so that each device starts with a different node. */
   private List<String> gateways(String device) {
-    List<String> urls = new ArrayList<>(gates.stream().map(FaultyGate::url).toList());
+    List<String> urls = new ArrayList<>(gates.stream().map(Gate::url).toList());
     java.util.Collections.rotate(urls, device.equals("a") ? 0 : 1);
     return urls;
   }

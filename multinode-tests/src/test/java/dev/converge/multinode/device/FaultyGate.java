@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Stands before a node's HTTP API, and does to requests what a bad network does. Thread-safe. */
-final class FaultyGate implements AutoCloseable {
+final class FaultyGate implements Gate {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int CUT_MILLIS = 1_000;
   private static final int LATE_MILLIS = 2_000;
@@ -60,12 +60,13 @@ final class FaultyGate implements AutoCloseable {
     return thread;
   }
 
-  String url() {
+  @Override
+  public String url() {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  /** Sets the fault for future requests; null for none. */
-  void fail(Fault.@Nullable Rate next) {
+  @Override
+  public void fail(Fault.@Nullable Rate next) {
     rate = next;
     cutUntil = System.nanoTime();
   }

@@ -4,8 +4,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.core.Settings;
+import dev.converge.edge.client.mqtt.Broker;
 import java.io.File;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** A device that puts numbered items into a cart, in this process or in one of its own. */
 final class WritingDevice {
@@ -41,9 +44,17 @@ final class WritingDevice {
   public static void main(String[] args) {
     List<String> gateways = List.of(args).subList(5, args.length);
     EdgeClient device = open(new File(args[0]), args[1], gateways);
+    boolean isOverBroker = Broker.isAddress(gateways.get(0));
+    if (isOverBroker) {
+      device.entity("cart", args[2]);
+      device.sync().join(); // or it would be killed before it has connected
+    }
     for (int i = Integer.parseInt(args[3]); i <= Integer.parseInt(args[4]); i++) {
       add(device, args[2], args[1] + "-" + i);
       System.out.println(i);
+      if (isOverBroker) {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(QUICK.debounce()));
+      }
     }
     device.close();
   }

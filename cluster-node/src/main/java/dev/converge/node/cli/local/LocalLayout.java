@@ -5,6 +5,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
@@ -17,9 +18,16 @@ import java.util.stream.IntStream;
  * @param remotePort the first port for Pekko remoting
  * @param settings a configuration file whose settings all nodes share, over the built-in ones
  * @param isSecure whether the nodes have certificates, and ask who somebody is
+ * @param mqttPort the port of a broker on this machine, over which the nodes serve devices
  */
 public record LocalLayout(
-    int nodes, Path data, int httpPort, int remotePort, Optional<Path> settings, boolean isSecure) {
+    int nodes,
+    Path data,
+    int httpPort,
+    int remotePort,
+    Optional<Path> settings,
+    boolean isSecure,
+    OptionalInt mqttPort) {
   /** The most nodes that one machine is asked to run. */
   public static final int MAX_NODES = 16;
 
@@ -39,11 +47,23 @@ public record LocalLayout(
     }
     checkRow("--http-port", httpPort, nodes);
     checkRow("--remote-port", remotePort, nodes);
+    mqttPort.ifPresent(port -> checkRow("--mqtt", port, 1));
     if (Math.abs(httpPort - remotePort) < nodes) {
       throw new IllegalArgumentException(
           ("--http-port " + httpPort + " and --remote-port " + remotePort)
               + (" must be at least " + nodes + " apart: each is the first of a row"));
     }
+  }
+
+  /** Creates a layout without a broker. */
+  public LocalLayout(
+      int nodes,
+      Path data,
+      int httpPort,
+      int remotePort,
+      Optional<Path> settings,
+      boolean isSecure) {
+    this(nodes, data, httpPort, remotePort, settings, isSecure, OptionalInt.empty());
   }
 
   /** Creates a layout open to all programs of this machine. */
@@ -105,6 +125,11 @@ public record LocalLayout(
     text.append("\n  node.stop-timeout = 10s\n");
     text.append("  http { host = ").append(listener(httpPort + n - 1)).append(" }\n");
     text.append("  remote { host = ").append(listener(remotePort + n - 1)).append(" }\n");
+    if (mqttPort.isPresent()) {
+      text.append("  edge.mqtt.url = ")
+          .append(ConfigUtil.quoteString(LocalBroker.url(mqttPort.getAsInt())));
+      text.append("\n  edge.mqtt.anonymous = ").append(!isSecure).append('\n');
+    }
     if (isSecure) {
       Path certificates = LocalSecurity.certificates(data);
       text.append("  security.tokens-file = ").append(quoted(LocalSecurity.tokensFile(data)));

@@ -13,6 +13,8 @@ import dev.converge.edge.client.core.Phase;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Self;
 import dev.converge.edge.client.core.Status;
+import dev.converge.edge.client.mqtt.Broker;
+import dev.converge.edge.client.mqtt.MqttTransport;
 import dev.converge.edge.client.shell.HttpTransport;
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.client.shell.WebSocketTransport;
@@ -122,6 +124,10 @@ public final class EdgeClient implements AutoCloseable {
    *     process uses it
    */
   public static EdgeClient open(EdgeConfig config) {
+    if (config.gateways().stream().anyMatch(Broker::isAddress)) {
+      return open(
+          config, new MqttTransport(config.gateways(), config.credential(), config.authorities()));
+    }
     HttpTransport http =
         new HttpTransport(
             config.gateways(),

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param folder where it keeps its data; null: in memory, for as long as the process lives
  * @param device its name, 1 to 40 characters of {@code [A-Za-z0-9-]}; null: one by chance, kept in
  *     the folder
- * @param gateways the addresses of nodes, such as {@code https://node-1.example}; each will do
+ * @param gateways the addresses of nodes, such as {@code https://node-1.example}, or of MQTT
+ *     brokers; each will do
  * @param credential sent to them as a bearer token; or null
  * @param authorities whose certificates are taken, as a PEM file; null for those of the JVM
  * @param survivesPowerLoss whether a write waits until the disk itself has it. Otherwise it
@@ -222,9 +223,11 @@ public record EdgeConfig(
     final Map<String, WritePolicy> writes = new HashMap<>(writes());
   }
 
-  /** Omits the credential. */
+  /** Omits the credential, and the secrets in brokers' addresses. */
   @Override
   public String toString() {
-    return "EdgeConfig[" + device + " in " + folder + " to " + gateways + "]";
+    List<String> shown = new ArrayList<>(gateways);
+    shown.replaceAll(address -> address.replaceAll("(?<=//)[^/]*@|\\?.*", ""));
+    return "EdgeConfig[" + device + " in " + folder + " to " + shown + "]";
   }
 }

@@ -9,7 +9,8 @@ public final class FrameProblem extends RuntimeException {
   private final String code;
   private final @Nullable String field;
 
-  FrameProblem(String code, String detail, @Nullable String field) {
+  /** Creates a problem with one of the codes of {@link Frame.Problem}. */
+  public FrameProblem(String code, String detail, @Nullable String field) {
     super(detail);
     this.code = code;
     this.field = field;

@@ -14,15 +14,25 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
 /** Certificate authorities in a PEM file; read with what phones have too. */
-final class Authorities {
+public final class Authorities {
   private Authorities() {}
+
+  static SSLSocketFactory trusting(File file) {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, read(file).getTrustManagers(), null);
+      return context.getSocketFactory();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this platform has no TLS", e);
+    }
+  }
 
   /**
    * Trusts those in that file, and no others.
    *
    * @throws IllegalArgumentException if it cannot be read or has none
    */
-  static SSLSocketFactory trusting(File file) {
+  public static TrustManagerFactory read(File file) {
     try (InputStream pem = new FileInputStream(file)) {
       Collection<? extends Certificate> all =
           CertificateFactory.getInstance("X.509").generateCertificates(pem);
@@ -38,9 +48,7 @@ final class Authorities {
       TrustManagerFactory trust =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
       trust.init(store);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context.getSocketFactory();
+      return trust;
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalArgumentException("the authorities in " + file + " cannot be read: " + e, e);
     }

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The bytes of messages on one connection, compressed where that pays. Thread-safe. */
-final class Wire {
+public final class Wire {
   /** Answers are as long as the states that a device wants. */
-  static final Limits ANSWERS = new Limits(10_000, 1 << 26, 1 << 26);
+  public static final Limits ANSWERS = new Limits(10_000, 1 << 26, 1 << 26);
 
   private static final Logger LOG = LoggerFactory.getLogger(Wire.class);
 
@@ -24,7 +24,7 @@ final class Wire {
   private volatile boolean omitsSums;
 
   /** Begins to compress at once, or when the gateway has said that it reads gzip. */
-  Wire(boolean compresses) {
+  public Wire(boolean compresses) {
     this.compresses = compresses;
   }
 
@@ -32,7 +32,8 @@ final class Wire {
     return session;
   }
 
-  byte[] encode(List<Frame> message) {
+  /** Returns the bytes to send. */
+  public byte[] encode(List<Frame> message) {
     byte[] plain = FrameCodec.write(message);
     byte[] packed = compresses ? Compression.pack(lean(message, plain)) : plain;
     byte[] sent = Compression.isPacked(packed) ? packed : plain;
@@ -50,7 +51,8 @@ final class Wire {
     return FrameCodec.write(List.of(new Frame.Write(write.batch(), write.until(), items)));
   }
 
-  List<Frame> decode(byte[] received) {
+  /** Reads a message, and notes what a welcome allows. */
+  public List<Frame> decode(byte[] received) {
     byte[] plain = Compression.unpack(received, ANSWERS.message());
     List<Frame> message = FrameCodec.read(plain, ANSWERS);
     for (Frame frame : message) {

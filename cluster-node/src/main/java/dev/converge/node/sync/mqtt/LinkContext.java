@@ -1,0 +1,18 @@
+package dev.converge.node.sync.mqtt;
+
+import dev.converge.edge.client.mqtt.Topics;
+import dev.converge.node.metrics.MqttMetrics;
+import dev.converge.node.metrics.SyncMetrics;
+import dev.converge.node.sync.Gateway;
+import java.util.concurrent.Executor;
+
+/** The parts of a node that all its MQTT links use. */
+record LinkContext(
+    String node,
+    Topics topics,
+    Gateway gateway,
+    TokenCheck tokens,
+    int maxLinks,
+    SyncMetrics sync,
+    MqttMetrics mqtt,
+    Executor executor) {}

@@ -1,0 +1,169 @@
+package dev.converge.node.sync.mqtt;
+
+import dev.converge.edge.client.mqtt.Broker;
+import dev.converge.edge.client.mqtt.BrokerConnection;
+import dev.converge.edge.client.mqtt.BrokerTls;
+import dev.converge.edge.client.mqtt.Packet;
+import dev.converge.node.config.EdgeConfig;
+import dev.converge.node.config.MqttConfig;
+import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.metrics.SyncMetrics;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.sync.Gateway;
+import dev.converge.pekko.threads.Worker;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a node connected to its broker. A broker that is away costs the node nothing but those
+ * devices. Thread-safe.
+ */
+public final class MqttGateway implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MqttGateway.class);
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  /** Short, as the broker deals new devices to a dead gateway until it notices. */
+  private static final int KEEP_ALIVE_SECONDS = 10;
+
+  private final MqttConfig config;
+  private final Broker broker;
+  private final LinkContext context;
+  private final Worker worker;
+  private @Nullable Attempt current;
+  private volatile String lastWarning = "";
+
+  /**
+   * Begins to connect to the broker of {@code edge}.
+   *
+   * @param node this node's name
+   * @param authenticate finds the holder of a token, or of none, as the HTTP API does
+   * @param executor compresses and sends answers
+   * @param ended is given an error that ends the thread
+   * @throws StartupException if certificates cannot be read
+   */
+  public MqttGateway(
+      String node,
+      EdgeConfig edge,
+      Gateway gateway,
+      Function<Optional<String>, CompletionStage<Principal>> authenticate,
+      SyncMetrics metrics,
+      Executor executor,
+      CompletableFuture<Throwable> ended)
+      throws StartupException {
+    config = edge.mqtt().orElseThrow();
+    Broker address = Broker.parse(config.url());
+    broker = config.user().isEmpty() ? address : address.login(config.user(), config.password());
+    try {
+      var unused = certificates();
+    } catch (IllegalArgumentException e) {
+      throw new StartupException("converge.edge.mqtt: " + e.getMessage());
+    }
+    context =
+        new LinkContext(
+            node,
+            broker.topics(),
+            gateway,
+            new TokenCheck(authenticate, config.anonymous()),
+            edge.maxConnections(),
+            metrics,
+            metrics.registerMqtt(),
+            executor);
+    worker = new Worker("mqtt", 1, ended);
+    worker.repeat(Duration.ZERO, TICK, this::tick);
+  }
+
+  /** Reads the files anew for each connection, so that they can be replaced. */
+  private BrokerTls certificates() {
+    return BrokerTls.read(broker, config.authorities().map(Path::toFile).orElse(null));
+  }
+
+  private synchronized void tick() {
+    if (current != null && !current.isLost) {
+      current.links.expire(System.nanoTime());
+    } else if (!worker.isShutdown()) {
+      disconnect();
+      try {
+        BrokerTls tls = certificates();
+        current = new Attempt();
+        current.connection.open(
+            tls,
+            context.node(),
+            KEEP_ALIVE_SECONDS,
+            Packet.will(broker.topics().gone(), "", context.node()),
+            broker.topics().ofGateway(context.node()));
+      } catch (IllegalArgumentException e) {
+        warn(String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  private void disconnect() {
+    Attempt old = current;
+    current = null;
+    if (old != null) {
+      old.connection.close();
+      old.links.close();
+    }
+  }
+
+  /** Logs a trouble, unless it is the same as the last. */
+  private void warn(String trouble) {
+    if (!trouble.equals(lastWarning)) {
+      lastWarning = trouble;
+      LOG.warn("MQTT broker {}: {}", broker, trouble);
+    }
+  }
+
+  /** Leaves the broker, whose notice sends this node's devices to other gateways. */
+  @Override
+  public synchronized void close() {
+    worker.shutdown();
+    disconnect();
+    context.mqtt().connected(false);
+  }
+
+  /** One connection, and the links that end with it. */
+  private final class Attempt implements BrokerConnection.Events {
+    final BrokerConnection connection = new BrokerConnection(broker, this);
+    final MqttLinks links = new MqttLinks(context, connection::send);
+    volatile boolean isLost;
+
+    @Override
+    public void connected() {
+      lastWarning = "";
+      context.mqtt().connected(!isLost);
+      LOG.info("{} serves devices over {}", context.node(), broker);
+    }
+
+    @Override
+    public void received(Packet packet) {
+      links.received(packet);
+    }
+
+    @Override
+    public void refused(Packet packet, String why) {
+      context.mqtt().dropped("refused");
+      warn("it refuses answers to devices: " + why);
+    }
+
+    @Override
+    public void unheard(Packet packet) {
+      links.end(packet);
+    }
+
+    @Override
+    public void lost(String why) {
+      context.mqtt().connected(false);
+      isLost = true;
+      warn("no connection, trying again each second: " + why);
+    }
+  }
+}

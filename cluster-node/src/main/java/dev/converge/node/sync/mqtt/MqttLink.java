@@ -1,0 +1,218 @@
+package dev.converge.node.sync.mqtt;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.converge.edge.client.mqtt.Packet;
+import dev.converge.edge.client.mqtt.Reassembly;
+import dev.converge.edge.client.mqtt.Topics;
+import dev.converge.edge.protocol.Compression;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.FrameProblem;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.sync.SyncLink;
+import dev.converge.pekko.threads.Failures;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One device's link over the broker. Its token is checked for each message in either direction, so
+ * one that has ended stops reading too. Thread-safe.
+ */
+final class MqttLink {
+  /** The messages that are worked on at once, as on a WebSocket. */
+  private static final int AT_ONCE = 8;
+
+  /**
+   * A single device cannot be slowed down through the broker, so its further messages wait here.
+   */
+  private static final int MOST_WAITING = 1_000;
+
+  private static final long SILENCE = Duration.ofMinutes(5).toNanos();
+
+  private final LinkContext context;
+  private final Predicate<Packet> broker;
+  private final String device;
+  private final String id;
+  private final String token;
+  private final Runnable onClose;
+  private final Reassembly incoming;
+  private final CompletableFuture<Admitted> admitted = new CompletableFuture<>();
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+  private final Deque<byte[]> waiting = new ArrayDeque<>();
+  private long waitingBytes;
+  private int running;
+  private volatile long lastHeard = System.nanoTime();
+
+  private record Admitted(Principal who, SyncLink link) {}
+
+  MqttLink(
+      LinkContext context,
+      Predicate<Packet> broker,
+      String device,
+      Packet first,
+      Runnable onClose) {
+    this.context = context;
+    this.broker = broker;
+    this.device = device;
+    this.id = first.link();
+    this.token = first.token();
+    this.onClose = onClose;
+    this.incoming = new Reassembly(context.gateway().limits().message());
+  }
+
+  void start() {
+    authenticated(
+        who -> {
+          SyncLink link = context.gateway().linkOf(device, who, "mqtt");
+          admitted.complete(new Admitted(who, link));
+          push(link);
+        });
+  }
+
+  private void authenticated(Consumer<Principal> then) {
+    context
+        .tokens()
+        .admit(token)
+        .whenComplete(
+            (who, error) -> {
+              if (error != null) {
+                refuse(
+                    Frame.Problem.NOT_ALLOWED, String.valueOf(Failures.cause(error).getMessage()));
+              } else if (!isClosed.get()) {
+                then.accept(who);
+              }
+            });
+  }
+
+  private void ifStillAllowed(Consumer<SyncLink> then) {
+    admitted.thenAccept(
+        first ->
+            authenticated(
+                who -> {
+                  if (who.equals(first.who())) {
+                    then.accept(first.link());
+                  } else {
+                    refuse(Frame.Problem.HELLO_FIRST, "the rights of the token have changed");
+                  }
+                }));
+  }
+
+  /** Handles a packet. Called by one thread. */
+  void received(Packet packet) {
+    if (isClosed.get()) {
+      return;
+    }
+    if (!MessageDigest.isEqual(packet.token().getBytes(UTF_8), token.getBytes(UTF_8))) {
+      context.mqtt().dropped("malformed");
+      return;
+    }
+    lastHeard = System.nanoTime();
+    context.sync().bytes("up", "sent", packet.payload().length);
+    try {
+      byte[] message = incoming.add(packet);
+      if (message != null && !enqueue(message)) {
+        refuse(Frame.Problem.TOO_MANY, "too many messages are without an answer");
+      }
+    } catch (FrameProblem e) {
+      refuse(e.problem().code(), e.problem().detail());
+    }
+    work(0);
+  }
+
+  private synchronized boolean enqueue(byte[] message) {
+    if (waiting.size() >= MOST_WAITING || waitingBytes > context.gateway().limits().message()) {
+      return false;
+    }
+    waitingBytes += message.length;
+    return waiting.add(message);
+  }
+
+  private synchronized byte @Nullable [] dequeue(int finished) {
+    running -= finished;
+    byte[] message = running < AT_ONCE ? waiting.poll() : null;
+    if (message != null) {
+      running++;
+      waitingBytes -= message.length;
+    }
+    return message;
+  }
+
+  private void work(int finished) {
+    byte[] message = dequeue(finished);
+    if (message != null) {
+      ifStillAllowed(
+          link ->
+              link.answer(message)
+                  .thenAcceptAsync(
+                      answer -> {
+                        send(answer);
+                        work(1);
+                      },
+                      context.executor()));
+    }
+  }
+
+  private void push(SyncLink link) {
+    link.next()
+        .thenAcceptAsync(
+            next -> {
+              if (next.isEmpty()) {
+                close();
+                return;
+              }
+              if (!next.get().isEmpty()) {
+                send(FrameCodec.write(next.get()));
+              }
+              push(link);
+            },
+            context.executor());
+  }
+
+  private void send(byte[] message) {
+    ifStillAllowed(link -> publish(message, link.takesGzip()));
+  }
+
+  private void publish(byte[] message, boolean takesGzip) {
+    byte[] sent = takesGzip ? Compression.pack(message) : message;
+    Topics topics = context.topics();
+    if (broker.test(
+        new Packet(topics.down(device), id, "", topics.up(device, context.node()), "", sent))) {
+      context.sync().sent(message.length, sent.length);
+    } else {
+      context.mqtt().dropped("unsent");
+    }
+  }
+
+  /** Ends the link, and tells the device why. */
+  void refuse(String code, String detail) {
+    if (close()) {
+      context.sync().problem(code);
+      publish(FrameCodec.write(List.of(Frame.Problem.of(code, detail))), false);
+    }
+  }
+
+  void expire(long nanos) {
+    if (nanos - lastHeard > SILENCE) {
+      refuse(Frame.Problem.HELLO_FIRST, "the link was silent for five minutes");
+    }
+  }
+
+  /** Returns false if the link was closed already. */
+  boolean close() {
+    boolean wasOpen = !isClosed.getAndSet(true);
+    if (wasOpen) {
+      onClose.run();
+      admitted.thenAccept(first -> first.link().close());
+    }
+    return wasOpen;
+  }
+}
