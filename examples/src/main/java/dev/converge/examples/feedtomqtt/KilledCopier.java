@@ -1,0 +1,91 @@
+package dev.converge.examples.feedtomqtt;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.mqtt.Broker;
+import dev.converge.examples.Await;
+import dev.converge.examples.NodeClient;
+import dev.converge.node.cli.Main;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/**
+ * The demonstration: copiers are killed in mid-flight, and a subscriber's events are compared with
+ * the feed.
+ */
+record KilledCopier(String broker, NodeClient node, PrintWriter out) {
+  private static final Duration LIMIT = Duration.ofSeconds(90);
+  private static final int EVENTS_A_RUN = 100;
+
+  /** Returns whether the subscriber got exactly the feed. */
+  boolean run(int kills) throws IOException, InterruptedException {
+    int total = EVENTS_A_RUN * (kills + 1);
+    out.println("The node takes " + total + " commands.");
+    for (int i = 0; i < total; i++) {
+      node.post("/v1/entities/counter/c" + (i % 7), Map.of("command", "increment")).join();
+    }
+    JsonNode feed =
+        Await.until(
+            LIMIT,
+            () -> node.get("/v1/feed?limit=5000").join().path("events"),
+            events -> events.size() >= total);
+    List<JsonNode> received = new ArrayList<>();
+    try (FeedTopic subscriber = new FeedTopic(Broker.parse(broker), "subscriber")) {
+      for (int run = 0; run <= kills; run++) {
+        Process copier = startCopier(run == 0);
+        try {
+          while (received.size() < EVENTS_A_RUN * (run + 1)) {
+            received.add(
+                subscriber
+                    .receive(LIMIT)
+                    .orElseThrow(() -> new IOException("the copier sends nothing")));
+          }
+        } finally {
+          copier.destroyForcibly().waitFor();
+        }
+        if (run < kills) {
+          out.println(
+              "The subscriber has "
+                  + received.size()
+                  + " events. The copier is killed, and started again.");
+        }
+      }
+    }
+    long same =
+        IntStream.range(0, total)
+            .filter(
+                i ->
+                    received.get(i).path("number").asInt() == i + 1
+                        && received.get(i).path("dot").equals(feed.path(i).get("dot")))
+            .count();
+    out.println("The last event: " + received.get(total - 1));
+    out.println(same + " of " + total + " events came once, in the feed's order.");
+    return same == total;
+  }
+
+  private Process startCopier(boolean isFirst) throws IOException {
+    ProcessBuilder copier =
+        new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            Main.class.getName(),
+            "example",
+            "feed-to-mqtt",
+            "--broker=" + broker,
+            "--url=" + node.url());
+    if (isFirst) {
+      copier.command().add("--from=start");
+    }
+    copier.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+    return copier
+        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+        .redirectError(ProcessBuilder.Redirect.INHERIT)
+        .start();
+  }
+}
