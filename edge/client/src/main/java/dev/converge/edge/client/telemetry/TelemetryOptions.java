@@ -12,6 +12,7 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -89,26 +90,26 @@ public record TelemetryOptions(
 
   /** Sets how long a reading waits for its segment to fill. */
   public TelemetryOptions segmentAge(Duration age) {
-    return new TelemetryOptions(
-        age, snapshotInterval, retention, maxBytes, schemas, wallMillis, steadyMillis);
+    return with(next -> next.segmentAge = age);
   }
 
   /** Sets the time between snapshots. */
   public TelemetryOptions snapshotInterval(Duration interval) {
-    return new TelemetryOptions(
-        segmentAge, interval, retention, maxBytes, schemas, wallMillis, steadyMillis);
+    return with(next -> next.snapshotInterval = interval);
   }
 
   /** Sets how long delivered segments stay, and the room for all segments. */
   public TelemetryOptions retention(Duration age, long bytes) {
-    return new TelemetryOptions(
-        segmentAge, snapshotInterval, age, bytes, schemas, wallMillis, steadyMillis);
+    return with(
+        next -> {
+          next.retention = age;
+          next.maxBytes = bytes;
+        });
   }
 
   /** Sets the types of readings. */
   public TelemetryOptions schemas(ReadingSchemas types) {
-    return new TelemetryOptions(
-        segmentAge, snapshotInterval, retention, maxBytes, types, wallMillis, steadyMillis);
+    return with(next -> next.schemas = types);
   }
 
   /**
@@ -116,7 +117,34 @@ public record TelemetryOptions(
    * Android's {@code SystemClock::elapsedRealtime}.
    */
   public TelemetryOptions clocks(LongSupplier wall, LongSupplier steady) {
+    return with(
+        next -> {
+          next.wallMillis = wall;
+          next.steadyMillis = steady;
+        });
+  }
+
+  private TelemetryOptions with(Consumer<Draft> change) {
+    Draft next = new Draft();
+    change.accept(next);
     return new TelemetryOptions(
-        segmentAge, snapshotInterval, retention, maxBytes, schemas, wall, steady);
+        next.segmentAge,
+        next.snapshotInterval,
+        next.retention,
+        next.maxBytes,
+        next.schemas,
+        next.wallMillis,
+        next.steadyMillis);
+  }
+
+  /** A mutable copy of these options. */
+  private final class Draft {
+    Duration segmentAge = segmentAge();
+    Duration snapshotInterval = snapshotInterval();
+    Duration retention = retention();
+    long maxBytes = maxBytes();
+    ReadingSchemas schemas = schemas();
+    LongSupplier wallMillis = wallMillis();
+    LongSupplier steadyMillis = steadyMillis();
   }
 }
