@@ -1,14 +1,25 @@
 package dev.converge.examples.edgetelemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.converge.examples.Run;
+import dev.converge.node.cli.local.LocalBroker;
 import org.junit.jupiter.api.Test;
 
 class EdgeTelemetryExampleTest {
   @Test
   void bothNodesHaveEachReadingOnceThoughASensorLostItsNetwork() {
-    Run run = Run.of(new EdgeTelemetryExample());
+    assertNumbersFit(Run.of(new EdgeTelemetryExample()));
+  }
+
+  @Test
+  void theSameOverMqtt() {
+    assumeTrue(LocalBroker.isInstalled(), "Mosquitto is not installed");
+    assertNumbersFit(Run.of(new EdgeTelemetryExample(), "--mqtt"));
+  }
+
+  private static void assertNumbersFit(Run run) {
 
     assertThat(run.lines())
         .containsSubsequence(

@@ -1,0 +1,35 @@
+package dev.converge.node.sync;
+
+import dev.converge.crdt.clock.CausalContext;
+import dev.converge.edge.protocol.Limits;
+import dev.converge.engine.event.OriginId;
+import dev.converge.node.config.EdgeConfig;
+import dev.converge.node.metrics.SyncMetrics;
+import dev.converge.node.sync.TagsType.Tag;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A gateway on one simulated node that has the type {@code tags}. */
+public final class SimulatedGateway {
+  private final SimulatedNode node =
+      new SimulatedNode("node-1", () -> 1_000_000, new ArrayList<>());
+  public final Gateway gateway =
+      new Gateway(
+          node.name(),
+          node,
+          node.recent(),
+          List.of(new TagsType()),
+          Limits.DEFAULT,
+          GatewayHistoriesTest.NO_CONFLICTS,
+          new SyncMetrics(new PrometheusRegistry()),
+          Pace.USUAL,
+          EdgeConfig.DEFAULT);
+
+  /** Changes an entity. */
+  public void write(String id) {
+    String key = new TagsType().type().key(id);
+    node.next(key);
+    node.mint(key, new Tag("tea", false), new OriginId("r.1"), CausalContext.empty());
+  }
+}
