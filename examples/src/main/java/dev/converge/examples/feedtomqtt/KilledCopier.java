@@ -61,11 +61,15 @@ record KilledCopier(String broker, NodeClient node, PrintWriter out) {
             .filter(
                 i ->
                     received.get(i).path("number").asInt() == i + 1
-                        && received.get(i).path("dot").equals(feed.path(i).get("dot")))
+                        && name(received.get(i)).equals(name(feed.path(i))))
             .count();
     out.println("The last event: " + received.get(total - 1));
     out.println(same + " of " + total + " events came once, in the feed's order.");
     return same == total;
+  }
+
+  private static String name(JsonNode event) {
+    return event.path("id") + " " + event.path("dot");
   }
 
   private Process startCopier(boolean isFirst) throws IOException {
