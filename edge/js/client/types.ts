@@ -108,6 +108,14 @@ export interface View<T = Json> extends Named {
   erased?: string;
 }
 
+export type Unreadable = 'NO_KEY' | 'WRONG_KEY' | 'NOT_ENCRYPTED';
+
+/** A view of a document whose sealed fields are decrypted. */
+export interface OpenedView extends View<DocumentState<JsonObject>> {
+  /** The fields that are left out of the value, each with the reason. */
+  unreadable: Record<string, Unreadable>;
+}
+
 export interface Write extends Named {
   /** The position in the queue. */
   seq: number;

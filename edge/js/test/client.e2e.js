@@ -238,3 +238,40 @@ test(`devices that edit at random through cuts and restarts agree with the node 
     );
   await eventually(shown, Array(3).fill([fields, (await atNode('text', id)).text]));
 });
+
+test('sealed fields reach the node encrypted, in the order of their writes, and take a new key', async () => {
+  const id = randomUUID();
+  await atNode('profile', id, { command: 'patch', fields: { name: 'Ada Lovelace' } });
+  const { client } = await openClient(await newProfile(), NODE);
+  const seen = await client.evaluate(
+    async (it, { id, path }) => {
+      const { Sealing } = /** @type {typeof import('../client/sealed.js')} */ (await import(path));
+      const first = { id: 'k1', key: crypto.getRandomValues(new Uint8Array(32)) };
+      const second = {
+        id: 'k2',
+        key: await crypto.subtle.generateKey({ name: 'AES-GCM', length: 256 }, false, ['encrypt', 'decrypt']),
+      };
+      /** @param {ConstructorParameters<typeof Sealing>[1]} keys */
+      const open = (...keys) => new Sealing(['name', 'chart'], keys).document(it.document('profile', id));
+      const patient = open(first);
+      const before = await new Promise((resolve) => patient.watch((view) => view.isLoaded && resolve(view.unreadable)));
+      await Promise.all([
+        patient.sealPlaintext(),
+        patient.patch({ chart: { pulse: 60 }, ward: 3 }),
+        patient.edit({ op: 'increment', path: 'chart.pulse', value: 1 }),
+        patient.update((fields) => fields.chart.pulse++),
+      ]);
+      const resealed = await open(second, first).reseal();
+      if (resealed) await it.verdict(resealed);
+      return [before, (await open(second).read()).value.fields, (await patient.view()).unreadable];
+    },
+    { id, path: '/client/sealed.js' },
+  );
+  assert.deepEqual(seen, [
+    { name: 'NOT_ENCRYPTED' },
+    { name: 'Ada Lovelace', chart: { pulse: 62 }, ward: 3 },
+    { name: 'NO_KEY', chart: 'NO_KEY' },
+  ]);
+  const { fields } = await atNode('profile', id);
+  for (const value of [fields.name, fields.chart]) assert.match(value, /^sealed:1:k2:[\w+/]{80}$/);
+});

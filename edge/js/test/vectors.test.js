@@ -8,6 +8,7 @@ import { canonical, checksum, frozen, parse, stringify } from '../client/json.js
 import { modelsOf } from '../client/models.js';
 import { patched } from '../client/patches.js';
 import { matches } from '../client/query.js';
+import { Sealing } from '../client/sealed.js';
 import { covers, positions } from '../client/tokens.js';
 import { ScriptedDevice } from './scripted-device.js';
 
@@ -54,6 +55,20 @@ const RUNNERS = {
     if (refused) return assert.throws(play, new RegExp(refused));
     const { runs: _, ...state } = play();
     assert.deepEqual(state, shows);
+  },
+  async sealed({ type, id, sealed, keys, stored, fields, unreadable, command, after, refused }) {
+    /** @param {JsonObject} entry */
+    const decoded = ({ id, key }) => ({ id, key: Buffer.from(key, 'base64') });
+    const sealing = new Sealing(sealed, keys.map(decoded));
+    const view = { type, id, value: { fields: stored, deleted: false }, pending: 0, seen: '', isLoaded: true };
+    const opened = await sealing.open(view);
+    assert.deepEqual([opened.value.fields, opened.unreadable], [fields, unreadable]);
+    if (refused) await assert.rejects(sealing.seal(view, command), new RegExp(refused));
+    if (!after) return;
+    const value = modelsOf({ documents: [type] })
+      .get(type)
+      ?.predict(view.value, await sealing.seal(view, command));
+    assert.deepEqual((await sealing.open({ ...view, value })).value.fields, after);
   },
   async sessions({ poll, steps }) {
     const device = new ScriptedDevice(poll);

@@ -334,7 +334,12 @@ public final class ConfigLoader {
           new DocumentTypeConfig(
               rules.choice("resolver", Resolver.values()),
               rules.choice("on-delete-update", OnDeleteUpdate.values()),
-              rules.choice("on-create-create", OnCreateCreate.values())));
+              rules.choice("on-create-create", OnCreateCreate.values()),
+              Set.copyOf(
+                  rules.texts(
+                      "sealed",
+                      field -> field.matches("\\*|[^.*]+"),
+                      "must be \"*\" or top-level fields, named without '.' and '*'"))));
       rules.finish();
     }
     return documents;

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A node's start-up configuration. Immutable.
@@ -188,9 +189,23 @@ public record NodeConfig(
    * @param resolver how concurrent writes of the same document are judged
    * @param onDeleteUpdate who wins between a delete and a concurrent update
    * @param onCreateCreate what two concurrent creations become
+   * @param sealed the fields that devices encrypt, in which plaintext is refused; {@code *} for all
    */
   public record DocumentTypeConfig(
-      Resolver resolver, OnDeleteUpdate onDeleteUpdate, OnCreateCreate onCreateCreate) {}
+      Resolver resolver,
+      OnDeleteUpdate onDeleteUpdate,
+      OnCreateCreate onCreateCreate,
+      Set<String> sealed) {
+    public DocumentTypeConfig {
+      sealed = Set.copyOf(sealed);
+    }
+
+    /** Creates the rules of a type without encrypted fields. */
+    public DocumentTypeConfig(
+        Resolver resolver, OnDeleteUpdate onDeleteUpdate, OnCreateCreate onCreateCreate) {
+      this(resolver, onDeleteUpdate, onCreateCreate, Set.of());
+    }
+  }
 
   /** The policy for concurrent writes to one document. */
   public enum Resolver {

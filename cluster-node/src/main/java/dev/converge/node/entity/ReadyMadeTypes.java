@@ -67,7 +67,8 @@ public final class ReadyMadeTypes {
     return new DocumentPolicy(
         DocumentPolicy.Resolver.valueOf(rules.resolver().name()),
         DocumentPolicy.OnDeleteUpdate.valueOf(rules.onDeleteUpdate().name()),
-        DocumentPolicy.OnCreateCreate.valueOf(rules.onCreateCreate().name()));
+        DocumentPolicy.OnCreateCreate.valueOf(rules.onCreateCreate().name()),
+        new SealedFields(rules.sealed()));
   }
 
   private static void add(

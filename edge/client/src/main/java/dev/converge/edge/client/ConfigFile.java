@@ -1,8 +1,12 @@
 package dev.converge.edge.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Settings;
+import dev.converge.edge.client.crypto.AesGcm;
+import dev.converge.edge.client.crypto.Keyring;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
@@ -11,12 +15,15 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.crypto.SecretKey;
 
 /** {@link EdgeConfig} as JSON. Everything has a usual value, and what is not known is an error. */
 final class ConfigFile {
@@ -51,6 +58,17 @@ final class ConfigFile {
     if (all.has("device")) {
       config = config.device(all.text("device"));
     }
+    if (all.has("client")) {
+      config = config.client(all.text("client"));
+    }
+    if (storage.has("keys")) {
+      List<SecretKey> keys = new ArrayList<>();
+      storage.texts("keys").forEach(name -> keys.add(key(file, name)));
+      if (keys.isEmpty()) {
+        throw new BadInputException("'keys' names at least one file", "keys");
+      }
+      config = config.storageKey(keys.remove(0), keys.toArray(new SecretKey[0]));
+    }
     if (storage.flag("survivesPowerLoss", false)) {
       config = config.survivingPowerLoss();
     }
@@ -70,13 +88,48 @@ final class ConfigFile {
     transport.end();
     if (all.has("types")) {
       for (Map.Entry<String, JsonNode> type : all.object("types").entrySet()) {
-        config =
-            type(config, type.getKey(), Fields.of("type '" + type.getKey() + "'", type.getValue()));
+        Fields fields = Fields.of("type '" + type.getKey() + "'", type.getValue());
+        if (fields.has("sealed")) {
+          config =
+              config.sealed(
+                  type.getKey(),
+                  keyring(file, fields),
+                  fields.texts("sealed").toArray(new String[0]));
+        }
+        config = type(config, type.getKey(), fields);
       }
     }
     part(all, "telemetry"); // read by TelemetryOptions
     all.end();
     return config;
+  }
+
+  private static Keyring keyring(File file, Fields type) {
+    Keyring keys = Keyring.EMPTY;
+    for (JsonNode json : type.array("keys")) {
+      Fields entry = Fields.of("a key", json);
+      SecretKey key = key(file, entry.text("file"));
+      keys =
+          keys == Keyring.EMPTY
+              ? Keyring.of(entry.text("id"), key)
+              : keys.reading(entry.text("id"), key);
+      entry.end();
+    }
+    return keys;
+  }
+
+  private static SecretKey key(File file, String name) {
+    File keyFile = inFolderOf(file, new File(name));
+    try {
+      return AesGcm.key(
+          Base64.getDecoder()
+              .decode(new String(Files.readAllBytes(keyFile.toPath()), UTF_8).trim()));
+    } catch (IOException | IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          keyFile
+              + " must be a readable file with 32 bytes in Base64, as from 'openssl rand -base64 32'",
+          e);
+    }
   }
 
   private static File inFolderOf(File file, File named) {

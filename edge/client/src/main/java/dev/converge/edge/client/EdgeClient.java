@@ -1,18 +1,12 @@
 package dev.converge.edge.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.Area;
-import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.Input;
-import dev.converge.edge.client.core.Known;
 import dev.converge.edge.client.core.NetworkQuality;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Phase;
-import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Self;
-import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.mqtt.Broker;
 import dev.converge.edge.client.mqtt.MqttTransport;
 import dev.converge.edge.client.shell.HttpTransport;
@@ -22,35 +16,20 @@ import dev.converge.edge.client.store.Damage;
 import dev.converge.edge.client.store.DeviceStore;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.client.store.SqliteStore;
-import dev.converge.edge.client.view.EngineView;
-import dev.converge.edge.protocol.CanonicalJson;
 import dev.converge.edge.protocol.Capabilities;
-import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.WriteName;
-import dev.converge.node.entity.HostedType;
-import dev.converge.node.entity.ListType;
-import dev.converge.node.entity.TextType;
-import dev.converge.node.entity.ValueType;
-import dev.converge.node.json.Json;
 import java.io.File;
 import java.math.BigInteger;
 import java.security.SecureRandom;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -75,34 +54,21 @@ public final class EdgeClient implements AutoCloseable {
   private static final int NAME_BITS = 48;
   private static final int NAME_BASE = 36;
 
-  private final Map<String, EngineView<?, ?, ?>> types = new TreeMap<>();
-  private final Map<Long, CompletableFuture<QueuedWrite>> verdicts = new ConcurrentHashMap<>();
-
-  private final List<CompletableFuture<News.Synced>> syncs = new CopyOnWriteArrayList<>();
-  private final List<Consumer<News>> listeners = new CopyOnWriteArrayList<>();
-  private final Map<String, ConflictRule> rules = new ConcurrentHashMap<>();
-
-  private final AtomicLong ids = new AtomicLong();
-  private final Loop loop;
-  private final Shown shown;
+  final Loop loop;
   final Reads reads;
-  private final Map<String, WritePolicy> policies;
+  final Writes writes;
+  private final DeviceTypes types;
+  private final Subscriptions subscriptions;
+  private final Queries queries;
+  private final Listeners listeners = new Listeners();
+  private final AtomicLong ids = new AtomicLong();
   private final @Nullable Damage damage;
   private volatile Frame.@Nullable Problem stopped;
 
   EdgeClient(EdgeConfig config, DeviceStore store, Transport transport, @Nullable Damage damage) {
     this.damage = damage;
-
-    this.policies = config.writes();
-    Map<String, Integer> schemas = new HashMap<>();
-    List<HostedType<?, ?, ?>> all =
-        new ArrayList<>(List.of(new ValueType(), new TextType(), new ListType()));
-    all.addAll(config.types()); // later, so that they win a name
-    for (HostedType<?, ?, ?> type : all) {
-      EngineView<?, ?, ?> view = new EngineView<>(type);
-      types.put(type.type().name(), view);
-      schemas.put(type.type().name(), view.schema());
-    }
+    this.types = new DeviceTypes(config);
+    Map<String, Integer> schemas = types.schemas();
     Function<String, Self> self =
         device ->
             new Self(
@@ -110,18 +76,21 @@ public final class EdgeClient implements AutoCloseable {
                 name(),
                 config.client(),
                 schemas,
-                new TreeSet<>(types.keySet()),
+                new TreeSet<>(schemas.keySet()),
                 Set.of(Capabilities.GZIP, Capabilities.PATCH));
-    this.loop = new Loop(config.settings(), self, store, transport, this::prepare);
-    this.shown = new Shown(loop);
-    this.reads = new Reads(loop, shown, this::type, config.levels());
+    this.loop = new Loop(config, self, store, transport, this::prepare);
+    Shown shown = new Shown(loop);
+    this.reads = new Reads(loop, shown, types, config.levels());
+    this.writes = new Writes(loop, types, shown, reads);
+    this.subscriptions = new Subscriptions(loop, types);
+    this.queries = new Queries(loop, types, reads, listeners);
   }
 
   /**
    * Opens the device's data and begins to sync in the background.
    *
-   * @throws dev.converge.edge.client.store.StoreException if the data cannot be read, or another
-   *     process uses it
+   * @throws dev.converge.edge.client.store.StoreException if the data cannot be read, its key is
+   *     wrong, or another process uses it
    */
   public static EdgeClient open(EdgeConfig config) {
     if (config.gateways().stream().anyMatch(Broker::isAddress)) {
@@ -139,21 +108,34 @@ public final class EdgeClient implements AutoCloseable {
 
   /** Works like {@link #open(EdgeConfig)} with a custom transport. */
   public static EdgeClient open(EdgeConfig config, Transport transport) {
-    String device = WriteName.checkDevice(config.device() == null ? name() : config.device());
-    DeviceStore store;
-    if (config.folder() == null) {
-      store = new MemoryStore(device);
-    } else {
-      File folder = config.folder();
-      if (!folder.isDirectory() && !folder.mkdirs()) {
-        throw new IllegalArgumentException("cannot make the folder " + folder);
-      }
-      store = SqliteStore.open(new File(folder, "edge.db"), device, config.survivesPowerLoss());
+    DeviceStore store = openStore(config);
+    try {
+      Damage damage = store instanceof SqliteStore sqlite ? sqlite.damage() : null;
+      EdgeClient client = new EdgeClient(config, store, transport, damage);
+      client.loop.take(new Input.Wake(true));
+      return client;
+    } catch (RuntimeException e) {
+      store.close();
+      throw e;
     }
-    Damage damage = store instanceof SqliteStore sqlite ? sqlite.damage() : null;
-    EdgeClient client = new EdgeClient(config, store, transport, damage);
-    client.loop.take(new Input.Wake(true));
-    return client;
+  }
+
+  private static DeviceStore openStore(EdgeConfig config) {
+    String device = WriteName.checkDevice(config.device() == null ? name() : config.device());
+    File folder = config.folder();
+    if (folder == null) {
+      return new MemoryStore(device);
+    }
+    if (!folder.isDirectory() && !folder.mkdirs()) {
+      throw new IllegalArgumentException("cannot make the folder " + folder);
+    }
+    return SqliteStore.open(
+        new SqliteStore.Options(
+            new File(folder, "edge.db"),
+            config.survivesPowerLoss(),
+            config.storageKeys(),
+            config.platform()::openDatabase),
+        device);
   }
 
   /**
@@ -175,22 +157,22 @@ public final class EdgeClient implements AutoCloseable {
 
   /** Opens an entity, which the device syncs from now on. */
   public EdgeEntity entity(String type, String id) {
-    return new EdgeEntity(this, wanted(type, id), handling(type));
+    return new EdgeEntity(this, subscriptions.wanted(type, id), types.handling(type));
   }
 
   /** Opens a document, which the device syncs from now on. */
   public EdgeDocument document(String type, String id) {
-    return new EdgeDocument(this, wanted(type, id), handling(type));
+    return new EdgeDocument(this, subscriptions.wanted(type, id), types.handling(type));
   }
 
   /** A text; from now on the device wants to have it. */
   public EdgeText text(String id) {
-    return new EdgeText(this, wanted("text", id), handling("text"));
+    return new EdgeText(this, subscriptions.wanted("text", id), types.handling("text"));
   }
 
   /** A list; from now on the device wants to have it. */
   public EdgeList list(String id) {
-    return new EdgeList(this, wanted("list", id), handling("list"));
+    return new EdgeList(this, subscriptions.wanted("list", id), types.handling("list"));
   }
 
   /**
@@ -198,7 +180,7 @@ public final class EdgeClient implements AutoCloseable {
    * have it.
    */
   public EdgeValue value(String kind, String id) {
-    return new EdgeValue(this, wanted("value", id), handling("value"), kind);
+    return new EdgeValue(this, subscriptions.wanted("value", id), types.handling("value"), kind);
   }
 
   /**
@@ -213,16 +195,6 @@ public final class EdgeClient implements AutoCloseable {
   String author() {
     Self self = loop.state().self();
     return self.device() + "." + self.run();
-  }
-
-  private EntityName wanted(String type, String id) {
-    type(type);
-    EntityName name = new EntityName(type, id);
-    Known known = loop.state().entities().get(name);
-    if (known == null || known.isMatch()) {
-      loop.take(new Input.Want(Set.of(name)));
-    }
-    return name;
   }
 
   /** Stops syncing an entity. Its pending writes still reach the cluster. */
@@ -247,19 +219,7 @@ public final class EdgeClient implements AutoCloseable {
    * @param where for paths such as {@code fields.state}, a value or a list of the values allowed
    */
   public void want(String type, String prefix, Map<String, ?> where) {
-    type(type);
-    Area area = new Area(type, prefix, where.isEmpty() ? "" : CanonicalJson.text(Json.tree(where)));
-    Set<Area> all = new HashSet<>(Set.of(area));
-    loop.state().areas().forEach((other, isLacking) -> all.add(other));
-    if (all.stream()
-            .flatMap(one -> one.filter().where().values().stream())
-            .mapToInt(List::size)
-            .sum()
-        > Filter.MAX_VALUES) {
-      throw new IllegalArgumentException(
-          "the conditions of a device have at most " + Filter.MAX_VALUES + " values in all");
-    }
-    loop.take(new Input.WantAll(area));
+    subscriptions.want(type, prefix, where);
   }
 
   /**
@@ -267,14 +227,7 @@ public final class EdgeClient implements AutoCloseable {
    * one. Pending writes still reach the cluster.
    */
   public void leaveAll(String type, String prefix) {
-    loop.state()
-        .areas()
-        .forEach(
-            (area, isLacking) -> {
-              if (area.type().equals(type) && area.prefix().equals(prefix)) {
-                loop.take(new Input.LeaveAll(area));
-              }
-            });
+    subscriptions.leaveAll(type, prefix);
   }
 
   /** Returns all entities that the device has, or wants to have, in order. */
@@ -295,18 +248,7 @@ public final class EdgeClient implements AutoCloseable {
    * Selects among the entities that are here, also offline. Reads each within the query's prefix.
    */
   public List<Query.Row> query(Query query) {
-    type(query.area().type());
-    DeviceState state = loop.state();
-    List<EntityName> names = new ArrayList<>();
-    state
-        .entities()
-        .forEach(
-            (name, known) -> {
-              if (query.area().has(name) && state.exists(name)) {
-                names.add(name);
-              }
-            });
-    return query.run(names, reads::view);
+    return queries.query(query);
   }
 
   /**
@@ -314,25 +256,7 @@ public final class EdgeClient implements AutoCloseable {
    * client's, until the result is run.
    */
   public Runnable watchQuery(Query query, Consumer<List<Query.Row>> watcher) {
-    type(query.area().type());
-    AtomicBoolean isDue = new AtomicBoolean(true);
-    Runnable refresh =
-        () -> {
-          isDue.set(false);
-          watcher.accept(query(query));
-        };
-    // One run for all the changes of a message.
-    Runnable stop =
-        listen(
-            news -> {
-              if (news instanceof News.Changed changed
-                  && query.area().has(changed.entity())
-                  && !isDue.getAndSet(true)) {
-                loop.afterNews(refresh);
-              }
-            });
-    loop.afterNews(refresh);
-    return stop;
+    return queries.watchQuery(query, watcher);
   }
 
   /**
@@ -343,49 +267,6 @@ public final class EdgeClient implements AutoCloseable {
     return Optional.ofNullable(damage);
   }
 
-  private EngineView<?, ?, ?> type(String name) {
-    EngineView<?, ?, ?> view = types.get(name);
-    if (view == null) {
-      throw new IllegalArgumentException(
-          "this device does not know the entity type '" + name + "'; it knows " + types.keySet());
-    }
-    return view;
-  }
-
-  private WritePolicy policy(String type) {
-    return policies.getOrDefault(type, WritePolicy.DEFAULT);
-  }
-
-  private Handling handling(String type) {
-    WritePolicy policy = policy(type);
-    return policy.equals(WritePolicy.DEFAULT)
-        ? Handling.DEFAULT
-        : new Handling(policy.priority(), policy.coalescer() != null, 0);
-  }
-
-  Written write(EntityName name, Handling handling, JsonNode command) {
-    EngineView<?, ?, ?> type = type(name.type());
-    synchronized (loop) {
-      Queued needed = loop.state().queue().get(handling.needs());
-      if (needed != null && needed.status() == Status.REFUSED) {
-        throw new RefusedException("it needs write " + needed.seq() + ", which was refused");
-      }
-
-      long seq =
-          shown.add(
-              name,
-              type,
-              command,
-              () ->
-                  loop.write(
-                      name, type.schema(), command, handling, policy(name.type()).coalescer()));
-      return new Written(
-          seq,
-          reads.view(name),
-          verdicts.computeIfAbsent(seq, number -> new CompletableFuture<>()));
-    }
-  }
-
   /** Runs a task during which no view changes but by the task itself. */
   <T> T locked(Supplier<T> task) {
     synchronized (loop) {
@@ -393,72 +274,26 @@ public final class EdgeClient implements AutoCloseable {
     }
   }
 
-  EdgeRoom join(EntityName name, Object state, Consumer<List<Frame.Peer>> watcher) {
-    JsonNode first = EdgeRoom.checked(state);
-    EdgeRoom room =
-        new EdgeRoom(
-            loop,
-            name,
-            listen(
-                news -> {
-                  if (news instanceof News.Peers peers && peers.room().equals(name)) {
-                    watcher.accept(peers.peers());
-                  }
-                }));
-    room.announce(first);
-    return room;
-  }
-
-  Runnable watch(EntityName name, Consumer<View> watcher) {
-    return listen(
-        news -> {
-          if (news instanceof News.Changed changed && changed.entity().equals(name)) {
-            watcher.accept(reads.view(name));
-          }
-        });
-  }
-
   /** Calls with all that happens, on a thread of the client's, until the result is run. */
   public Runnable listen(Consumer<News> listener) {
-    listeners.add(listener);
-    return () -> listeners.remove(listener);
+    return listeners.add(listener);
   }
 
   private Runnable prepare(News news) {
     if (news instanceof News.Stopped stop) {
       stopped = stop.problem();
     }
-    if (news instanceof News.Moved moved && isConfirmed(moved.write())) {
-      CompletableFuture<QueuedWrite> verdict = verdicts.remove(moved.write().seq());
-      if (verdict != null) {
-        QueuedWrite write = QueuedWrite.of(moved.write(), loop.command(moved.write().seq()));
-        return () -> {
-          verdict.complete(write);
-          hear(news);
-        };
+    Runnable confirmation =
+        news instanceof News.Moved moved ? writes.confirmation(moved.write()) : () -> {};
+    return () -> {
+      confirmation.run();
+      if (news instanceof News.Conflict conflict) {
+        writes.resolve(conflict.write(), queue());
+      } else if (news instanceof News.Answered answered) {
+        reads.answered(answered);
       }
-    }
-    return () -> hear(news);
-  }
-
-  private boolean isConfirmed(Queued write) {
-    return switch (write.status()) {
-      case PENDING, SENDING -> false;
-      case APPLIED -> !policy(write.entity().type()).awaitsMajority();
-      case SAFE, REFUSED, ASKED -> true;
+      listeners.tell(news);
     };
-  }
-
-  private void hear(News news) {
-    if (news instanceof News.Conflict conflict) {
-      resolve(conflict.write());
-    } else if (news instanceof News.Answered answered) {
-      reads.answered(answered);
-    } else if (news instanceof News.Synced synced) {
-      syncs.forEach(waiting -> waiting.complete(synced));
-      syncs.removeIf(CompletableFuture::isDone);
-    }
-    listeners.forEach(listener -> listener.accept(news));
   }
 
   /**
@@ -475,7 +310,7 @@ public final class EdgeClient implements AutoCloseable {
         throw new IllegalStateException("the device is " + phase + ": resume it first");
       }
       // SUBTLE: news of a sync that has ended may not be out yet; this is not about it.
-      loop.afterNews(() -> syncs.add(done));
+      loop.afterNews(() -> listeners.awaitSync(done));
       loop.take(new Input.Wake(true));
     }
     return done;
@@ -483,26 +318,7 @@ public final class EdgeClient implements AutoCloseable {
 
   /** Has a rule decide conflicts of the device's writes to entities of a type. */
   public void decide(String type, ConflictRule rule) {
-    type(type);
-    rules.put(type, rule);
-  }
-
-  private void resolve(Queued write) {
-    ConflictRule rule = rules.get(write.entity().type());
-    boolean isDecided = false;
-    try {
-      JsonNode choice =
-          rule == null
-              ? null
-              : rule.decide(
-                  QueuedWrite.of(write, loop.command(write.seq())), reads.view(write.entity()));
-      if (choice != null) {
-        queue().decide(write.seq(), choice);
-        isDecided = true;
-      }
-    } finally {
-      loop.take(new Input.Resolved(write.seq(), isDecided));
-    }
+    writes.decide(type, rule);
   }
 
   /** Returns the device's writes, those with problems too. */

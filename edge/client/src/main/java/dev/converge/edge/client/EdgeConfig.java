@@ -1,17 +1,22 @@
 package dev.converge.edge.client;
 
 import dev.converge.edge.client.core.Settings;
+import dev.converge.edge.client.crypto.Keyring;
+import dev.converge.edge.client.crypto.Sealing;
 import dev.converge.node.entity.CartType;
 import dev.converge.node.entity.CounterType;
 import dev.converge.node.entity.DocumentPolicy;
 import dev.converge.node.entity.DocumentType;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.entity.SealedFields;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * @param settings times and sizes
  * @param writes by type, how writes are treated; {@link WritePolicy#DEFAULT} for all others
  * @param triesWebSocket whether a WebSocket is tried before plain HTTP
+ * @param platform the JVM, or Android
+ * @param storageKeys the key that encrypts the folder, then earlier ones; none for plain data
+ * @param sealed by document type, the fields that nodes cannot read
  */
 public record EdgeConfig(
     @Nullable File folder,
@@ -46,12 +54,49 @@ public record EdgeConfig(
     String client,
     Settings settings,
     Map<String, WritePolicy> writes,
-    boolean triesWebSocket) {
+    boolean triesWebSocket,
+    Platform platform,
+    List<SecretKey> storageKeys,
+    Map<String, Sealing> sealed) {
   public EdgeConfig {
     levels = Map.copyOf(levels);
     writes = Map.copyOf(writes);
     gateways = List.copyOf(gateways);
     types = List.copyOf(types);
+    storageKeys = List.copyOf(storageKeys);
+    sealed = Map.copyOf(sealed);
+  }
+
+  /** Creates a configuration for the JVM, without encryption. */
+  public EdgeConfig(
+      @Nullable File folder,
+      @Nullable String device,
+      List<String> gateways,
+      @Nullable String credential,
+      @Nullable File authorities,
+      boolean survivesPowerLoss,
+      List<HostedType<?, ?, ?>> types,
+      Map<String, ReadLevel> levels,
+      String client,
+      Settings settings,
+      Map<String, WritePolicy> writes,
+      boolean triesWebSocket) {
+    this(
+        folder,
+        device,
+        gateways,
+        credential,
+        authorities,
+        survivesPowerLoss,
+        types,
+        levels,
+        client,
+        settings,
+        writes,
+        triesWebSocket,
+        Platform.JVM,
+        List.of(),
+        Map.of());
   }
 
   /** With the default policy for all writes. */
@@ -191,6 +236,44 @@ public record EdgeConfig(
     return with(next -> next.settings = other);
   }
 
+  /** Returns a copy with the program's name and version, such as {@code till/1.2}. */
+  public EdgeConfig client(String nameAndVersion) {
+    return with(next -> next.client = nameAndVersion);
+  }
+
+  /** Returns a copy for another platform than the JVM. */
+  public EdgeConfig platform(Platform other) {
+    return with(next -> next.platform = other);
+  }
+
+  /**
+   * Returns a copy that encrypts the states, writes and telemetry in its folder, also those that
+   * are there already.
+   *
+   * @param key of AES
+   * @param earlier keys that the folder may still have; opening it changes over to {@code key}
+   */
+  public EdgeConfig storageKey(SecretKey key, SecretKey... earlier) {
+    List<SecretKey> keys = new ArrayList<>(List.of(earlier));
+    keys.add(0, key);
+    return with(next -> next.storageKeys = keys);
+  }
+
+  /**
+   * Returns a copy that encrypts fields of a {@linkplain #documents document type} before they
+   * leave the device. Call it once for each type.
+   *
+   * @param fields those that the nodes list as {@code sealed}; {@code *} for all
+   */
+  public EdgeConfig sealed(String type, Keyring keys, String... fields) {
+    if (fields.length == 0 || sealed.containsKey(type)) {
+      throw new IllegalArgumentException(
+          "name all sealed fields of '" + type + "' at once, or \"*\" for every field");
+    }
+    Sealing sealing = new Sealing(new SealedFields(Set.copyOf(List.of(fields))), keys);
+    return with(next -> next.sealed.put(type, sealing));
+  }
+
   private EdgeConfig with(Consumer<Draft> change) {
     Draft next = new Draft();
     change.accept(next);
@@ -203,10 +286,13 @@ public record EdgeConfig(
         next.survivesPowerLoss,
         next.types,
         next.levels,
-        client,
+        next.client,
         next.settings,
         next.writes,
-        next.triesWebSocket);
+        next.triesWebSocket,
+        next.platform,
+        next.storageKeys,
+        next.sealed);
   }
 
   /** A mutable copy of this configuration. */
@@ -218,6 +304,10 @@ public record EdgeConfig(
     boolean survivesPowerLoss = survivesPowerLoss();
     Settings settings = settings();
     boolean triesWebSocket = triesWebSocket();
+    String client = client();
+    Platform platform = platform();
+    List<SecretKey> storageKeys = storageKeys();
+    final Map<String, Sealing> sealed = new HashMap<>(sealed());
     final List<HostedType<?, ?, ?>> types = new ArrayList<>(types());
     final Map<String, ReadLevel> levels = new HashMap<>(levels());
     final Map<String, WritePolicy> writes = new HashMap<>(writes());

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.Priority;
+import dev.converge.edge.client.crypto.SealedDocument;
 import dev.converge.node.entity.PathEdit;
 import dev.converge.node.entity.PathEdits;
 import dev.converge.node.json.Json;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A document on a device. */
@@ -88,6 +90,31 @@ public final class EdgeDocument extends EdgeEntity {
           List<PathEdit> edits = PathEdits.between(fields(before), fields(after));
           return edits.isEmpty() ? Optional.empty() : Optional.of(edit(edits));
         });
+  }
+
+  /**
+   * Encrypts with the current key the fields that have another, if there are any. This is a write
+   * like others, so it may overwrite a concurrent one to the same field.
+   */
+  public Optional<Written> reseal() {
+    return rewrite(SealedDocument::underOtherKeys);
+  }
+
+  /**
+   * Accepts the plaintext in fields that were written before they were sealed, and encrypts it as
+   * {@link #reseal} does.
+   */
+  public Optional<Written> sealPlaintext() {
+    return rewrite(SealedDocument::notEncrypted);
+  }
+
+  private Optional<Written> rewrite(Function<SealedDocument, Map<String, JsonNode>> which) {
+    return client.locked(
+        () ->
+            Optional.ofNullable(client.reads.sealed(name))
+                .map(which)
+                .filter(fields -> !fields.isEmpty())
+                .map(this::patch));
   }
 
   private Written editAt(PathEdit.Op op, String path, JsonNode value) {

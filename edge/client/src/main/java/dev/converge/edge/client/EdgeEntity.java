@@ -3,6 +3,7 @@ package dev.converge.edge.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
+import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.protocol.Frame;
 import java.util.List;
@@ -50,7 +51,7 @@ public class EdgeEntity {
    * @throws dev.converge.edge.client.store.StoreException if it cannot be stored
    */
   public Written write(JsonNode command) {
-    return client.write(name, handling, command);
+    return client.writes.write(name, handling, command);
   }
 
   /**
@@ -67,7 +68,19 @@ public class EdgeEntity {
    * @param watcher called with all others whenever they change, on a thread of the client's
    */
   public EdgeRoom join(Object state, Consumer<List<Frame.Peer>> watcher) {
-    return client.join(name, state, watcher);
+    JsonNode first = EdgeRoom.checked(state);
+    EdgeRoom room =
+        new EdgeRoom(
+            client.loop,
+            name,
+            client.listen(
+                news -> {
+                  if (news instanceof News.Peers peers && peers.room().equals(name)) {
+                    watcher.accept(peers.peers());
+                  }
+                }));
+    room.announce(first);
+    return room;
   }
 
   /** Returns the local state, including this device's writes. */
@@ -92,7 +105,12 @@ public class EdgeEntity {
    * in quick succession may be told as one.
    */
   public Runnable watch(Consumer<View> watcher) {
-    return client.watch(name, watcher);
+    return client.listen(
+        news -> {
+          if (news instanceof News.Changed changed && changed.entity().equals(name)) {
+            watcher.accept(view());
+          }
+        });
   }
 
   /** Returns the token of the confirmed state, for {@link ReadLevel#causal} elsewhere. */

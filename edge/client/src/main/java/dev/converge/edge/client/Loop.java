@@ -40,7 +40,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Loop implements Transport.Listener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Loop.class);
-  private static final long NANOS = 1_000_000;
 
   private final Settings settings;
 
@@ -59,18 +58,21 @@ final class Loop implements Transport.Listener, AutoCloseable {
   private final SyncLog log;
   private final ScheduledThreadPoolExecutor timer = executor("converge-sync");
   private final ScheduledThreadPoolExecutor teller = executor("converge-sync-news");
-  private final long start = System.nanoTime();
+  private final Platform platform;
+  private final long start;
   private DeviceState state;
   private @Nullable ScheduledFuture<?> wake;
   private boolean isClosed;
 
   Loop(
-      Settings settings,
+      EdgeConfig config,
       Function<String, Self> self,
       DeviceStore store,
       Transport transport,
       Function<News, Runnable> listener) {
-    this.settings = settings;
+    this.settings = config.settings();
+    this.platform = config.platform();
+    this.start = platform.steadyMillis();
     this.self = self;
     this.store = store;
     this.transport = transport;
@@ -102,7 +104,7 @@ final class Loop implements Transport.Listener, AutoCloseable {
   Moment now() {
     return new Moment(
         System.currentTimeMillis(),
-        (System.nanoTime() - start) / NANOS,
+        platform.steadyMillis() - start,
         ThreadLocalRandom.current().nextDouble());
   }
 

@@ -1,12 +1,14 @@
 package dev.converge.edge.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.Known;
 import dev.converge.edge.client.core.News;
-import dev.converge.edge.client.view.EngineView;
+import dev.converge.edge.client.crypto.SealedDocument;
+import dev.converge.edge.client.crypto.Sealing;
 import dev.converge.pekko.SessionToken;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,7 +17,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Views of entities, and reads that may need a gateway. Thread-safe. */
@@ -24,14 +25,10 @@ final class Reads {
   private final AtomicLong asks = new AtomicLong();
   private final Loop loop;
   private final Shown shown;
-  private final Function<String, EngineView<?, ?, ?>> types;
+  private final DeviceTypes types;
   private final Map<String, ReadLevel> levels;
 
-  Reads(
-      Loop loop,
-      Shown shown,
-      Function<String, EngineView<?, ?, ?>> types,
-      Map<String, ReadLevel> levels) {
+  Reads(Loop loop, Shown shown, DeviceTypes types, Map<String, ReadLevel> levels) {
     this.loop = loop;
     this.shown = shown;
     this.types = types;
@@ -40,20 +37,31 @@ final class Reads {
 
   View view(EntityName name) {
     synchronized (loop) {
-      Shown.One one = shown.of(name, types.apply(name.type()));
+      Shown.One one = shown.of(name, types.get(name.type()));
       List<String> problems = new ArrayList<>(one.problems);
       String erased = one.confirmed == null ? null : one.confirmed.erased();
       if (erased != null) {
         problems.add("erased: " + erased);
       }
+      SealedDocument sealed = sealed(name);
+      JsonNode value = sealed == null ? one.stack.value() : sealed.value();
       return new View(
-          erased == null ? one.stack.value() : NullNode.instance,
+          erased == null ? value : NullNode.instance,
           one.writes.size(),
           one.confirmed != null || loop.state().isFetched(name),
           one.writes.isEmpty() && loop.state().isFinal(name),
           age(loop.state()),
-          problems);
+          problems,
+          sealed == null ? Map.of() : sealed.unreadable());
     }
+  }
+
+  /** Decrypts a document, under the lock of the loop; null if its type has no sealed fields. */
+  @Nullable SealedDocument sealed(EntityName name) {
+    Sealing sealing = types.sealing(name.type());
+    return sealing == null
+        ? null
+        : new SealedDocument(sealing, name, shown.of(name, types.get(name.type())).stack.value());
   }
 
   private @Nullable Duration age(DeviceState state) {

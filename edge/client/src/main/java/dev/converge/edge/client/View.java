@@ -1,8 +1,10 @@
 package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.crypto.Unreadable;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     and no other can turn up that is ordered before what is there
  * @param age how long ago the device was in step with the cluster; null if it never was
  * @param problems why some of the pending writes will probably be refused, or the entity was erased
+ * @param unreadable the encrypted fields that are left out of the value, each with the reason
  */
 public record View(
     JsonNode value,
@@ -23,8 +26,21 @@ public record View(
     boolean isKnown,
     boolean isFinal,
     @Nullable Duration age,
-    List<String> problems) {
+    List<String> problems,
+    Map<String, Unreadable> unreadable) {
   public View {
     problems = List.copyOf(problems);
+    unreadable = Map.copyOf(unreadable);
+  }
+
+  /** Creates a view of which everything is readable. */
+  public View(
+      JsonNode value,
+      int pending,
+      boolean isKnown,
+      boolean isFinal,
+      @Nullable Duration age,
+      List<String> problems) {
+    this(value, pending, isKnown, isFinal, age, problems, Map.of());
   }
 }

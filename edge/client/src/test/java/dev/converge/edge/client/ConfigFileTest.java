@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Settings;
+import dev.converge.edge.client.crypto.AesGcm;
+import dev.converge.edge.protocol.Verdict;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
+import java.util.Map;
+import javax.crypto.SecretKey;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +34,30 @@ class ConfigFileTest {
     assertThat(config.folder()).isEqualTo(new File(folder.toFile(), "device"));
     assertThat(config.settings()).isEqualTo(Settings.DEFAULT);
     assertThat(config.survivesPowerLoss()).isFalse();
+  }
+
+  @Test
+  void keys_come_from_files_beside_it() throws Exception {
+    SecretKey key = AesGcm.newKey();
+    Files.writeString(
+        folder.resolve("a.key"), Base64.getEncoder().encodeToString(key.getEncoded()) + "\n");
+    String json =
+        """
+        {'client': 'till/1.2', 'storage': {'keys': ['a.key']}, 'transport': {'gateways': []},
+         'types': {'note': {'sealed': ['title'], 'keys': [{'id': 'k1', 'file': 'a.key'}]}}}
+        """;
+    EdgeConfig config = read(json);
+    assertThat(config.client()).isEqualTo("till/1.2");
+    assertThat(config.storageKeys()).containsExactly(key);
+    try (EdgeClient phone =
+        EdgeClient.open(config, new ScriptedGateway(item -> Verdict.none(item.name())))) {
+      phone.pause();
+      phone.document("note", "n1").patch(Map.of("title", "tea"));
+      assertThat(phone.queue().export().at("/0/command/fields/title").asText())
+          .startsWith("sealed:1:k1:");
+    }
+    Files.writeString(folder.resolve("a.key"), "password");
+    assertThatThrownBy(() -> read(json)).hasMessageContaining("32 bytes in Base64");
   }
 
   @Test

@@ -151,6 +151,7 @@ public final class Document
           ? Effect.persist(new Dated(made.millis(), persist.events().get(0)))
           : effect;
     }
+    policy.sealed().check(command);
     State seen = author.state();
     boolean creates = seen.status() != Status.LIVE;
     boolean isWhole = policy.resolver() == Resolver.LAST_WRITER_WINS;

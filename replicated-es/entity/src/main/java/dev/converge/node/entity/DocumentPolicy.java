@@ -6,9 +6,19 @@ package dev.converge.node.entity;
  * @param resolver writes against each other
  * @param onDeleteUpdate a delete against an update
  * @param onCreateCreate two creations
+ * @param sealed the fields that take ciphertext only
  */
 public record DocumentPolicy(
-    Resolver resolver, OnDeleteUpdate onDeleteUpdate, OnCreateCreate onCreateCreate) {
+    Resolver resolver,
+    OnDeleteUpdate onDeleteUpdate,
+    OnCreateCreate onCreateCreate,
+    SealedFields sealed) {
+  /** Creates a policy without encrypted fields. */
+  public DocumentPolicy(
+      Resolver resolver, OnDeleteUpdate onDeleteUpdate, OnCreateCreate onCreateCreate) {
+    this(resolver, onDeleteUpdate, onCreateCreate, SealedFields.NONE);
+  }
+
   /** The policy for concurrent writes to one document. */
   public enum Resolver {
     /** The last writer's version of the whole document stands. */

@@ -26,6 +26,7 @@ public final class DocumentType
   private static final int MAX_EDITS = 10_000;
 
   private final EntityType<Document.Command, DocumentEvent, Document.State> type;
+  private final SealedFields sealed;
 
   /** Creates the type of that name under these rules. */
   public DocumentType(String name, DocumentPolicy policy) {
@@ -33,6 +34,7 @@ public final class DocumentType
         new EntityType<>(name, new Events(), id -> new Document(policy));
     EntityType<Document.Command, DocumentEvent, Document.State> stored =
         plain.withStates(new States(name));
+    this.sealed = policy.sealed();
     this.type = policy.resolver() == Resolver.MANUAL ? stored.withEscalation() : stored;
   }
 
@@ -168,6 +170,13 @@ public final class DocumentType
   @Override
   public DocumentEvent event(Fields fields) {
     DocumentEvent change = change(fields);
+    if (change instanceof DocumentEvent.Update update) {
+      try {
+        update.edits().forEach(sealed::check);
+      } catch (IllegalArgumentException plaintext) {
+        throw new BadInputException(String.valueOf(plaintext.getMessage()));
+      }
+    }
     return fields.has("at") ? new Dated(fields.integer("at").longValue(), change) : change;
   }
 

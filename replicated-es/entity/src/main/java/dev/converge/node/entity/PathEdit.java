@@ -53,7 +53,7 @@ public record PathEdit(Op op, List<String> path, JsonNode value) {
   }
 
   /** Sets the value at a path, or unsets it if there is none. */
-  static PathEdit assign(List<String> path, @Nullable JsonNode value) {
+  public static PathEdit assign(List<String> path, @Nullable JsonNode value) {
     return value == null
         ? new PathEdit(Op.UNSET, path, NullNode.instance)
         : new PathEdit(Op.SET, path, value);
@@ -99,8 +99,13 @@ public record PathEdit(Op op, List<String> path, JsonNode value) {
   }
 
   /** Returns the top-level field that is changed. */
-  String field() {
+  public String field() {
     return path.get(0);
+  }
+
+  /** Tells whether this sets or removes a top-level field as a whole. */
+  public boolean assignsField() {
+    return assigns() && path.size() == 1;
   }
 
   /** Tells whether the result is independent of the value that was there. */

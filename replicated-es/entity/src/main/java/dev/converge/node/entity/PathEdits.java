@@ -44,7 +44,7 @@ public final class PathEdits {
   }
 
   /** Refuses edits that would overwrite a value of another kind than they are meant for. */
-  static void check(Map<String, JsonNode> fields, List<PathEdit> edits) {
+  public static void check(Map<String, JsonNode> fields, List<PathEdit> edits) {
     Map<String, JsonNode> now = new TreeMap<>(fields);
     for (PathEdit edit : edits) {
       int last = edit.path().size();

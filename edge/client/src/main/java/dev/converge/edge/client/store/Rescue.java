@@ -1,64 +1,53 @@
 package dev.converge.edge.client.store;
 
+import dev.converge.edge.client.core.Area;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.protocol.FrameCodec;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.SQLiteErrorCode;
-import org.sqlite.SQLiteException;
 
 /**
  * Takes over the writes of a damaged database. SQLite reads a table up to the first page that it
  * cannot read, so this comes from both ends, and asks for what is between row by row.
  */
-final class Rescue {
+final class Rescue implements AutoCloseable {
   /** The most rows probed between the last readable row from each end. */
   private static final long MOST_BETWEEN = 100_000;
-
-  private static final int PRIMARY_CODE = 0xff;
 
   private static final String WHY =
       "nobody knows whether it was sent: the device's data was damaged";
 
-  private final Connection old;
-  private final SqliteStore store;
+  private static final List<String> PENDING = List.of(Tables.PENDING.split(", ", -1));
+
+  private final File aside;
+  private final Optional<SqlDatabase> old;
+  private final Optional<String> device;
+  private final boolean wasEncrypted;
+  private final Optional<String> selectWrites;
   private int writes;
   private boolean isWhole = true;
 
-  private Rescue(Connection old, SqliteStore store) {
-    this.old = old;
-    this.store = store;
-  }
-
-  /** Returns whether a database has to be rescued. */
-  static boolean isDamage(SQLException e) {
-    int code = e instanceof SQLiteException sqlite ? sqlite.getResultCode().code : 0;
-    return (code & PRIMARY_CODE) == SQLiteErrorCode.SQLITE_CORRUPT.code
-        || (code & PRIMARY_CODE) == SQLiteErrorCode.SQLITE_NOTADB.code;
-  }
-
-  /** Puts the database aside and opens a new one with its writes. */
-  static SqliteStore open(File file, String device, boolean survivesPowerLoss) throws SQLException {
-    File aside = putAside(file);
-    try (Connection old = DriverManager.getConnection("jdbc:sqlite:" + aside)) {
-      String name = device(old);
-      SqliteStore store = SqliteStore.start(file, name == null ? device : name, survivesPowerLoss);
-      Rescue rescue = new Rescue(old, store);
-      rescue.writes(name != null);
-      rescue.wants();
-      store.end(new Damage(aside, rescue.writes, rescue.isWhole));
-      return store;
-    }
+  /** Puts the damaged database aside, which makes room for a new one. */
+  Rescue(SqliteStore.Options options) {
+    aside = putAside(options.file());
+    old = attempt(() -> options.driver().apply(aside));
+    device = read(from -> from.value(Tables.READ_META, SqliteStore.DEVICE));
+    wasEncrypted = read(Schema::format).orElse(0) == Tables.ENCRYPTED_FORMAT;
+    selectWrites = read(from -> select(from, "pending", PENDING));
   }
 
   private static File putAside(File file) {
@@ -75,104 +64,144 @@ final class Rescue {
     return aside;
   }
 
-  private static @Nullable String device(Connection old) {
-    try (PreparedStatement read = old.prepareStatement(Tables.READ_META)) {
-      read.setString(1, SqliteStore.DEVICE);
-      ResultSet row = read.executeQuery();
-      return row.next() ? row.getString(1) : null;
-    } catch (SQLException e) {
-      return null;
-    }
+  Optional<String> device() {
+    return device;
   }
 
-  private void writes(boolean isNamed) throws SQLException {
-    long up = copy("seq > ? ORDER BY seq", 0);
+  Damage copyTo(SqliteStore store) {
+    store.database.transaction(
+        () -> {
+          copyWrites(store);
+          copyWants(store);
+        });
+    return new Damage(aside, writes, isWhole);
+  }
+
+  private void copyWrites(SqliteStore store) {
+    if (!selectWrites.isPresent()) {
+      isWhole = false;
+      return;
+    }
+    SortedSet<Long> numbers = new TreeSet<>();
+    long up = walk("seq > ? ORDER BY seq", 0, numbers);
     if (!isWhole) {
-      long down = copy("seq > ? ORDER BY seq DESC", up);
-      long end = up + MOST_BETWEEN;
-      for (long seq = up + 1; seq < (down == up ? end : Math.min(down, end)); seq++) {
-        copy("seq = ?", seq);
+      long down = walk("seq < ? ORDER BY seq DESC", Long.MAX_VALUE, numbers);
+      for (long seq = up + 1; seq < Math.min(down, up + MOST_BETWEEN); seq++) {
+        numbers.add(seq);
+      }
+    }
+    for (long seq : numbers) {
+      Optional<Map<String, @Nullable String>> row = read(from -> readWrite(from, seq, store));
+      isWhole &= row.isPresent();
+      if (row.isPresent()) {
+        store.database.execute(Tables.INSERT_PENDING, row.get().values().toArray());
+        writes++;
       }
     }
     // The states are gone, so nothing is in them.
-    store.run("UPDATE pending SET inside = 0 WHERE place IS NOT NULL");
-    if (!isNamed) {
-      // The cluster knows them by the name that the device had.
-      store.run(
-          "UPDATE pending SET status = ?, why = ? WHERE status IN (?, ?)",
-          Status.ASKED.word(),
-          WHY,
-          Status.SENDING.word(),
-          Status.APPLIED.word());
-    }
+    store.database.execute("UPDATE pending SET inside = 0 WHERE place IS NOT NULL");
   }
 
-  /** Copies rows up to one that cannot be read; returns the last that could. */
-  private long copy(String which, long seq) {
-    long last = seq;
-    List<@Nullable Object> row = new ArrayList<>();
-    try (PreparedStatement read = old.prepareStatement(Tables.RESCUE_PENDING + which)) {
-      read.setLong(1, seq);
-      ResultSet rows = read.executeQuery();
-      while (rows.next()) {
-        row.clear();
-        Map<String, @Nullable Object> columns = columns(rows);
-        for (String column : Tables.PENDING.split(", ", -1)) {
-          row.add(columns.get(column));
-        }
-        FrameCodec.json(rows.getString("command").getBytes(StandardCharsets.UTF_8));
-        last = rows.getLong("seq");
-        take(row);
+  /**
+   * Collects the numbers of writes up to the first that cannot be read, and returns the last. Asks
+   * for one at a time, as Android gives no row of a result that it cannot read to its end.
+   */
+  private long walk(String next, long start, Set<Long> numbers) {
+    String sql = "SELECT ifnull((SELECT seq FROM pending WHERE " + next + " LIMIT 1), 0)";
+    for (long last = start; ; ) {
+      long after = last;
+      Optional<Long> seq = read(from -> from.value(sql, after)).map(Long::valueOf);
+      if (seq.orElse(0L) == 0 || !numbers.add(seq.get())) {
+        isWhole &= seq.equals(Optional.of(0L));
+        return last;
       }
-    } catch (StoreException e) {
-      throw e;
-    } catch (SQLException | RuntimeException e) {
-      isWhole = false;
+      last = seq.get();
     }
-    return last;
   }
 
-  /** Reads a row by the names of its columns: the database may be of an earlier format. */
-  private static Map<String, @Nullable Object> columns(ResultSet row) throws SQLException {
-    Map<String, @Nullable Object> columns = new HashMap<>();
-    for (int i = 1; i <= row.getMetaData().getColumnCount(); i++) {
-      columns.put(row.getMetaData().getColumnName(i), row.getObject(i));
+  /** Returns the columns of a write as the new database takes them; null if it is not there. */
+  private @Nullable Map<String, @Nullable String> readWrite(
+      SqlDatabase from, long seq, SqliteStore store) {
+    String command = ContentColumn.COMMAND.read(from, oldCipher(store), seq);
+    if (command == null) {
+      return null;
     }
-    return columns;
+    FrameCodec.json(command.getBytes(StandardCharsets.UTF_8));
+    Map<String, @Nullable String> row = new LinkedHashMap<>();
+    from.query(
+        selectWrites.get() + " WHERE seq = ?",
+        found -> PENDING.forEach(column -> row.put(column, found.text(row.size() + 1))),
+        seq);
+    String why =
+        attempt(() -> ContentColumn.WHY.decrypt(oldCipher(store), row.get("why"), seq))
+            .orElse(null);
+    Status status = Status.of(String.valueOf(row.get("status")));
+    if (!device.isPresent() && (status == Status.SENDING || status == Status.APPLIED)) {
+      // The cluster knows it by the name that the device had.
+      row.put("status", Status.ASKED.word());
+      why = WHY;
+    }
+    row.put("why", ContentColumn.WHY.encrypt(store.cipher, why, seq));
+    row.put("command", ContentColumn.COMMAND.encrypt(store.cipher, command, seq));
+    return row;
   }
 
-  private void take(List<@Nullable Object> row) {
+  /** Copies as much as can be read: an app that opens an entity wants it again anyway. */
+  private void copyWants(SqliteStore store) {
+    scan(
+        "entity",
+        List.of("type", "id", "matched"),
+        row -> {
+          store.database.execute(Tables.INSERT_WANTED, row.text(1), row.text(2));
+          store.database.execute(Tables.WRITE_MATCH, row.number(3), row.text(1), row.text(2));
+        });
+    Map<Area, Boolean> areas = new HashMap<>();
+    scan(
+        "area",
+        List.of("type", "prefix", "lacking", "conditions"),
+        row -> areas.put(Tables.area(row, oldCipher(store)), true));
+    Tables.writeAreas(store.database, store.cipher, areas);
+  }
+
+  private void scan(String table, List<String> columns, Consumer<SqlDatabase.Row> action) {
+    read(
+        from -> {
+          from.query(select(from, table, columns), action);
+          return null;
+        });
+  }
+
+  /**
+   * Selects null for columns that an earlier format lacks, and for commands, which may be too long
+   * for a row.
+   */
+  private static String select(SqlDatabase from, String table, List<String> columns) {
+    Set<String> present = new HashSet<>();
+    from.query("PRAGMA table_info(" + table + ")", row -> present.add(String.valueOf(row.text(2))));
+    present.remove("command");
+    return columns.stream()
+        .map(column -> present.contains(column) ? column : "NULL")
+        .collect(Collectors.joining(", ", "SELECT ", " FROM " + table));
+  }
+
+  private StorageCipher oldCipher(SqliteStore store) {
+    return wasEncrypted ? store.cipher : StorageCipher.PLAIN;
+  }
+
+  private <T> Optional<T> read(Function<SqlDatabase, @Nullable T> step) {
+    return old.flatMap(from -> attempt(() -> step.apply(from)));
+  }
+
+  private static <T> Optional<T> attempt(Supplier<@Nullable T> step) {
     try {
-      writes += store.run(Tables.INSERT_PENDING, row.toArray());
-    } catch (SQLException e) {
-      throw new StoreException("cannot take over the writes of a damaged database", e);
+      return Optional.ofNullable(step.get());
+    } catch (RuntimeException damaged) {
+      return Optional.empty();
     }
   }
 
-  private void wants() {
-    try (PreparedStatement read = old.prepareStatement(Tables.RESCUE_ENTITIES)) {
-      ResultSet row = read.executeQuery();
-      while (row.next()) {
-        store.run(Tables.WRITE_BEHIND, row.getString(1), row.getString(2));
-        store.run(
-            Tables.WRITE_MATCH, columns(row).get("matched"), row.getString(1), row.getString(2));
-      }
-    } catch (SQLException e) {
-      // Whoever opens an entity wants it again.
-      return;
-    }
-    try (PreparedStatement read = old.prepareStatement(Tables.READ_AREAS)) {
-      ResultSet row = read.executeQuery();
-      while (row.next()) {
-        store.run(
-            Tables.WRITE_AREA,
-            row.getString(1),
-            row.getString(2),
-            1,
-            columns(row).getOrDefault("conditions", ""));
-      }
-    } catch (SQLException e) {
-      return; // as above
-    }
+  @Override
+  public void close() {
+    old.ifPresent(SqlDatabase::close);
   }
 }

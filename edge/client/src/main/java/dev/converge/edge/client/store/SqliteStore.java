@@ -1,7 +1,6 @@
 package dev.converge.edge.client.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.core.Area;
 import dev.converge.edge.client.core.Contents;
 import dev.converge.edge.client.core.Effect;
 import dev.converge.edge.client.core.EntityName;
@@ -11,21 +10,15 @@ import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.FrameCodec;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Objects;
+import java.util.function.Function;
+import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.SQLiteErrorCode;
-import org.sqlite.SQLiteException;
 
 /**
  * A file of SQLite, which one process uses at a time. What is stored survives the death of the
@@ -37,14 +30,37 @@ public final class SqliteStore implements DeviceStore {
   private static final String FINAL_TO = "finalTo";
   private static final String LAST_SYNC = "lastSync";
 
-  private final File file;
-  private final Connection connection;
-  private final Map<String, PreparedStatement> statements = new HashMap<>();
+  final SqlDatabase database;
+  final StorageCipher cipher;
   private @Nullable Damage damage;
 
-  private SqliteStore(File file, Connection connection) {
-    this.file = file;
-    this.connection = connection;
+  /**
+   * The place and protection of a database.
+   *
+   * @param file where it is; its folder exists
+   * @param survivesPowerLoss whether each write waits for the disk itself
+   * @param keys the app's key, then earlier ones; none for plain rows
+   * @param driver opens a file of SQLite
+   */
+  public record Options(
+      File file,
+      boolean survivesPowerLoss,
+      List<SecretKey> keys,
+      Function<File, SqlDatabase> driver) {
+    StorageCipher unlock(@Nullable String keyCheck) {
+      return StorageCipher.open(
+          Objects.requireNonNull(file.getAbsoluteFile().getParentFile()), keys, keyCheck);
+    }
+  }
+
+  private SqliteStore(Options options, String device) {
+    this.database = options.driver().apply(options.file());
+    try {
+      this.cipher = Schema.prepare(database, options, device);
+    } catch (RuntimeException e) {
+      database.close();
+      throw e;
+    }
   }
 
   /**
@@ -56,64 +72,34 @@ public final class SqliteStore implements DeviceStore {
    * @param survivesPowerLoss whether each write waits for the disk itself: some ten times slower
    */
   public static SqliteStore open(File file, String device, boolean survivesPowerLoss) {
+    return open(new Options(file, survivesPowerLoss, List.of(), JdbcDatabase::new), device);
+  }
+
+  /**
+   * Works like {@link #open(File, String, boolean)} with any driver. Given a key, it encrypts a
+   * database that was plain.
+   *
+   * @throws StorageKeyException if the database is encrypted, and with none of the keys
+   */
+  public static SqliteStore open(Options options, String device) {
     try {
-      return start(file, device, survivesPowerLoss);
-    } catch (SQLException e) {
-      if (!Rescue.isDamage(e)) {
-        throw problem(file, e);
-      }
-    }
-    try {
-      return Rescue.open(file, device, survivesPowerLoss);
-    } catch (SQLException e) {
-      throw problem(file, e);
+      return new SqliteStore(options, device);
+    } catch (DamagedStoreException e) {
+      options.unlock(null); // Without the right key nothing could be rescued, so nothing is moved.
+      return rescue(options, device);
     }
   }
 
-  static SqliteStore start(File file, String device, boolean survivesPowerLoss)
-      throws SQLException {
-    SqliteStore store = new SqliteStore(file, DriverManager.getConnection("jdbc:sqlite:" + file));
-    try {
-      store.begin(device, survivesPowerLoss);
-      return store;
-    } catch (SQLException | RuntimeException e) {
-      store.close();
-      throw e;
-    }
-  }
-
-  private void begin(String device, boolean survivesPowerLoss) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute("PRAGMA locking_mode = EXCLUSIVE");
-      statement.execute("PRAGMA journal_mode = WAL");
-      statement.execute("PRAGMA synchronous = " + (survivesPowerLoss ? "FULL" : "NORMAL"));
-      int format;
-      try (ResultSet version = statement.executeQuery("PRAGMA user_version")) {
-        format = version.next() ? version.getInt(1) : 0;
+  private static SqliteStore rescue(Options options, String device) {
+    try (Rescue rescue = new Rescue(options)) {
+      SqliteStore store = new SqliteStore(options, rescue.device().orElse(device));
+      try {
+        store.damage = rescue.copyTo(store);
+        return store;
+      } catch (RuntimeException e) {
+        store.close();
+        throw e;
       }
-      if (format > Tables.FORMAT) {
-        throw new StoreException(
-            file + " was written by a newer version of this program: update it", null);
-      }
-      try (ResultSet check = statement.executeQuery("PRAGMA quick_check(1)")) {
-        if (check.next() && !check.getString(1).equals("ok")) {
-          throw new SQLiteException(check.getString(1), SQLiteErrorCode.SQLITE_CORRUPT);
-        }
-      }
-      connection.setAutoCommit(false);
-      if (format == 0) {
-        for (String sql : Tables.CREATE) {
-          statement.execute(sql);
-        }
-        run(Tables.WRITE_META, DEVICE, device);
-      }
-      for (int from = Math.max(1, format); from < Tables.FORMAT; from++) {
-        for (String sql : Tables.UPGRADES.get(from - 1)) {
-          statement.execute(sql);
-        }
-        statement.execute("PRAGMA user_version = " + (from + 1));
-      }
-      connection.commit();
     }
   }
 
@@ -122,164 +108,123 @@ public final class SqliteStore implements DeviceStore {
     return damage;
   }
 
-  /** Commits a rescue, once everything readable is copied. */
-  void end(Damage found) throws SQLException {
-    connection.commit();
-    damage = found;
-  }
-
   @Override
   public Contents load() {
-    try {
-      Tables.Interner shared = new Tables.Interner();
-      List<Queued> writes = new ArrayList<>();
-      read(Tables.READ_PENDING, row -> writes.add(Tables.write(row, shared)));
-      Map<EntityName, Known> entities = new HashMap<>();
-      read(
-          Tables.READ_ENTITIES,
-          row -> entities.put(shared.name(row.text(1), row.text(2)), Tables.known(row, shared)));
-      Map<Area, Boolean> areas = new HashMap<>();
-      read(
-          Tables.READ_AREAS,
-          row ->
-              areas.put(
-                  new Area(
-                      String.valueOf(row.text(1)),
-                      String.valueOf(row.text(2)),
-                      String.valueOf(row.text(4))),
-                  row.number(3) != 0));
-      return new Contents(
-          String.valueOf(meta(DEVICE)),
-          writes,
-          entities,
-          areas,
-          meta(CHECKPOINT),
-          number(FINAL_TO),
-          number(LAST_SYNC));
-    } catch (SQLException e) {
-      throw problem(file, e);
-    }
+    Tables.Interner shared = new Tables.Interner();
+    List<Queued> writes = new ArrayList<>();
+    database.query(Tables.READ_PENDING, row -> writes.add(Tables.write(row, shared, cipher)));
+    Map<EntityName, Known> entities = new HashMap<>();
+    database.query(
+        Tables.READ_ENTITIES,
+        row -> entities.put(shared.name(row.text(1), row.text(2)), Tables.known(row, shared)));
+    return new Contents(
+        String.valueOf(meta(DEVICE)),
+        writes,
+        entities,
+        Tables.readAreas(database, cipher),
+        meta(CHECKPOINT),
+        number(FINAL_TO),
+        number(LAST_SYNC));
   }
 
   @Override
   public void save(Effect.Save what, @Nullable JsonNode command) {
-    try {
-      write(what, command);
-      connection.commit();
-    } catch (SQLException e) {
-      try {
-        connection.rollback();
-      } catch (SQLException again) {
-        e.addSuppressed(again);
-      }
-      throw problem(file, e);
-    }
+    database.transaction(() -> write(what, command));
   }
 
-  private void write(Effect.Save what, @Nullable JsonNode command) throws SQLException {
+  private void write(Effect.Save what, @Nullable JsonNode command) {
     Queued made = what.made();
     if (made != null && command != null) {
       List<@Nullable Object> values = new ArrayList<>();
-      Collections.addAll(values, Tables.changing(made));
+      Collections.addAll(values, Tables.changing(made, cipher));
       Collections.addAll(values, Tables.lasting(made));
-      values.add(text(command));
-      run(Tables.INSERT_PENDING, values.toArray());
+      values.add(ContentColumn.COMMAND.encrypt(cipher, text(command), made.seq()));
+      database.execute(Tables.INSERT_PENDING, values.toArray());
     }
     for (Queued write : what.writes()) {
-      run(Tables.UPDATE_PENDING, Tables.changing(write));
+      database.execute(Tables.UPDATE_PENDING, Tables.changing(write, cipher));
     }
     for (Queued write : what.forgotten()) {
-      run(Tables.DELETE_PENDING, write.seq());
+      database.execute(Tables.DELETE_PENDING, write.seq());
     }
     for (EntityState state : what.states()) {
-      run(
+      database.execute(
           Tables.WRITE_STATE,
           state.type(),
           state.id(),
           state.seen(),
           state.time(),
-          state.state() == null ? null : text(state.state()),
+          state.state() == null
+              ? null
+              : ContentColumn.STATE.encrypt(cipher, text(state.state()), state.type(), state.id()),
           state.form(),
           state.version(),
           state.erased());
     }
     for (EntityName name : what.behind()) {
-      run(Tables.WRITE_BEHIND, name.type(), name.id());
+      database.execute(Tables.INSERT_WANTED, name.type(), name.id());
+      database.execute(Tables.WRITE_BEHIND, name.type(), name.id());
     }
     for (Map.Entry<EntityName, Boolean> match : what.matches().entrySet()) {
-      run(Tables.WRITE_MATCH, match.getValue() ? 1 : 0, match.getKey().type(), match.getKey().id());
+      database.execute(
+          Tables.WRITE_MATCH, match.getValue() ? 1 : 0, match.getKey().type(), match.getKey().id());
     }
     for (EntityName name : what.left()) {
-      run(Tables.DELETE_ENTITY, name.type(), name.id());
+      database.execute(Tables.DELETE_ENTITY, name.type(), name.id());
     }
     if (what.checkpoint() != null) {
-      run(Tables.WRITE_META, CHECKPOINT, what.checkpoint());
+      database.execute(Tables.WRITE_META, CHECKPOINT, what.checkpoint());
     }
     if (what.areas() != null) {
-      run(Tables.DELETE_AREAS);
-      for (Map.Entry<Area, Boolean> area : what.areas().entrySet()) {
-        Area is = area.getKey();
-        run(Tables.WRITE_AREA, is.type(), is.prefix(), area.getValue() ? 1 : 0, is.where());
-      }
+      Tables.writeAreas(database, cipher, what.areas());
     }
     if (what.finalTo() != 0) {
-      run(Tables.WRITE_META, FINAL_TO, String.valueOf(what.finalTo()));
+      database.execute(Tables.WRITE_META, FINAL_TO, String.valueOf(what.finalTo()));
     }
     if (what.lastSync() != 0) {
-      run(Tables.WRITE_META, LAST_SYNC, String.valueOf(what.lastSync()));
+      database.execute(Tables.WRITE_META, LAST_SYNC, String.valueOf(what.lastSync()));
     }
   }
 
   @Override
   public JsonNode command(long seq) {
-    JsonNode[] found = {null};
-    try {
-      read(Tables.READ_COMMAND, row -> found[0] = json(row.text(1)), seq);
-    } catch (SQLException e) {
-      throw problem(file, e);
-    }
-    if (found[0] == null) {
+    JsonNode command = json(ContentColumn.COMMAND.read(database, cipher, seq));
+    if (command == null) {
       throw new IllegalArgumentException("there is no write " + seq);
     }
-    return found[0];
+    return command;
   }
 
   @Override
   public @Nullable EntityState state(EntityName name) {
+    JsonNode state = json(ContentColumn.STATE.read(database, cipher, name.type(), name.id()));
     @Nullable EntityState[] found = {null};
-    try {
-      read(
-          Tables.READ_STATE,
-          row -> {
-            JsonNode state = json(row.text(3));
-            if (state != null || row.text(6) != null) {
-              found[0] =
-                  new EntityState(
-                      name.type(),
-                      name.id(),
-                      String.valueOf(row.text(1)),
-                      row.number(2),
-                      state,
-                      (int) row.number(4),
-                      row.text(5),
-                      row.text(6));
-            }
-          },
-          name.type(),
-          name.id());
-    } catch (SQLException e) {
-      throw problem(file, e);
-    }
+    database.query(
+        Tables.READ_STATE,
+        row -> {
+          if (state != null || row.text(5) != null) {
+            found[0] =
+                new EntityState(
+                    name.type(),
+                    name.id(),
+                    String.valueOf(row.text(1)),
+                    row.number(2),
+                    state,
+                    (int) row.number(3),
+                    row.text(4),
+                    row.text(5));
+          }
+        },
+        name.type(),
+        name.id());
     return found[0];
   }
 
-  private @Nullable String meta(String name) throws SQLException {
-    @Nullable String[] found = {null};
-    read(Tables.READ_META, row -> found[0] = row.text(1), name);
-    return found[0];
+  private @Nullable String meta(String name) {
+    return database.value(Tables.READ_META, name);
   }
 
-  private long number(String name) throws SQLException {
+  private long number(String name) {
     String text = meta(name);
     return text == null ? 0 : Long.parseLong(text);
   }
@@ -292,76 +237,8 @@ public final class SqliteStore implements DeviceStore {
     return text == null ? null : FrameCodec.json(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private PreparedStatement prepared(String sql, @Nullable Object... values) throws SQLException {
-    PreparedStatement statement = statements.get(sql);
-    if (statement == null) {
-      statement = connection.prepareStatement(sql);
-      statements.put(sql, statement);
-    }
-    for (int i = 0; i < values.length; i++) {
-      statement.setObject(i + 1, values[i]);
-    }
-    return statement;
-  }
-
-  int run(String sql, @Nullable Object... values) throws SQLException {
-    return prepared(sql, values).executeUpdate();
-  }
-
-  private void read(String sql, Consumer<Tables.Row> action, @Nullable Object... values)
-      throws SQLException {
-    try (ResultSet rows = prepared(sql, values).executeQuery()) {
-      while (rows.next()) {
-        action.accept(new JdbcRow(rows));
-      }
-    }
-  }
-
-  /** Reading fails as the whole does: with the file's name. */
-  private final class JdbcRow implements Tables.Row {
-    private final ResultSet rows;
-
-    JdbcRow(ResultSet rows) {
-      this.rows = rows;
-    }
-
-    @Override
-    public @Nullable String text(int column) {
-      try {
-        return rows.getString(column);
-      } catch (SQLException e) {
-        throw problem(file, e);
-      }
-    }
-
-    @Override
-    public long number(int column) {
-      try {
-        return rows.getLong(column);
-      } catch (SQLException e) {
-        throw problem(file, e);
-      }
-    }
-  }
-
-  private static StoreException problem(File file, SQLException e) {
-    SQLiteErrorCode code = e instanceof SQLiteException sqlite ? sqlite.getResultCode() : null;
-    if (code == SQLiteErrorCode.SQLITE_FULL) {
-      return new StorageFullException("there is no room for " + file + ": free some space", e);
-    }
-    if (code == SQLiteErrorCode.SQLITE_BUSY) {
-      return new StoreException(
-          file + " is used by another process: a device's data belongs to one at a time", e);
-    }
-    return new StoreException("cannot use " + file + ": " + e.getMessage(), e);
-  }
-
   @Override
   public void close() {
-    try {
-      connection.close();
-    } catch (SQLException e) {
-      throw problem(file, e);
-    }
+    database.close();
   }
 }

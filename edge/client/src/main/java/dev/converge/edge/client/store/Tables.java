@@ -1,5 +1,6 @@
 package dev.converge.edge.client.store;
 
+import dev.converge.edge.client.core.Area;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.Known;
@@ -7,6 +8,7 @@ import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.Tokens;
+import dev.converge.edge.client.store.SqlDatabase.Row;
 import dev.converge.edge.protocol.WriteName;
 import java.util.HashMap;
 import java.util.List;
@@ -15,11 +17,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The SQL of a device's database, for whatever runs it, and its rows. All columns are numbers or
- * text, so that anybody can look into it.
+ * text, so that anybody can look into it. Statements stay within SQLite 3.18, which Android 8 has:
+ * no UPSERT, no RETURNING.
  */
 final class Tables {
   /** The format version that this code writes; kept in {@code PRAGMA user_version}. */
   static final int FORMAT = 3;
+
+  /** Format 3 with encrypted contents. Its own number keeps older programs from misreading it. */
+  static final int ENCRYPTED_FORMAT = 4;
 
   /** The statements that lead from format 1 to 2, from 2 to 3, and so on. */
   static final List<List<String>> UPGRADES =
@@ -51,29 +57,28 @@ final class Tables {
 
   static final String READ_META = "SELECT value FROM meta WHERE name = ?";
   static final String WRITE_META = "INSERT OR REPLACE INTO meta (name, value) VALUES (?, ?)";
+  static final String DELETE_META = "DELETE FROM meta WHERE name = ?";
 
   static final String READ_AREAS = "SELECT * FROM area";
   static final String WRITE_AREA = "INSERT INTO area VALUES (?, ?, ?, ?)";
   static final String DELETE_AREAS = "DELETE FROM area";
 
   static final String READ_ENTITIES = "SELECT type, id, behind, seen, time, matched FROM entity";
-  static final String RESCUE_ENTITIES = "SELECT * FROM entity";
   static final String WRITE_MATCH = "UPDATE entity SET matched = ? WHERE type = ? AND id = ?";
   static final String READ_STATE =
-      "SELECT seen, time, state, form, version, erased FROM entity WHERE type = ? AND id = ?";
+      "SELECT seen, time, form, version, erased FROM entity WHERE type = ? AND id = ?";
   static final String WRITE_STATE =
       "INSERT OR REPLACE INTO entity (type, id, behind, seen, time, state, form, version, erased)"
           + " VALUES (?, ?, 0, ?, ?, ?, ?, ?, ?)";
-  static final String WRITE_BEHIND =
-      "INSERT INTO entity (type, id, behind, seen, time, form) VALUES (?, ?, 1, '', 0, 0)"
-          + " ON CONFLICT (type, id) DO UPDATE SET behind = 1";
+  static final String INSERT_WANTED =
+      "INSERT OR IGNORE INTO entity (type, id, behind, seen, time, form) VALUES (?, ?, 1, '', 0, 0)";
+  static final String WRITE_BEHIND = "UPDATE entity SET behind = 1 WHERE type = ? AND id = ?";
   static final String DELETE_ENTITY = "DELETE FROM entity WHERE type = ? AND id = ?";
 
   static final String READ_PENDING =
       "SELECT seq, run, n, type, id, length(command), seen, version, at, steady, status, inside,"
           + " place, tried, last, tries, rule, why, conflict, priority, coalesces, needs"
           + " FROM pending ORDER BY seq";
-  static final String READ_COMMAND = "SELECT command FROM pending WHERE seq = ?";
   static final String PENDING =
       "run, n, status, inside, place, tried, last, tries, rule, why, conflict,"
           + " seq, type, id, seen, version, at, steady, priority, coalesces, needs, command";
@@ -81,7 +86,6 @@ final class Tables {
       "INSERT OR REPLACE INTO pending ("
           + PENDING
           + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)";
-  static final String RESCUE_PENDING = "SELECT * FROM pending WHERE ";
   static final String UPDATE_PENDING =
       "UPDATE pending SET run = ?, n = ?, status = ?, inside = ?, place = ?, tried = ?, last = ?,"
           + " tries = ?, rule = ?, why = ?, conflict = ? WHERE seq = ?";
@@ -89,11 +93,31 @@ final class Tables {
 
   private Tables() {}
 
-  /** A row of a result, with columns from 1. */
-  interface Row {
-    @Nullable String text(int column);
+  static Map<Area, Boolean> readAreas(SqlDatabase database, StorageCipher cipher) {
+    Map<Area, Boolean> areas = new HashMap<>();
+    database.query(READ_AREAS, row -> areas.put(area(row, cipher), row.number(3) != 0));
+    return areas;
+  }
 
-    long number(int column);
+  /** Decodes a row of {@link #READ_AREAS}. */
+  static Area area(Row row, StorageCipher cipher) {
+    String conditions = ContentColumn.CONDITIONS.decrypt(cipher, row.text(4));
+    return new Area(
+        String.valueOf(row.text(1)),
+        String.valueOf(row.text(2)),
+        conditions == null ? "" : conditions);
+  }
+
+  static void writeAreas(SqlDatabase database, StorageCipher cipher, Map<Area, Boolean> areas) {
+    database.execute(DELETE_AREAS);
+    areas.forEach(
+        (area, isLacking) ->
+            database.execute(
+                WRITE_AREA,
+                area.type(),
+                area.prefix(),
+                isLacking ? 1 : 0,
+                ContentColumn.CONDITIONS.encrypt(cipher, area.where())));
   }
 
   /** One instance for equal values: a long queue has few runs, tokens and options. */
@@ -112,7 +136,7 @@ final class Tables {
   }
 
   /** Decodes a row of {@link #READ_PENDING}. */
-  static Queued write(Row row, Interner shared) {
+  static Queued write(Row row, Interner shared, StorageCipher cipher) {
     String priority = row.text(20);
     return new Queued(
         row.number(1),
@@ -120,7 +144,7 @@ final class Tables {
         shared.name(row.text(4), row.text(5)),
         shared.of(shared.tokens.parse(row.text(7))),
         (int) row.number(8),
-        (int) row.number(6),
+        cipher.plainSize(row.number(6)),
         row.number(9),
         row.number(10),
         Status.of(String.valueOf(row.text(11))),
@@ -131,7 +155,7 @@ final class Tables {
         (int) row.number(16),
         0,
         row.text(17),
-        row.text(18),
+        ContentColumn.WHY.decrypt(cipher, row.text(18), row.number(1)),
         row.text(19),
         shared.of(
             new Handling(
@@ -144,7 +168,7 @@ final class Tables {
    * Returns the parameters of {@link #UPDATE_PENDING}, which are also the first of {@link
    * #INSERT_PENDING}.
    */
-  static Object[] changing(Queued write) {
+  static Object[] changing(Queued write, StorageCipher cipher) {
     return new @Nullable Object[] {
       write.name().run(),
       write.name().number(),
@@ -155,7 +179,7 @@ final class Tables {
       write.lastTry(),
       write.tries(),
       write.rule(),
-      write.why(),
+      ContentColumn.WHY.encrypt(cipher, write.why(), write.seq()),
       write.conflict(),
       write.seq()
     };

@@ -91,6 +91,10 @@ public final class EdgeTelemetry implements AutoCloseable {
     if (folder == null) {
       throw new IllegalArgumentException("telemetry needs a folder: use EdgeConfig.in(folder)");
     }
+    TelemetryOptions timed =
+        options.steadyMillis() == TelemetryOptions.DEFAULT.steadyMillis()
+            ? options.clocks(options.wallMillis(), config.platform()::steadyMillis)
+            : options;
     WritePolicy policy = WritePolicy.DEFAULT.majority().priority(Priority.LOW);
     // The client comes first, as it locks the folder against other processes.
     EdgeClient client =
@@ -101,8 +105,11 @@ public final class EdgeTelemetry implements AutoCloseable {
           onDisk(
               () ->
                   new TelemetryLog(
-                      folder.toPath().resolve("telemetry"), options, config.survivesPowerLoss()));
-      EdgeTelemetry telemetry = new EdgeTelemetry(client, log, config, options);
+                      folder.toPath().resolve("telemetry"),
+                      timed,
+                      config.survivesPowerLoss(),
+                      config.storageKeys()));
+      EdgeTelemetry telemetry = new EdgeTelemetry(client, log, config, timed);
       telemetry.start(Math.min(TICK_MILLIS, options.segmentAge().toMillis()));
       return telemetry;
     } catch (RuntimeException e) {

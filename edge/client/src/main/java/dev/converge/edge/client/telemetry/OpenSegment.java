@@ -18,12 +18,15 @@ final class OpenSegment implements Closeable {
   private final RandomAccessFile file;
 
   private final boolean syncs;
+  private final LogCipher cipher;
   private final List<Reading> readings = new ArrayList<>();
   private long length;
   private int bytes;
 
   /** Seals the readings that an earlier run has left, and begins anew. */
-  OpenSegment(Path path, boolean syncs, SegmentFiles segments) throws IOException {
+  OpenSegment(Path path, boolean syncs, SegmentFiles segments, LogCipher cipher)
+      throws IOException {
+    this.cipher = cipher;
     recover(path, segments);
     this.syncs = syncs;
     this.file = new RandomAccessFile(path.toFile(), "rw");
@@ -31,8 +34,8 @@ final class OpenSegment implements Closeable {
     DurableFiles.syncName(path);
   }
 
-  private static void recover(Path path, SegmentFiles segments) throws IOException {
-    List<Optional<JsonNode>> lines = CheckedLine.read(path);
+  private void recover(Path path, SegmentFiles segments) throws IOException {
+    List<Optional<JsonNode>> lines = cipher.readLines(path);
     List<Reading> stretch = new ArrayList<>();
     for (Optional<JsonNode> line : lines) {
       Reading reading = line.map(Reading::of).orElse(null);
@@ -59,7 +62,7 @@ final class OpenSegment implements Closeable {
   }
 
   void append(Reading reading, int size) throws IOException {
-    byte[] line = CheckedLine.write(reading.json());
+    byte[] line = cipher.line(reading.json());
     try {
       file.seek(length);
       file.write(line);

@@ -1,7 +1,6 @@
 package dev.converge.edge.client.telemetry;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.edge.client.store.DurableFiles;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.telemetry.Reading;
@@ -40,11 +39,13 @@ final class SegmentFiles {
   private static final long MAX_AUDIT_BYTES = 1 << 20;
 
   private final Path folder;
+  private final LogCipher cipher;
   private final NavigableMap<Long, Long> sizes = new TreeMap<>();
   private long bytes;
   private int damaged;
 
-  SegmentFiles(Path folder) throws IOException {
+  SegmentFiles(Path folder, LogCipher cipher) throws IOException {
+    this.cipher = cipher;
     this.folder = folder;
     try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
       for (Path file : files) {
@@ -74,16 +75,14 @@ final class SegmentFiles {
 
   void add(List<Reading> readings) throws IOException {
     long last = readings.get(readings.size() - 1).sequence();
-    byte[] packed = Segment.of(readings).bytes();
-    DurableFiles.replace(file(last), packed);
-    index(last, packed.length);
+    index(last, cipher.writeSegment(file(last), Segment.of(readings)));
   }
 
   /** Reads the first intact segment that ends after a sequence number; empty if there is none. */
   List<Reading> after(long sequence) throws IOException {
     for (Long last = sizes.higherKey(sequence); last != null; last = sizes.higherKey(last)) {
       try {
-        return new Segment(Files.readAllBytes(file(last))).readings();
+        return cipher.readSegment(file(last)).readings();
       } catch (BadInputException e) {
         setAside(file(last));
       } catch (NoSuchFileException e) {
@@ -120,7 +119,7 @@ final class SegmentFiles {
             .put("last", last)
             .put("reason", reason);
     if (Files.exists(file(last))) {
-      line.put("sha256", new Segment(Files.readAllBytes(file(last))).sha256());
+      line.put("sha256", cipher.readSegment(file(last)).sha256());
       Files.delete(file(last)); // first, as a full disk has no room for the record
     }
     unindex(last);

@@ -18,18 +18,20 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A device's log of readings on its disk: append, recovery, snapshots and retention. Thread-safe.
  */
 final class TelemetryLog implements Closeable {
-  private static final String SNAPSHOT = "snapshot";
+  static final String SNAPSHOT = "snapshot";
   private static final String DELIVERED = "delivered";
 
   private final UUID run = UUID.randomUUID();
   private final Path folder;
   private final TelemetryOptions options;
+  private final LogCipher cipher;
   private final SegmentFiles segments;
   private final OpenSegment open;
   private final TelemetrySummary summary;
@@ -42,19 +44,21 @@ final class TelemetryLog implements Closeable {
   private long openedAt;
   private boolean isClosed;
 
-  TelemetryLog(Path folder, TelemetryOptions options, boolean syncs) throws IOException {
+  TelemetryLog(Path folder, TelemetryOptions options, boolean syncs, List<SecretKey> keys)
+      throws IOException {
     this.folder = Files.createDirectories(folder);
     this.options = options;
     DurableFiles.syncName(folder);
     snapshotAt = steady();
     time = new TimeCorrection(snapshotAt);
-    segments = new SegmentFiles(folder);
+    cipher = LogCipher.open(folder, keys);
+    segments = new SegmentFiles(folder, cipher);
     delivered = load(DELIVERED).path("sequence").asLong();
     JsonNode snapshot = load(SNAPSHOT);
     snapshotSequence = snapshot.path("sequence").asLong();
     summary =
         snapshot.isEmpty() ? new TelemetrySummary() : TelemetrySummary.of(snapshot.get("summary"));
-    open = new OpenSegment(folder.resolve("open.log"), syncs, segments);
+    open = new OpenSegment(folder.resolve("open.log"), syncs, segments, cipher);
     last = Math.max(segments.lastSequence(), Math.max(delivered, snapshotSequence));
     for (List<Reading> next = segments.after(snapshotSequence);
         !next.isEmpty();
@@ -68,7 +72,7 @@ final class TelemetryLog implements Closeable {
   /** Reads a file whose loss the log survives: it then replays or sends more. */
   private JsonNode load(String name) throws IOException {
     Path file = folder.resolve(name);
-    List<Optional<JsonNode>> lines = CheckedLine.read(file);
+    List<Optional<JsonNode>> lines = cipher.readLines(file);
     if (lines.size() == 1 && lines.get(0).isPresent()) {
       return lines.get(0).get();
     }
@@ -181,7 +185,7 @@ final class TelemetryLog implements Closeable {
   private void snapshot() throws IOException {
     ObjectNode json = Json.object().put("sequence", seal());
     DurableFiles.replace(
-        folder.resolve(SNAPSHOT), CheckedLine.write(json.set("summary", summary.json())));
+        folder.resolve(SNAPSHOT), cipher.line(json.set("summary", summary.json())));
     snapshotSequence = last;
     snapshotAt = steady();
   }

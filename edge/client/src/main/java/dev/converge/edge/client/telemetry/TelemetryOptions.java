@@ -34,7 +34,7 @@ public record TelemetryOptions(
     ReadingSchemas schemas,
     LongSupplier wallMillis,
     LongSupplier steadyMillis) {
-  /** 60 seconds, 5 minutes, 30 days, 256 MiB, and the clocks of the JVM. */
+  /** 60 seconds, 5 minutes, 30 days, 256 MiB, and the clocks of the platform. */
   public static final TelemetryOptions DEFAULT =
       new TelemetryOptions(
           Duration.ofSeconds(60),
@@ -113,8 +113,8 @@ public record TelemetryOptions(
   }
 
   /**
-   * Sets the clocks. A device that sleeps needs a steady clock that runs meanwhile, such as
-   * Android's {@code SystemClock::elapsedRealtime}.
+   * Sets the clocks. A device that sleeps needs a steady clock that runs meanwhile; the default is
+   * that of its {@link dev.converge.edge.client.Platform}.
    */
   public TelemetryOptions clocks(LongSupplier wall, LongSupplier steady) {
     return with(

@@ -18,11 +18,13 @@ import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Self;
 import dev.converge.edge.client.core.Settings;
+import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Limits;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.node.json.Json;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,6 +118,35 @@ class DeviceStoreTest {
       }
     }
     return next.state();
+  }
+
+  @Test
+  void commands_beyond_the_cursor_window_of_android_come_back_with_and_without_a_key() {
+    JsonNode command = Json.object().put("command", "aä😀".repeat(320_000));
+    try (SqliteStore store = SqliteStore.open(file(), "phone", false)) {
+      live(command, store);
+      assertThat(store.command(2).equals(command)).isTrue();
+    }
+    var options =
+        new SqliteStore.Options(file(), false, List.of(AesGcm.newKey()), JdbcDatabase::new);
+    SqliteStore.open(options, "phone").close();
+    try (SqliteStore store = SqliteStore.open(options, "phone")) {
+      assertThat(store.damage()).isNull();
+      assertThat(store.command(2).equals(command)).isTrue();
+    }
+  }
+
+  @Test
+  void a_store_that_was_full_takes_writes_once_there_is_room() {
+    JsonNode command = Json.object().put("command", "x".repeat(50_000));
+    try (SqliteStore store = SqliteStore.open(file(), "phone", false)) {
+      store.database.value("PRAGMA max_page_count = 1");
+      assertThatThrownBy(() -> live(command, store)).isInstanceOf(StorageFullException.class);
+      assertThat(store.load().writes()).isEmpty();
+      store.database.value("PRAGMA max_page_count = 1000");
+      live(command, store);
+      assertThat(store.load().writes()).hasSize(3);
+    }
   }
 
   @Test

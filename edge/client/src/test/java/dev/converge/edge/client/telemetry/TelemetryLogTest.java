@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.edge.client.EdgeConfig;
+import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.edge.client.store.StorageFullException;
 import dev.converge.node.json.Json;
 import dev.converge.telemetry.Reading;
@@ -13,7 +14,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,7 +37,7 @@ class TelemetryLogTest {
 
   @BeforeEach
   void open() throws IOException {
-    log = new TelemetryLog(folder, options, false);
+    log = new TelemetryLog(folder, options, false, List.of());
   }
 
   /** Closing writes nothing, so it stands for a crash too. */
@@ -79,6 +82,29 @@ class TelemetryLogTest {
     pass(60_000);
     log.maintain();
     assertThat(log.segmentAfter(1_008)).hasSize(2);
+  }
+
+  @Test
+  void aKeyEncryptsTheSnapshotKeepsTheAgeOfSegmentsAndDamageCostsOneOfThem(@TempDir Path device)
+      throws IOException {
+    close();
+    Path files = device.resolve("telemetry");
+    log = new TelemetryLog(files, options, false, List.of());
+    append(1_001);
+    pass(300_000);
+    log.maintain();
+    close();
+    Path first = files.resolve("0000000000001000.segment");
+    Files.setLastModifiedTime(first, FileTime.fromMillis(86_400_000));
+    assertThat(files.resolve("snapshot")).content().contains("value 1000");
+
+    log = new TelemetryLog(files, options, false, List.of(AesGcm.newKey()));
+    assertThat(files.resolve("snapshot")).content().doesNotContain("value 1000");
+    assertThat(Files.getLastModifiedTime(first).toMillis()).isEqualTo(86_400_000);
+    assertThat(log.latest("t").orElseThrow().sequence()).isEqualTo(1_001);
+    assertThat(sequences()).hasSize(1_001);
+    Files.write(first, Arrays.copyOf(Files.readAllBytes(first), 100));
+    assertThat(sequences()).containsExactly(1_001L);
   }
 
   @Test

@@ -1,0 +1,71 @@
+package dev.converge.edge.client;
+
+import dev.converge.edge.client.core.Handling;
+import dev.converge.edge.client.crypto.Sealing;
+import dev.converge.edge.client.view.EngineView;
+import dev.converge.node.entity.DocumentType;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.entity.ListType;
+import dev.converge.node.entity.TextType;
+import dev.converge.node.entity.ValueType;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The entity types that a device knows, with their settings. Immutable. */
+final class DeviceTypes {
+  private final Map<String, EngineView<?, ?, ?>> types = new TreeMap<>();
+  private final Map<String, WritePolicy> policies;
+  private final Map<String, Sealing> sealed;
+
+  DeviceTypes(EdgeConfig config) {
+    this.policies = config.writes();
+    this.sealed = config.sealed();
+    Map<String, HostedType<?, ?, ?>> all = new HashMap<>();
+    List.of(new ValueType(), new TextType(), new ListType())
+        .forEach(type -> all.put(type.type().name(), type));
+    config.types().forEach(type -> all.put(type.type().name(), type)); // These win a name.
+    all.forEach((name, type) -> types.put(name, new EngineView<>(type)));
+    for (String name : sealed.keySet()) {
+      if (!(all.get(name) instanceof DocumentType)) {
+        throw new IllegalArgumentException(
+            "only documents have sealed fields, and '"
+                + name
+                + "' is not among EdgeConfig.documents");
+      }
+    }
+  }
+
+  /** Returns the schema version of each type. */
+  Map<String, Integer> schemas() {
+    Map<String, Integer> schemas = new HashMap<>();
+    types.forEach((name, view) -> schemas.put(name, view.schema()));
+    return schemas;
+  }
+
+  @Nullable Sealing sealing(String type) {
+    return sealed.get(type);
+  }
+
+  EngineView<?, ?, ?> get(String name) {
+    EngineView<?, ?, ?> view = types.get(name);
+    if (view == null) {
+      throw new IllegalArgumentException(
+          "this device does not know the entity type '" + name + "'; it knows " + types.keySet());
+    }
+    return view;
+  }
+
+  WritePolicy policy(String type) {
+    return policies.getOrDefault(type, WritePolicy.DEFAULT);
+  }
+
+  Handling handling(String type) {
+    WritePolicy policy = policy(type);
+    return policy.equals(WritePolicy.DEFAULT)
+        ? Handling.DEFAULT
+        : new Handling(policy.priority(), policy.coalescer() != null, 0);
+  }
+}

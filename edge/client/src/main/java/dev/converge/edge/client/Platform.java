@@ -1,0 +1,23 @@
+package dev.converge.edge.client;
+
+import dev.converge.edge.client.store.JdbcDatabase;
+import dev.converge.edge.client.store.SqlDatabase;
+import java.io.File;
+import java.util.concurrent.TimeUnit;
+
+/** The services that differ between the JVM and Android. */
+public interface Platform {
+  /** The JVM, with sqlite-jdbc. */
+  Platform JVM = JdbcDatabase::new;
+
+  /** Opens or creates a file of SQLite. */
+  SqlDatabase openDatabase(File file);
+
+  /**
+   * Reads a clock that nobody can set. Writes are dated by it, so it should run while the device
+   * sleeps.
+   */
+  default long steadyMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+  }
+}

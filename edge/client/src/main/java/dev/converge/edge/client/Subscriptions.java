@@ -1,0 +1,73 @@
+package dev.converge.edge.client;
+
+import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.Input;
+import dev.converge.edge.client.core.Known;
+import dev.converge.edge.client.crypto.Sealing;
+import dev.converge.edge.protocol.CanonicalJson;
+import dev.converge.edge.protocol.Filter;
+import dev.converge.node.json.Json;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The choice of entities that a device syncs. Thread-safe. */
+final class Subscriptions {
+  private final Loop loop;
+  private final DeviceTypes types;
+
+  Subscriptions(Loop loop, DeviceTypes types) {
+    this.loop = loop;
+    this.types = types;
+  }
+
+  EntityName wanted(String type, String id) {
+    types.get(type);
+    EntityName name = new EntityName(type, id);
+    Known known = loop.state().entities().get(name);
+    if (known == null || known.isMatch()) {
+      loop.take(new Input.Want(Set.of(name)));
+    }
+    return name;
+  }
+
+  void want(String type, String prefix, Map<String, ?> where) {
+    types.get(type);
+    where.keySet().forEach(path -> requireReadableByNodes(type, path));
+    Area area = new Area(type, prefix, where.isEmpty() ? "" : CanonicalJson.text(Json.tree(where)));
+    Set<Area> all = new HashSet<>(Set.of(area));
+    loop.state().areas().forEach((other, isLacking) -> all.add(other));
+    if (all.stream()
+            .flatMap(one -> one.filter().where().values().stream())
+            .mapToInt(List::size)
+            .sum()
+        > Filter.MAX_VALUES) {
+      throw new IllegalArgumentException(
+          "the conditions of a device have at most " + Filter.MAX_VALUES + " values in all");
+    }
+    loop.take(new Input.WantAll(area));
+  }
+
+  /** Refuses a condition that would reveal its values to nodes, and match nothing there. */
+  private void requireReadableByNodes(String type, String path) {
+    Sealing sealing = types.sealing(type);
+    String[] names = path.split("\\.", -1);
+    if (sealing != null && names.length > 1 && sealing.fields().contains(names[1])) {
+      throw new IllegalArgumentException(
+          "nodes cannot select by '" + path + "', which is sealed: use a query on the device");
+    }
+  }
+
+  void leaveAll(String type, String prefix) {
+    loop.state()
+        .areas()
+        .forEach(
+            (area, isLacking) -> {
+              if (area.type().equals(type) && area.prefix().equals(prefix)) {
+                loop.take(new Input.LeaveAll(area));
+              }
+            });
+  }
+}

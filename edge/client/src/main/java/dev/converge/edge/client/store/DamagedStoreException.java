@@ -1,0 +1,12 @@
+package dev.converge.edge.client.store;
+
+import org.jspecify.annotations.Nullable;
+
+/** Damage to the database. Found while opening, it leads to a {@link Rescue}. */
+final class DamagedStoreException extends StoreException {
+  private static final long serialVersionUID = 1L;
+
+  DamagedStoreException(String message, @Nullable Throwable cause) {
+    super(message, cause);
+  }
+}

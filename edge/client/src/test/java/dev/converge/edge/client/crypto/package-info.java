@@ -1,0 +1,4 @@
+@NullMarked
+package dev.converge.edge.client.crypto;
+
+import org.jspecify.annotations.NullMarked;

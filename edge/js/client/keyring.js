@@ -1,0 +1,78 @@
+/** @import { Json, Named, Unreadable } from './types.js' */
+import { parse, stringify } from './json.js';
+
+const NONCE = 12;
+const TAG = 16;
+const BLOCK = 32;
+const SPACE = 32;
+
+/** @param {string} text */
+const utf8 = (text) => new TextEncoder().encode(text);
+
+/** Returns the id of the key that a value names, if it has the form of an encrypted one. @param {Json} value */
+export function keyIdOf(value) {
+  const [, id, message = ''] =
+    (typeof value === 'string' && /^sealed:1:([\w.-]{1,64}):([A-Za-z0-9+/]+)$/.exec(value)) || [];
+  const padded = Math.floor((message.length * 3) / 4) - NONCE - TAG;
+  return message.length % 4 !== 1 && padded > 0 && padded % BLOCK === 0 ? id : undefined;
+}
+
+/** Binds a value to its key, entity and field. @param {Uint8Array<ArrayBuffer>} iv @param {string} keyId @param {Named} entity @param {string} field */
+function algorithm(iv, keyId, { type, id }, field) {
+  const parts = ['sealed:1', keyId, type, id, field].map((part) => `${utf8(part).length}:${part}`);
+  return { name: 'AES-GCM', iv, additionalData: utf8(parts.join('')) };
+}
+
+/** @param {CryptoKey | Uint8Array<ArrayBuffer>} key */
+function imported(key) {
+  if (key instanceof CryptoKey && key.algorithm.name === 'AES-GCM' && key.usages.includes('decrypt')) return key;
+  if (key instanceof Uint8Array && key.length === 32)
+    return crypto.subtle.importKey('raw', key, 'AES-GCM', false, ['encrypt', 'decrypt']);
+  throw new TypeError('a key is 32 bytes in a Uint8Array, or a CryptoKey that decrypts AES-GCM');
+}
+
+/** Keys by their ids, which encrypt and decrypt the value of a field. */
+export class Keyring {
+  #keys;
+
+  /** @param {{ id: string, key: CryptoKey | Uint8Array<ArrayBuffer> }[]} keys */
+  constructor(keys) {
+    this.#keys = new Map(keys.map(({ id, key }) => [id, imported(key)]));
+    if (this.#keys.size < keys.length || !keys.every(({ id }) => typeof id === 'string' && /^[\w.-]{1,64}$/.test(id))) {
+      throw new TypeError('each key has an id of its own, 1 to 64 characters of [A-Za-z0-9._-]');
+    }
+    this.current = keys[0]?.id ?? '';
+  }
+
+  /** @param {Named} entity @param {string} field @param {Json} value */
+  async encrypt(entity, field, value) {
+    const key = await this.#keys.get(this.current);
+    if (!key) throw new Error(`field '${field}' is sealed, and this device has no key to write it`);
+    const json = utf8(stringify(value, false, 16)); // no deeper than all clients parse
+    const padded = new Uint8Array(Math.ceil(json.length / BLOCK) * BLOCK).fill(SPACE);
+    padded.set(json);
+    const iv = crypto.getRandomValues(new Uint8Array(NONCE));
+    const body = new Uint8Array(await crypto.subtle.encrypt(algorithm(iv, this.current, entity, field), key, padded));
+    const message = btoa([...iv, ...body].map((byte) => String.fromCharCode(byte)).join(''));
+    return `sealed:1:${this.current}:${message.replaceAll('=', '')}`;
+  }
+
+  /** @param {Named} entity @param {string} field @param {Json} stored @returns {Promise<{ value?: Json, problem?: Unreadable }>} */
+  async decrypt(entity, field, stored) {
+    const id = keyIdOf(stored);
+    if (!id) return { problem: 'NOT_ENCRYPTED' };
+    const key = await this.#keys.get(id);
+    if (!key) return { problem: 'NO_KEY' };
+    const message = Uint8Array.from(atob(stored.split(':')[3]), (character) => character.charCodeAt(0));
+    try {
+      const plain = await crypto.subtle.decrypt(
+        algorithm(message.slice(0, NONCE), id, entity, field),
+        key,
+        message.slice(NONCE),
+      );
+      return { value: parse(new TextDecoder().decode(plain)) };
+    } catch {
+      return { problem: 'WRONG_KEY' };
+    }
+  }
+}

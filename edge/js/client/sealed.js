@@ -1,0 +1,179 @@
+// Encrypted fields of documents. The client does not load this module by itself.
+/** @import { SharedDocument } from './entities.js' */
+/** @import { Command, Edit, Json, JsonObject, Named, OpenedView, Unreadable, View } from './types.js' */
+import { between, edited } from './edits.js';
+import { frozen, isObject, own, parse, stringify } from './json.js';
+import { Keyring, keyIdOf } from './keyring.js';
+
+/** @param {Edit} edit */
+const namesOf = ({ path }) => (Array.isArray(path) ? path : path.split('.'));
+
+/** The encrypted fields of a document type, with this device's keys. */
+export class Sealing {
+  #fields;
+  #keys;
+  /** @type {Promise<unknown>} */
+  #last = Promise.resolve();
+
+  /**
+   * @param {string[]} fields those that the nodes list as `sealed`; `*` for all
+   * @param {{ id: string, key: CryptoKey | Uint8Array<ArrayBuffer> }[]} keys the first encrypts, all decrypt
+   */
+  constructor(fields, keys) {
+    if (!fields.length || !fields.every((name) => /^(\*|[^.*]+)$/.test(name))) {
+      throw new TypeError(`sealed fields are "*" or top-level fields, named without '.' and '*'`);
+    }
+    this.#fields = new Set(fields);
+    this.#keys = new Keyring(keys);
+  }
+
+  /** @param {string} field */
+  #isSealed = (field) => this.#fields.has(field) || this.#fields.has('*');
+
+  /** Decrypts a view, such as one of a query. @param {View} view @returns {Promise<OpenedView>} */
+  async open(view) {
+    const fields = [];
+    /** @type {[string, Unreadable][]} */
+    const unreadable = [];
+    for (const [field, stored] of Object.entries(view.value.fields)) {
+      const { value, problem } =
+        this.#isSealed(field) && stored !== null ? await this.#keys.decrypt(view, field, stored) : { value: stored };
+      problem ? unreadable.push([field, problem]) : fields.push([field, value]);
+    }
+    const value = { ...view.value, fields: Object.fromEntries(fields) };
+    return frozen({ ...view, value, unreadable: Object.fromEntries(unreadable) });
+  }
+
+  /** Encrypts a command, such as one for `decide`. @param {View} view as stored @param {Command} command @returns {Promise<Command>} */
+  async seal(view, command) {
+    if (isObject(command.choose))
+      return { ...command, choose: await this.seal(view, /** @type {Command} */ (command.choose)) };
+    if (Array.isArray(command.edits))
+      return { ...command, edits: await this.#sealEdits(await this.open(view), command.edits) };
+    if (!isObject(command.fields)) return command;
+    if (command.command === 'replace') {
+      // A replacement made from a view would drop what the view could not show.
+      const opened = await this.open(view);
+      for (const field in opened.unreadable)
+        if (own(command.fields, field) === undefined) requireReadable(opened, field);
+    }
+    const fields = [];
+    for (const [field, value] of Object.entries(command.fields))
+      fields.push([field, await this.#encrypt(view, field, value)]);
+    return { ...command, fields: Object.fromEntries(fields) };
+  }
+
+  /** Applies the edits of each sealed field here, and assigns their result. @param {OpenedView} opened @param {Edit[]} edits */
+  async #sealEdits(opened, edits) {
+    const result = [];
+    const touched = new Set();
+    let { fields } = opened.value;
+    for (const edit of edits) {
+      const [field = '', ...inner] = namesOf(edit);
+      if (!this.#isSealed(field)) {
+        result.push(edit);
+        continue;
+      }
+      const assignsField = !inner.length && (edit.op === 'set' || edit.op === 'unset');
+      if (!assignsField && !touched.has(field)) requireReadable(opened, field);
+      touched.add(field);
+      fields = edited(fields, edit);
+    }
+    for (const field of touched) {
+      const value = await this.#encrypt(opened, field, own(fields, field));
+      result.push({ op: value === undefined ? 'unset' : 'set', path: [field], value });
+    }
+    return result;
+  }
+
+  /** @param {Named} entity @param {string} field @param {Json} value */
+  async #encrypt(entity, field, value) {
+    if (!this.#isSealed(field) || value === null || value === undefined) return value;
+    // A command that is taken from the queue and written again is encrypted already.
+    return (await this.#keys.decrypt(entity, field, value)).problem ? this.#keys.encrypt(entity, field, value) : value;
+  }
+
+  /** Runs tasks in the order of their calls, which Web Crypto would not keep. @template T @param {() => Promise<T>} task */
+  #inTurn(task) {
+    const result = this.#last.then(task);
+    this.#last = result.catch(() => {});
+    return result;
+  }
+
+  /** Wraps a document: its methods take and give plaintext, and return promises. @param {SharedDocument} stored */
+  document(stored) {
+    /** @param {(view: View) => Promise<Command | undefined>} make */
+    const writeFrom = (make) =>
+      this.#inTurn(async () => {
+        for (;;) {
+          const view = stored.view();
+          const command = await make(view);
+          const encrypted = command && (await this.seal(view, command));
+          // The write counts as made from the present view, so it must not rest on an earlier one.
+          if (stored.view().value === view.value) return encrypted && stored.write(encrypted);
+        }
+      });
+    /** @param {Command} command */
+    const write = async (command) => {
+      const copy = parse(stringify(command));
+      return /** @type {ReturnType<SharedDocument['write']>} */ (writeFrom(async () => copy));
+    };
+    /** @param {(field: string, stored: Json, opened: OpenedView) => Json} newValue */
+    const rewrite = (newValue) =>
+      writeFrom(async (view) => {
+        const opened = await this.open(view);
+        const fields = Object.entries(view.value.fields)
+          .map(([field, value]) => [field, this.#isSealed(field) ? newValue(field, value, opened) : null])
+          .filter(([, value]) => value !== null && value !== undefined);
+        return fields.length ? { command: 'patch', fields: Object.fromEntries(fields) } : undefined;
+      });
+    return {
+      view: () => this.#inTurn(() => this.open(stored.view())),
+      /** @param {{ after?: string }} [options] */
+      read: async (options) => this.open({ ...stored.view(), value: await stored.read(options) }),
+      /** @param {(view: OpenedView) => void} listener */
+      watch: (listener) => {
+        let isStopped = false;
+        const stop = stored.watch(async () => {
+          const opened = await this.#inTurn(() => this.open(stored.view()));
+          if (!isStopped) listener(opened);
+        });
+        return () => {
+          isStopped = true;
+          stop();
+        };
+      },
+      write,
+      /** @param {JsonObject} fields */
+      patch: (fields) => write({ command: 'patch', fields }),
+      /** @param {JsonObject} fields */
+      replace: (fields) => write({ command: 'replace', fields }),
+      /** @param {Edit[]} edits */
+      edit: (...edits) => write({ command: 'edit', edits }),
+      delete: () => write({ command: 'delete' }),
+      /** @param {(draft: JsonObject) => void} change runs again if the document changes meanwhile */
+      update: (change) =>
+        writeFrom(async (view) => {
+          const { fields } = (await this.open(view)).value;
+          const draft = structuredClone(fields);
+          change(draft);
+          const edits = between(fields, parse(stringify(draft)));
+          return edits.length ? { command: 'edit', edits } : undefined;
+        }),
+      /** Encrypts with the first key the fields that have another. */
+      reseal: () =>
+        rewrite((field, value, opened) =>
+          keyIdOf(value) === this.#keys.current ? null : own(opened.value.fields, field),
+        ),
+      /** Accepts and encrypts the plaintext in fields that were written before they were sealed. */
+      sealPlaintext: () => rewrite((_, value) => (keyIdOf(value) ? null : value)),
+    };
+  }
+}
+
+/** @param {OpenedView} opened @param {string} field */
+function requireReadable({ unreadable }, field) {
+  const why = own(unreadable, field);
+  if (why)
+    throw new Error(`this device cannot read field '${field}' (${why}): set or remove it by name, or leave it alone`);
+}
