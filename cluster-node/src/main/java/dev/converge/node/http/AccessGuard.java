@@ -20,8 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.pekko.http.javadsl.ConnectionContext;
-import org.apache.pekko.http.javadsl.ServerBuilder;
+import javax.net.ssl.SSLEngine;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.Authorization;
@@ -122,9 +121,8 @@ final class AccessGuard {
     };
   }
 
-  ServerBuilder encrypted(ServerBuilder server) {
-    return tls.map(it -> server.enableHttps(ConnectionContext.httpsServer(it::serverForAll)))
-        .orElse(server);
+  Optional<Supplier<SSLEngine>> tlsEngines() {
+    return tls.map(it -> it::serverForAll);
   }
 
   boolean isEncrypted() {

@@ -69,11 +69,6 @@ final class Connections {
     this.watch = watch;
   }
 
-  /** Tracks a connection's flow for as long as it speaks HTTP. */
-  <I, O> Flow<I, O, NotUsed> connection(Flow<I, O, NotUsed> flow) {
-    return counted(flow, this::opened);
-  }
-
   /**
    * Tracks a WebSocket's flow.
    *
@@ -240,7 +235,8 @@ final class Connections {
     }
   }
 
-  private void opened(int more) {
+  /** Counts connections that have opened, or closed if {@code more} is negative. */
+  void opened(int more) {
     open.addAndGet(more);
     metrics.connections(more);
   }

@@ -1,6 +1,7 @@
 package dev.converge.node.http;
 
 import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.http.listener.HttpListener;
 import dev.converge.node.metrics.HttpMetrics;
 import dev.converge.node.security.access.Principal;
 import java.io.IOException;
@@ -16,19 +17,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.http.javadsl.Http;
-import org.apache.pekko.http.javadsl.ServerBinding;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.TimeoutAccess;
 import org.apache.pekko.http.scaladsl.model.IllegalUriException;
-import org.apache.pekko.stream.javadsl.Flow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP listener: keeps off pages of others, reads a request whole, finds its route, and turns
+ * The HTTP server: keeps off pages of others, reads a request whole, finds its route, and turns
  * every failure into a problem document.
  */
 public final class HttpServer {
@@ -49,7 +47,7 @@ public final class HttpServer {
   private final RequestSpans spans;
   private final int maxUnderWay;
   private final RequestBody bodies;
-  private final ServerBinding binding;
+  private final HttpListener listener;
 
   /**
    * Listens.
@@ -83,13 +81,14 @@ public final class HttpServer {
             system,
             system.settings().config().getBytes("pekko.http.server.parsing.max-content-length"));
     try {
-      this.binding =
-          access
-              .encrypted(Http.get(system).newServerAt(endpoint.host(), endpoint.port()))
-              .bindFlow(
-                  connections.connection(Flow.<HttpRequest>create().mapAsync(1, this::handle)))
-              .toCompletableFuture()
-              .join();
+      this.listener =
+          new HttpListener(
+              system.classicSystem(),
+              endpoint.host(),
+              endpoint.port(),
+              access.tlsEngines(),
+              this::handle,
+              connections::opened);
     } catch (CompletionException e) {
       throw new UncheckedIOException(
           "cannot listen for HTTP on "
@@ -247,6 +246,6 @@ public final class HttpServer {
 
   /** Stops taking connections, lets running requests end within {@code limit}. */
   public CompletionStage<?> stop(Duration limit) {
-    return binding.terminate(limit);
+    return listener.stop(limit);
   }
 }
