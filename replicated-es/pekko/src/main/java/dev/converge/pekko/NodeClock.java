@@ -97,7 +97,10 @@ public final class NodeClock implements HybridClock {
 
   @Override
   public void observe(HybridTimestamp seen) {
-    clock.updateAndGet(c -> c.observe(seen));
+    // Read first: most times are old, and a write takes the cache line from all other threads.
+    if (seen.compareTo(clock.get().last()) > 0) {
+      clock.updateAndGet(c -> c.observe(seen));
+    }
   }
 
   @Override

@@ -1,7 +1,6 @@
 package dev.converge.node.http.listener;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -113,7 +112,7 @@ final class TlsRecords {
     if (result.getStatus() == Status.BUFFER_OVERFLOW) {
       throw new SSLException("a record is larger than TLS allows");
     }
-    return ByteString.fromArrayUnsafe(Arrays.copyOf(scratch.array(), scratch.position()));
+    return ByteString.fromByteBuffer(scratch.flip());
   }
 
   ByteString takeDecrypted() {

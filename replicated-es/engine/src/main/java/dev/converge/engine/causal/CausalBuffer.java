@@ -4,6 +4,7 @@ import static dev.converge.crdt.platform.Backports.listOf;
 
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
@@ -34,6 +35,10 @@ public class CausalBuffer<E> {
   private final int capacity;
   private final Function<Dot, @Nullable ReplicatedEvent<E>> delivered;
   private VersionVector vector;
+
+  /** A packed time that no delivered event is later than. */
+  private long latest;
+
   private final SortedMap<Dot, ReplicatedEvent<E>> waiting = new TreeMap<>();
   private final Map<Dot, List<ReplicatedEvent<E>>> watchers = new HashMap<>();
 
@@ -46,11 +51,21 @@ public class CausalBuffer<E> {
    */
   public CausalBuffer(
       int capacity, VersionVector vector, Function<Dot, @Nullable ReplicatedEvent<E>> delivered) {
+    this(capacity, vector, HybridTimestamp.ofPacked(Long.MAX_VALUE), delivered);
+  }
+
+  /** Creates an empty buffer that knows the time of the latest event delivered already. */
+  public CausalBuffer(
+      int capacity,
+      VersionVector vector,
+      HybridTimestamp latest,
+      Function<Dot, @Nullable ReplicatedEvent<E>> delivered) {
     if (capacity < 0) {
       throw new IllegalArgumentException("a buffer's capacity is not negative: " + capacity);
     }
     this.capacity = capacity;
     this.vector = vector;
+    this.latest = latest.packed();
     this.delivered = delivered;
   }
 
@@ -77,9 +92,28 @@ public class CausalBuffer<E> {
     return cause == null ? deliver(event) : new Offered.Impossible<>(event, cause);
   }
 
+  /**
+   * Delivers a new event that is later than all, lacks nothing and wakes nothing; false for others.
+   */
+  public final boolean deliverLatest(ReplicatedEvent<E> event) {
+    if (!waiting.isEmpty()
+        || event.time().packed() <= latest
+        || vector.contains(event.dot())
+        || firstMissing(event) != null) {
+      return false;
+    }
+    count(event);
+    return true;
+  }
+
+  private void count(ReplicatedEvent<E> event) {
+    vector = vector.with(event.replica(), event.dot().sequence());
+    latest = Math.max(latest, event.time().packed());
+  }
+
   private Offered.Delivered<E> deliver(ReplicatedEvent<E> first) {
     if (waiting.isEmpty()) { // the usual case: there is nobody to wake
-      vector = vector.with(first.replica(), first.dot().sequence());
+      count(first);
       return new Offered.Delivered<>(List.of(first), List.of());
     }
     Map<Dot, ReplicatedEvent<E>> fresh = new HashMap<>();
@@ -95,7 +129,7 @@ public class CausalBuffer<E> {
       }
       events.add(event);
       fresh.put(event.dot(), event);
-      vector = vector.with(event.replica(), event.dot().sequence());
+      count(event);
       List<ReplicatedEvent<E>> woken = watchers.remove(event.dot());
       if (woken != null) {
         for (ReplicatedEvent<E> one : woken) {
@@ -146,6 +180,9 @@ public class CausalBuffer<E> {
    */
   private @Nullable ReplicatedEvent<E> causeNotBefore(
       ReplicatedEvent<E> event, Map<Dot, ReplicatedEvent<E>> fresh) {
+    if (event.time().packed() > latest) {
+      return null;
+    }
     List<Dot> last = new ArrayList<>(event.context().cloud());
     last.addAll(event.context().vector().lastDots());
     if (event.dot().sequence() > 1

@@ -36,6 +36,15 @@ public final class EventFields {
   private static final int COMMAND = 2;
   private static final int AUTHOR = 3;
 
+  /** The fields of most events, by their rules; shared, as events stay in memory until final. */
+  private static final EventFields[] RULES_ALONE = new EventFields[8];
+
+  static {
+    for (int rules = 0; rules < RULES_ALONE.length; rules++) {
+      RULES_ALONE[rules] = new EventFields(new TreeMap<>(Map.of(RULES, new byte[] {(byte) rules})));
+    }
+  }
+
   private final SortedMap<Integer, byte[]> values;
 
   private EventFields(SortedMap<Integer, byte[]> values) {
@@ -53,6 +62,9 @@ public final class EventFields {
     if (rules < 1 || rules > 255) {
       throw new IllegalArgumentException("rules have a number from 1 to 255, not " + rules);
     }
+    if (commandHash == null && rules < RULES_ALONE.length) {
+      return RULES_ALONE[rules];
+    }
     TreeMap<Integer, byte[]> values = new TreeMap<>();
     values.put(RULES, new byte[] {(byte) rules});
     if (commandHash != null) {
@@ -69,6 +81,10 @@ public final class EventFields {
   public static EventFields of(Map<Integer, byte[]> values) {
     if (values.isEmpty()) {
       return NONE;
+    }
+    byte[] rules = values.size() == 1 ? values.get(RULES) : null;
+    if (rules != null && rules.length == 1 && rules[0] > 0) {
+      return of(rules[0], null);
     }
     TreeMap<Integer, byte[]> sorted = new TreeMap<>(values);
     if (sorted.firstKey() < 1

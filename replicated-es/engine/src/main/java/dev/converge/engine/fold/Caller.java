@@ -34,11 +34,13 @@ final class Caller<S, E> {
   }
 
   SortedSet<String> keys(ReplicatedEvent<E> event) {
-    return Collections.unmodifiableSortedSet(
-        ask(
-            event.dot(),
-            "conflictKeys",
-            () -> new TreeSet<>(resolver.conflictKeys(event.payload()))));
+    return ask(event.dot(), "conflictKeys", () -> sorted(resolver.conflictKeys(event.payload())));
+  }
+
+  private static SortedSet<String> sorted(Set<String> keys) {
+    return keys.isEmpty()
+        ? Collections.emptySortedSet()
+        : Collections.unmodifiableSortedSet(new TreeSet<>(keys));
   }
 
   Set<String> kinds(ReplicatedEvent<E> event) {

@@ -40,6 +40,10 @@ final class Checkpoints<S, E> {
     return i == 0 ? null : entries.get(i - 1);
   }
 
+  @Nullable Entry<S, E> last() {
+    return entries.isEmpty() ? null : entries.get(entries.size() - 1);
+  }
+
   void add(Entry<S, E> entry, S state) {
     entry.checkpoint = state;
     entries.add(indexOf(entry), entry);

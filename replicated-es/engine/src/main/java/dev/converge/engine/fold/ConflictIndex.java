@@ -135,7 +135,7 @@ final class ConflictIndex<S, E> {
   }
 
   private void count(Entry<S, E> entry, boolean counts) {
-    if (counts != entry.counted) {
+    if (counts != entry.counted && !entry.touched.isEmpty()) {
       ReplicaId replica = entry.event.replica();
       int number = number(replica);
       for (Touched<S, E> one : entry.touched) {
@@ -152,6 +152,9 @@ final class ConflictIndex<S, E> {
    * Lets go of entries, of each replica all up to some sequence number. O(those that share keys).
    */
   void drop(Collection<Entry<S, E>> entries) {
+    if (entries.isEmpty()) {
+      return;
+    }
     Map<Lane<S, E>, Long> upTo = new HashMap<>();
     Set<Touched<S, E>> lighter = new HashSet<>();
     for (Entry<S, E> entry : entries) {
@@ -284,6 +287,9 @@ final class ConflictIndex<S, E> {
 
   /** Returns the dots of the rivals of an entry, in order. */
   List<Dot> dots(Entry<S, E> entry) {
+    if (entry.touched.isEmpty()) {
+      return List.of();
+    }
     List<Entry<S, E>> rivals = rivals(entry.touched, null, entry);
     List<Dot> dots = new ArrayList<>(rivals.size());
     rivals.forEach(rival -> dots.add(rival.event.dot()));

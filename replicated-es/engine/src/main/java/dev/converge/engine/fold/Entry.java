@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** An event in the fold, with what is known of it so far. Ordered by the total order. */
 final class Entry<S, E> implements Comparable<Entry<S, E>> {
+  private static final long[] NOTHING = {};
+
   final ReplicatedEvent<E> event;
   final long sequence;
 
@@ -33,7 +35,7 @@ final class Entry<S, E> implements Comparable<Entry<S, E>> {
   List<ConflictIndex.Touched<S, E>> touched = List.of();
 
   /** The context's vector, indexed by the replica numbers of the conflict index. */
-  long[] seen = {};
+  long[] seen = NOTHING;
 
   /** True if the index counts this as a rival of later events. */
   boolean counted;

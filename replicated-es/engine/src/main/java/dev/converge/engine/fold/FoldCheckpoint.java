@@ -134,7 +134,8 @@ public record FoldCheckpoint<S, E>(
 
   /** Returns whether a context, with the floor, has all of {@code dropped}. */
   static boolean sees(CausalContext context, VersionVector floor, VersionVector dropped) {
-    return floor.covers(dropped)
+    return context.vector().covers(dropped)
+        || floor.covers(dropped)
         || context.merge(CausalContext.of(floor)).covers(CausalContext.of(dropped));
   }
 }

@@ -95,6 +95,29 @@ public final class IndexedFold<S, E> {
    * @throws IllegalArgumentException if an event contradicts one that is held; nothing is changed
    */
   public void insert(Collection<ReplicatedEvent<E>> batch) {
+    if (batch.size() != 1 || !append(batch.iterator().next())) {
+      merge(batch);
+    }
+  }
+
+  /**
+   * Folds the usual event: new, the latest, and no part of a repeated request. False for others.
+   */
+  private boolean append(ReplicatedEvent<E> event) {
+    Entry<S, E> entry = new Entry<>(event);
+    if (event.originId() != null
+        || !repeated.isEmpty()
+        || entry.time <= finalTime.packed()
+        || !tail.canAppend(entry)
+        || released.vector().contains(event.dot())
+        || byDot.putIfAbsent(event.dot(), entry) != null) {
+      return false;
+    }
+    tail.append(entry);
+    return true;
+  }
+
+  private void merge(Collection<ReplicatedEvent<E>> batch) {
     Map<Dot, Entry<S, E>> added = new HashMap<>();
     for (ReplicatedEvent<E> event : batch) {
       Entry<S, E> held = byDot.getOrDefault(event.dot(), added.get(event.dot()));
@@ -208,9 +231,8 @@ public final class IndexedFold<S, E> {
     }
     for (int i = 0; i < tail.size(); i++) {
       Entry<S, E> entry = tail.get(i);
-      VersionVector vector = entry.event.context().vector();
-      if (chosen.test(entry) && !vector.covers(seen)) {
-        seen = seen.meet(vector);
+      if (chosen.test(entry)) {
+        seen = seen.meet(entry.event.context().vector());
       }
     }
     return seen;
@@ -418,13 +440,22 @@ public final class IndexedFold<S, E> {
    * @throws FoldException if the handler or the resolver threw
    */
   public List<Folded<E>> finalUpTo(HybridTimestamp time) {
-    tail.requireFolded();
-    finalTime = finalTime.max(time);
+    int before = finals;
+    markFinal(time);
     List<Folded<E>> fresh = new ArrayList<>();
-    while (finals < tail.size() && tail.get(finals).event.time().compareTo(finalTime) <= 0) {
-      fresh.add(folded(tail.get(finals++)));
+    for (int i = before; i < finals; i++) {
+      fresh.add(folded(tail.get(i)));
     }
     return fresh;
+  }
+
+  /** Works like {@link #finalUpTo}, without listing the events. */
+  public void markFinal(HybridTimestamp time) {
+    tail.requireFolded();
+    finalTime = finalTime.max(time);
+    while (finals < tail.size() && tail.get(finals).time <= finalTime.packed()) {
+      finals++;
+    }
   }
 
   /**

@@ -109,6 +109,9 @@ final class Resolutions<S, E> {
 
   /** Returns the conflicts that are open, in the order of the fold. */
   List<Escalation> open() {
+    if (held.isEmpty() && escalated.isEmpty()) {
+      return List.of();
+    }
     List<Escalation> open = new ArrayList<>();
     for (Dot id : ids()) {
       find(id).filter(Escalation::isOpen).ifPresent(open::add);

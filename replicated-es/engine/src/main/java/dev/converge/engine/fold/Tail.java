@@ -27,6 +27,9 @@ final class Tail<S, E> {
 
   private int settled;
 
+  /** The position of the last entry with a checkpoint, or -1; valid while all is folded. */
+  private int lastCheckpoint = -1;
+
   // What is still to do. Empty, unless the last fold failed.
   private final ArrayDeque<Entry<S, E>> unindexed = new ArrayDeque<>();
   private final TreeSet<Entry<S, E>> toJudge = new TreeSet<>();
@@ -56,6 +59,43 @@ final class Tail<S, E> {
     timeline.insert(fresh);
     unindexed.addAll(fresh);
     fresh.forEach(this::judgeLater);
+  }
+
+  /** Returns whether an entry can be folded on top, with nothing else to do. */
+  boolean canAppend(Entry<S, E> entry) {
+    return failure == null && timeline.endsBefore(entry);
+  }
+
+  /**
+   * Does what {@link #insert} and {@link #settle} do for such an entry, without their searches and
+   * queues.
+   */
+  void append(Entry<S, E> entry) {
+    timeline.append(entry);
+    boolean isIndexed = commutes;
+    try {
+      if (!isIndexed) {
+        judge.index(entry);
+        isIndexed = true;
+      }
+      judge.judge(entry, state);
+      state = judge.apply(entry, state);
+    } catch (FoldException e) {
+      if (!isIndexed) {
+        unindexed.add(entry);
+      }
+      judgeLater(entry);
+      settled = -1;
+      failure = e;
+      return;
+    }
+    conflicts.settled();
+    int at = settled++;
+    if (Checkpoints.isDue(lastCheckpoint, at, settled)) {
+      checkpoints.add(entry, state);
+      lastCheckpoint = at;
+      checkpoints.thin(timeline::position, settled);
+    }
   }
 
   /**
@@ -98,6 +138,8 @@ final class Tail<S, E> {
       conflicts.settled();
       settled = timeline.size();
       checkpoints.thin(timeline::position, timeline.size());
+      Entry<S, E> last = checkpoints.last();
+      lastCheckpoint = last == null ? -1 : timeline.position(last);
     } catch (FoldException e) {
       failure = e;
     }
@@ -230,6 +272,7 @@ final class Tail<S, E> {
     Entry<S, E> last = timeline.get(count - 1);
     checkpoints.dropUpTo(last);
     settled -= count;
+    lastCheckpoint = Math.max(-1, lastCheckpoint - count);
     return timeline.removeFirst(count);
   }
 

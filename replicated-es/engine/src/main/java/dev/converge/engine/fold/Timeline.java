@@ -21,6 +21,15 @@ final class Timeline<S, E> {
     return Collections.binarySearch(entries, entry);
   }
 
+  /** Returns whether an entry belongs behind all that are here. */
+  boolean endsBefore(Entry<S, E> entry) {
+    return entries.isEmpty() || entries.get(entries.size() - 1).compareTo(entry) < 0;
+  }
+
+  void append(Entry<S, E> last) {
+    entries.add(last);
+  }
+
   /** Takes the first entries away. O(n). */
   List<Entry<S, E>> removeFirst(int count) {
     List<Entry<S, E>> first = new ArrayList<>(entries.subList(0, count));

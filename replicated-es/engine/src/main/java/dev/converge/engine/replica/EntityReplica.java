@@ -124,7 +124,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
         batchLimits,
         options,
         start,
-        known -> new CausalBuffer<>(bufferCapacity, start.vector(), known));
+        known -> new CausalBuffer<>(bufferCapacity, start.vector(), start.time(), known));
   }
 
   /** Creates a replica with a custom buffer, which tests break on purpose. */
@@ -260,6 +260,15 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
+   * Takes in a stored event in one step, if it is later than all others and lacks nothing.
+   *
+   * @return false if it needs {@link #admit} and {@link #applied}; nothing is changed then
+   */
+  public boolean append(ReplicatedEvent<E> stored) {
+    return intake.append(stored);
+  }
+
+  /**
    * Takes note of how far all replicas are: events become final, and what is final and stable
    * leaves memory. Costs O(events in memory), and at most one call of the handler for each event
    * that leaves. A frontier that is behind an earlier one changes nothing.
@@ -270,6 +279,9 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
    * @throws FoldException if the handler or the resolver threw
    */
   public List<Folded<E>> advance(EntityFrontier frontier) {
+    if (buffer.size() == 0 && inFlight.isEmpty()) {
+      return held.advance(frontier, List.of());
+    }
     List<CausalContext> onTheirWay = new ArrayList<>(buffer.contexts());
     onTheirWay.addAll(inFlight.contexts());
     return held.advance(frontier, onTheirWay);

@@ -32,6 +32,9 @@ final class InFlight<E> {
   }
 
   List<ReplicatedEvent<E>> takeWoken() {
+    if (woken.isEmpty()) {
+      return List.of();
+    }
     List<ReplicatedEvent<E>> taken = woken;
     woken = new ArrayList<>();
     return taken;
@@ -39,6 +42,10 @@ final class InFlight<E> {
 
   boolean remove(Dot dot) {
     return events.remove(dot) != null;
+  }
+
+  boolean isEmpty() {
+    return events.isEmpty();
   }
 
   @Nullable ReplicatedEvent<E> get(Dot dot) {
@@ -50,6 +57,9 @@ final class InFlight<E> {
   }
 
   List<ReplicatedEvent<E>> of(ReplicaId replica) {
+    if (events.isEmpty()) {
+      return List.of();
+    }
     return listOf(events.values().stream().filter(event -> event.replica().equals(replica)));
   }
 
@@ -59,6 +69,9 @@ final class InFlight<E> {
 
   /** Returns the latest time of all, at least {@code least}. */
   HybridTimestamp latestTime(HybridTimestamp least) {
+    if (events.isEmpty()) {
+      return least;
+    }
     HybridTimestamp latest = least;
     for (ReplicatedEvent<E> event : events.values()) {
       latest = latest.max(event.time());

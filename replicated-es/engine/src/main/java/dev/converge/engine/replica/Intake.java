@@ -1,6 +1,7 @@
 package dev.converge.engine.replica;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.causal.CausalBuffer;
 import dev.converge.engine.causal.Offered;
 import dev.converge.engine.event.ReplicatedEvent;
@@ -79,10 +80,11 @@ final class Intake<S, E> {
       inFlight.add(event);
       held.noteIfIgnorant(event);
     }
-    List<ReplicatedEvent<E>> toPersist = inFlight.takeWoken();
-    if (toPersist.isEmpty()) {
+    List<ReplicatedEvent<E>> woken = inFlight.takeWoken();
+    if (woken.isEmpty()) {
       return result;
     }
+    List<ReplicatedEvent<E>> toPersist = new ArrayList<>(woken);
     toPersist.addAll(result.toPersist());
     return new AdmitResult<>(
         toPersist, result.waiting(), result.duplicates(), result.refused(), null);
@@ -100,5 +102,16 @@ final class Intake<S, E> {
       }
     }
     held.fold().insert(fresh);
+  }
+
+  boolean append(ReplicatedEvent<E> stored) {
+    if (!inFlight.isEmpty()
+        || held.fold().needsTail(stored, VersionVector.empty())
+        || !buffer.deliverLatest(stored)) {
+      return false;
+    }
+    held.log().add(stored);
+    held.fold().insert(List.of(stored));
+    return true;
   }
 }

@@ -191,22 +191,20 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
       return stop(erased());
     }
     Frontier frontier = host.frontier();
-    List<EntityMsg.Work> batch = slot.backlog;
-    slot.backlog = new ArrayList<>();
-    batch.addAll(slot.inbox.take());
+    List<EntityMsg.Work> batch = slot.takeWork();
     if (!takeRows(present)) {
       slot.backlog = batch;
       return this;
     }
     Batch<C, E, S> commit = new Batch<>(key, present, publishing);
-    if (batch.stream()
-        .anyMatch(work -> work instanceof EntityMsg.Write || work instanceof EntityMsg.Erase)) {
-      minting = host.clock().writing();
-    }
     TailWanted wanted = null;
     for (int i = 0; i < batch.size() && wanted == null; i++) {
+      EntityMsg.Work work = batch.get(i);
+      if (minting == null && (work instanceof EntityMsg.Write || work instanceof EntityMsg.Erase)) {
+        minting = host.clock().writing();
+      }
       try {
-        commit.deal(batch.get(i));
+        commit.deal(work);
       } catch (TailWantedException e) {
         wanted = e.wanted();
         slot.backlog = new ArrayList<>(batch.subList(i, batch.size()));

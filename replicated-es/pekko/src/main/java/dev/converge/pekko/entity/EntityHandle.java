@@ -108,6 +108,16 @@ final class EntityHandle {
     return true;
   }
 
+  /** Takes the backlog and the next batch of the inbox; for the actor alone. */
+  List<EntityMsg.Work> takeWork() {
+    List<EntityMsg.Work> work = inbox.take();
+    if (!backlog.isEmpty()) {
+      work.addAll(0, backlog);
+      backlog = new ArrayList<>();
+    }
+    return work;
+  }
+
   void started(ActorRef<EntityMsg> ref) {
     actor = ref;
   }

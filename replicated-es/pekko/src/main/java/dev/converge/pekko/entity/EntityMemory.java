@@ -9,7 +9,6 @@ import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.FoldCheckpoint;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.FoldOptions;
-import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.TailNeeded;
 import dev.converge.engine.replica.EntityFrontier;
 import dev.converge.engine.replica.EntityReplica;
@@ -131,7 +130,7 @@ final class EntityMemory<S, E> {
         fresh.add(read);
       }
     }
-    fresh.sort(Comparator.comparing(read -> read.record(), EntityMemory::byTime));
+    fresh.sort((a, b) -> byTime(a.record(), b.record()));
     for (int i = fresh.size() - 1; i > 0; i--) {
       if (fresh.get(i).record().dot().equals(fresh.get(i - 1).record().dot())) {
         fresh.remove(i);
@@ -197,9 +196,25 @@ final class EntityMemory<S, E> {
    */
   @Nullable TailNeeded take(List<LoggedEvent> rows) {
     List<Schema.Read<E>> fresh = sorted(rows);
-    if (fresh.isEmpty()) {
-      return null;
+    for (int i = 0; i < fresh.size(); i++) {
+      if (!append(fresh.get(i))) {
+        return admit(fresh.subList(i, fresh.size()));
+      }
     }
+    return null;
+  }
+
+  /** Takes in the usual row, whose event is the latest; false for others. */
+  private boolean append(Schema.Read<E> read) {
+    ReplicatedEvent<E> event = read.event();
+    if (event == null || !parked.isEmpty() || !replica.append(event)) {
+      return false;
+    }
+    places.add(event.dot(), event.time(), read.row().lsn(), read.row().position());
+    return true;
+  }
+
+  private @Nullable TailNeeded admit(List<Schema.Read<E>> fresh) {
     List<ReplicatedEvent<E>> events = known(fresh);
     AdmitResult<E> result = replica.admit(events);
     if (result.tailNeeded() != null) {
@@ -274,17 +289,16 @@ final class EntityMemory<S, E> {
    * Takes note of how far all replicas are.
    *
    * @param ownHold own events behind this LSN stay in memory whatever the frontier says
-   * @return the events that have become final, with their outcome
    */
-  List<Folded<E>> advance(Frontier frontier, long ownHold) {
+  void advance(Frontier frontier, long ownHold) {
     HybridTimestamp finalTime = parked.heldBack(frontier.finalTime());
     VersionVector stable = capped(frontier.stable(), ownHold);
-    List<Folded<E>> finals =
-        replica.advance(
-            new EntityFrontier(
-                finalTime, places.stableUpTo(stable), places.dotsUpTo(frontier.floor())));
+    // Mark first, so that no outcomes are listed: hooks ask for theirs.
+    replica.fold().markFinal(finalTime);
+    replica.advance(
+        new EntityFrontier(
+            finalTime, places.stableUpTo(stable), places.dotsUpTo(frontier.floor())));
     places.release(replica.fold().releasedVector());
-    return finals;
   }
 
   private VersionVector capped(VersionVector stable, long ownHold) {

@@ -4,10 +4,8 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Arrays;
+import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,81 +18,11 @@ import org.jspecify.annotations.Nullable;
  * O(replicas · log events).
  */
 final class EventPositions {
-  private final TreeMap<ReplicaId, Line> lines = new TreeMap<>();
+  /** Sorted by origin. */
+  private OriginPositions[] lines = {};
 
   /** The highest position of all that was added. */
   private long last;
-
-  private static final class Place {
-    final HybridTimestamp time;
-    long lsn;
-    long position;
-
-    Place(HybridTimestamp time, long lsn, long position) {
-      this.time = time;
-      this.lsn = lsn;
-      this.position = position;
-    }
-  }
-
-  /** One origin's events. */
-  private static final class Line {
-    /** The last dot that has left memory. */
-    long base;
-
-    /** The LSN of the last released event. */
-    long baseLsn;
-
-    /** The positions of the events after the last released one. */
-    final ArrayList<Place> places = new ArrayList<>();
-
-    @Nullable Place at(long sequence) {
-      long index = sequence - base - 1;
-      return index < 0 || index >= places.size() ? null : places.get((int) index);
-    }
-
-    /** Counts the events with a known LSN of at most {@code lsn}. */
-    int upTo(long lsn) {
-      int low = 0;
-      int high = places.size();
-      while (low < high) {
-        int middle = (low + high) >>> 1;
-        long at = places.get(middle).lsn;
-        if (at != 0 && at <= lsn) {
-          low = middle + 1;
-        } else {
-          high = middle;
-        }
-      }
-      return low;
-    }
-
-    /** Counts the events at or before {@code time}. */
-    int upTo(HybridTimestamp time) {
-      int low = 0;
-      int high = places.size();
-      while (low < high) {
-        int middle = (low + high) >>> 1;
-        if (places.get(middle).time.compareTo(time) <= 0) {
-          low = middle + 1;
-        } else {
-          high = middle;
-        }
-      }
-      return low;
-    }
-
-    long lastLsn() {
-      int known = upTo(Long.MAX_VALUE);
-      return known == 0 ? baseLsn : places.get(known - 1).lsn;
-    }
-
-    void learned(int index, long lsn) {
-      for (int i = index; i >= 0 && places.get(i).lsn == 0; i--) {
-        places.get(i).lsn = lsn;
-      }
-    }
-  }
 
   /**
    * Creates the positions of an entity whose first events are in a checkpoint.
@@ -106,38 +34,45 @@ final class EventPositions {
   EventPositions(VersionVector released, VersionVector covered, long position) {
     last = position;
     released.forEach(
-        (replica, sequence) -> {
-          Line line = line(replica);
-          line.base = sequence;
-          line.baseLsn = covered.get(replica);
-        });
+        (replica, sequence) -> added(new OriginPositions(replica, sequence, covered.get(replica))));
   }
 
-  private Line line(ReplicaId replica) {
-    return lines.computeIfAbsent(replica, one -> new Line());
+  private OriginPositions added(OriginPositions line) {
+    lines = Arrays.copyOf(lines, lines.length + 1);
+    lines[lines.length - 1] = line;
+    Arrays.sort(lines, Comparator.comparing(one -> one.origin));
+    return line;
+  }
+
+  private @Nullable OriginPositions find(ReplicaId replica) {
+    for (OriginPositions line : lines) {
+      if (line.origin.equals(replica)) {
+        return line;
+      }
+    }
+    return null;
+  }
+
+  private OriginPositions line(ReplicaId replica) {
+    OriginPositions line = find(replica);
+    return line != null ? line : added(new OriginPositions(replica, 0, 0));
   }
 
   /** Adds the next event of its replica. */
   void add(Dot dot, HybridTimestamp time, long lsn, long position) {
-    Line line = line(dot.replica());
-    if (dot.sequence() != line.base + line.places.size() + 1) {
+    OriginPositions line = line(dot.replica());
+    if (dot.sequence() != line.last() + 1) {
       throw new IllegalStateException("the place of " + dot + " is not the next of its replica");
     }
-    line.places.add(new Place(time, 0, position));
-    learned(dot, lsn, position);
+    line.add(time);
+    line.learned(dot.sequence(), lsn, position);
+    passed(position);
   }
 
   /** Records an event's position from the journal, unless the event has left memory. */
   void learned(Dot dot, long lsn, long position) {
-    last = Math.max(last, position);
-    Line line = line(dot.replica());
-    Place place = line.at(dot.sequence());
-    if (place != null && lsn > 0) {
-      line.learned((int) (dot.sequence() - line.base - 1), lsn);
-    }
-    if (place != null && position > 0) {
-      place.position = position;
-    }
+    line(dot.replica()).learned(dot.sequence(), lsn, position);
+    passed(position);
   }
 
   /**
@@ -147,20 +82,16 @@ final class EventPositions {
    * @param origin null if only the row's bytes say so
    */
   boolean knows(@Nullable ReplicaId origin, long lsn, long position, ReplicaId self) {
-    Line line = origin == null || lsn == 0 ? null : lines.get(origin);
+    OriginPositions line = origin == null || lsn == 0 ? null : find(origin);
     if (line == null) {
       return false;
     }
-    if (lsn <= line.lastLsn()) {
-      passed(position);
-      return true;
+    if (lsn > line.lsn(line.lastKnown())) {
+      if (!self.equals(origin) || line.lastKnown() == line.last()) {
+        return false;
+      }
+      line.learned(line.lastKnown() + 1, lsn, position);
     }
-    int first = line.upTo(Long.MAX_VALUE);
-    if (!self.equals(origin) || first == line.places.size()) {
-      return false;
-    }
-    line.places.get(first).lsn = lsn;
-    line.places.get(first).position = position;
     passed(position);
     return true;
   }
@@ -172,26 +103,18 @@ final class EventPositions {
 
   /** Drops the positions of released events. */
   void release(VersionVector released) {
-    released.forEach(
-        (replica, sequence) -> {
-          Line line = line(replica);
-          int count = (int) Math.min(sequence - line.base, line.places.size());
-          if (count > 0) {
-            line.baseLsn = Math.max(line.baseLsn, line.places.get(count - 1).lsn);
-            line.base += count;
-            line.places.subList(0, count).clear();
-          }
-        });
+    for (OriginPositions line : lines) {
+      line.release(released.get(line.origin));
+    }
   }
 
   /** Returns the entity's events known to be at or below these LSNs. */
   VersionVector dotsUpTo(VersionVector lsns) {
     VersionVector dots = VersionVector.empty();
-    for (Map.Entry<ReplicaId, Line> entry : lines.entrySet()) {
-      Line line = entry.getValue();
-      long lsn = lsns.get(entry.getKey());
-      if (lsn >= line.baseLsn && lsn > 0) {
-        dots = dots.with(entry.getKey(), line.base + line.upTo(lsn));
+    for (OriginPositions line : lines) {
+      long lsn = lsns.get(line.origin);
+      if (lsn >= line.releasedLsn() && lsn > 0) {
+        dots = dots.with(line.origin, line.upTo(lsn));
       }
     }
     return dots;
@@ -203,17 +126,17 @@ final class EventPositions {
    */
   VersionVector stableUpTo(VersionVector lsns) {
     VersionVector dots = dotsUpTo(lsns);
-    for (Map.Entry<ReplicaId, Line> entry : lines.entrySet()) {
-      dots = dots.with(entry.getKey(), entry.getValue().base);
+    for (OriginPositions line : lines) {
+      dots = dots.with(line.origin, line.released());
     }
     return dots;
   }
 
   /** Returns exactly the events at or below these LSNs; null if that needs a journal read. */
   @Nullable VersionVector exactlyUpTo(VersionVector lsns) {
-    for (Map.Entry<ReplicaId, Line> entry : lines.entrySet()) {
-      long lsn = lsns.get(entry.getKey());
-      if (lsn > 0 && lsn < entry.getValue().baseLsn) {
+    for (OriginPositions line : lines) {
+      long lsn = lsns.get(line.origin);
+      if (lsn > 0 && lsn < line.releasedLsn()) {
         return null;
       }
     }
@@ -223,12 +146,8 @@ final class EventPositions {
   /** Converts dots to {origin → LSN}, omitting unknown positions. */
   VersionVector lsnsOf(VersionVector dots) {
     VersionVector lsns = VersionVector.empty();
-    for (Map.Entry<ReplicaId, Line> entry : lines.entrySet()) {
-      Line line = entry.getValue();
-      long sequence = dots.get(entry.getKey());
-      Place place = line.at(sequence);
-      long lsn = place != null ? place.lsn : sequence == line.base ? line.baseLsn : 0;
-      lsns = lsns.with(entry.getKey(), lsn);
+    for (OriginPositions line : lines) {
+      lsns = lsns.with(line.origin, line.lsn(dots.get(line.origin)));
     }
     return lsns;
   }
@@ -236,8 +155,8 @@ final class EventPositions {
   /** Returns each replica's last released event as {origin → LSN}. */
   VersionVector covered() {
     VersionVector lsns = VersionVector.empty();
-    for (Map.Entry<ReplicaId, Line> entry : lines.entrySet()) {
-      lsns = lsns.with(entry.getKey(), entry.getValue().baseLsn);
+    for (OriginPositions line : lines) {
+      lsns = lsns.with(line.origin, line.releasedLsn());
     }
     return lsns;
   }
@@ -245,9 +164,10 @@ final class EventPositions {
   /** Returns a journal position that precedes all rows in memory. */
   long startPosition() {
     long start = last;
-    for (Line line : lines.values()) {
-      if (!line.places.isEmpty()) {
-        start = Math.min(start, Math.max(0, line.places.get(0).position - 1));
+    for (OriginPositions line : lines) {
+      long first = line.released() + 1;
+      if (line.holds(first)) {
+        start = Math.min(start, Math.max(0, line.position(first) - 1));
       }
     }
     return start;
@@ -256,10 +176,10 @@ final class EventPositions {
   /** Returns the time of the first event after {@code time}; null if there is none. */
   @Nullable HybridTimestamp firstAfter(HybridTimestamp time) {
     HybridTimestamp first = null;
-    for (Line line : lines.values()) {
-      int index = line.upTo(time);
-      if (index < line.places.size()) {
-        HybridTimestamp found = line.places.get(index).time;
+    for (OriginPositions line : lines) {
+      long next = line.upTo(time) + 1;
+      if (line.holds(next)) {
+        HybridTimestamp found = line.time(next);
         first = first == null || found.compareTo(first) < 0 ? found : first;
       }
     }
@@ -276,11 +196,11 @@ final class EventPositions {
   /** Returns the event that leaves memory next; null if there is none. */
   @Nullable Head head() {
     Head head = null;
-    for (Map.Entry<ReplicaId, Line> entry : lines.entrySet()) {
-      List<Place> places = entry.getValue().places;
+    for (OriginPositions line : lines) {
+      long first = line.released() + 1;
       // By replica where times are equal, as the total order has it.
-      if (!places.isEmpty() && (head == null || places.get(0).time.compareTo(head.time) < 0)) {
-        head = new Head(entry.getKey(), places.get(0).time, places.get(0).lsn);
+      if (line.holds(first) && (head == null || line.time(first).compareTo(head.time) < 0)) {
+        head = new Head(line.origin, line.time(first), line.lsn(first));
       }
     }
     return head;
@@ -291,8 +211,8 @@ final class EventPositions {
     boolean[] are = {true};
     dots.forEach(
         (replica, sequence) -> {
-          Line line = lines.get(replica);
-          are[0] &= line != null && sequence <= line.base + line.upTo(time);
+          OriginPositions line = find(replica);
+          are[0] &= line != null && sequence <= line.upTo(time);
         });
     return are[0];
   }

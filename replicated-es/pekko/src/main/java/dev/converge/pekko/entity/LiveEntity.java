@@ -42,6 +42,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -231,7 +232,7 @@ final class LiveEntity<C, E, S> {
         effect instanceof Effect.Persist<E> persist
             ? mint(persist.events(), name, fields(request), context, request.notAfter())
             : List.of();
-    List<Dot> written = records.stream().map(EventRecord::dot).toList();
+    List<Dot> written = mapped(records, EventRecord::dot);
     try {
       return new Decided<>(replica().state(), replica().vector(), written, records, null);
     } catch (FoldException e) {
@@ -244,6 +245,13 @@ final class LiveEntity<C, E, S> {
     if (commandHash != null && counted.isPresent() && !counted.get().equals(commandHash)) {
       throw new RequestReusedException(name);
     }
+  }
+
+  /** Maps a command's events; most have one, for which a stream costs more than the work. */
+  private static <A, B> List<B> mapped(List<A> events, Function<A, B> mapping) {
+    return events.size() == 1
+        ? List.of(mapping.apply(events.get(0)))
+        : events.stream().map(mapping).toList();
   }
 
   /** Returns the causal context of a request's author; null means everything held here. */
@@ -298,7 +306,7 @@ final class LiveEntity<C, E, S> {
       @Nullable CausalContext seen,
       @Nullable Long notAfter) {
     // All bytes first: an event that cannot be encoded must leave nothing minted behind.
-    List<byte[]> payloads = events.stream().map(kind.schema()::encode).toList();
+    List<byte[]> payloads = mapped(events, kind.schema()::encode);
     clock.observe(replica().latestTime());
     List<ReplicatedEvent<E>> minted = new ArrayList<>(events.size());
     List<EventRecord> records = new ArrayList<>(events.size());
@@ -338,7 +346,7 @@ final class LiveEntity<C, E, S> {
   /**
    * Takes in rows that were committed, own and others'.
    *
-   * @return null, or what is needed first; then nothing but places was taken in
+   * @return null, or what is needed first; then the rows are to be taken again
    * @throws UnreadableException if a row is damaged
    */
   @Nullable TailWanted take(List<LoggedEvent> rows) {
@@ -352,14 +360,12 @@ final class LiveEntity<C, E, S> {
    * #take taken}.
    *
    * @param ownHold own events behind this LSN stay in memory
-   * @return the events that became final
    */
-  List<Folded<E>> advance(Frontier frontier, long ownHold) {
+  void advance(Frontier frontier, long ownHold) {
     needs.clear();
-    List<Folded<E>> finals = memory.advance(frontier, ownHold);
+    memory.advance(frontier, ownHold);
     knows(frontier);
     settledTime = finalTime;
-    return finals;
   }
 
   /**
@@ -439,12 +445,12 @@ final class LiveEntity<C, E, S> {
   private SessionToken placeOf(List<Dot> written, VersionVector seen) {
     VersionVector dots = VersionVector.empty();
     for (Dot dot : written) {
-      dots = dots.with(dot.replica(), Math.max(dots.get(dot.replica()), dot.sequence()));
+      dots = dots.with(dot.replica(), dot.sequence());
     }
     VersionVector places = written.isEmpty() ? dots : memory.places().lsnsOf(dots);
-    for (ReplicaId replica : dots.entries().keySet()) {
-      if (places.get(replica) == 0) {
-        places = places.with(replica, seen.get(replica));
+    for (Dot dot : written) {
+      if (places.get(dot.replica()) == 0) {
+        places = places.with(dot.replica(), seen.get(dot.replica()));
       }
     }
     return SessionToken.of(places);

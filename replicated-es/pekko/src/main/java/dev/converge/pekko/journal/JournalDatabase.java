@@ -20,6 +20,7 @@ import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -178,7 +179,9 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   @Override
   public CompletionStage<Void> write(String key, List<EventRecord> events) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    commits.submit(new Write(key, events.stream().map(Row::of).toList(), done));
+    List<Row> rows = new ArrayList<>(events.size());
+    events.forEach(event -> rows.add(Row.of(event)));
+    commits.submit(new Write(key, rows, done));
     return done;
   }
 

@@ -103,6 +103,9 @@ final class LogInserts {
 
   /** Writes rows of another replica's journal, entity by entity. */
   private void imported(Connection connection, List<PositionedRow> rows) throws SQLException {
+    if (rows.isEmpty()) {
+      return;
+    }
     rows(connection, rows);
     Map<String, long[]> runs = new TreeMap<>();
     for (PositionedRow row : rows) {

@@ -188,6 +188,7 @@ final class LinkMachine {
       }
     }
     converged();
+    recent.release(heldByAll());
     store(now);
     plan(now);
   }
@@ -202,6 +203,14 @@ final class LinkMachine {
         peer.convergedMillis = wallMillis.getAsLong();
       }
     }
+  }
+
+  private VersionVector heldByAll() {
+    VersionVector all = log.held();
+    for (Peer peer : peers.values()) {
+      all = all.meet(peer.peering.held());
+    }
+    return all;
   }
 
   /** Handles a received message, ignoring unknown senders and old sessions. */

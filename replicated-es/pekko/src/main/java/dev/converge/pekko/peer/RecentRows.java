@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * row.
  */
 final class RecentRows {
+  private static final long KEPT_BYTES = 512 << 10;
+
   private static final LogRow GONE =
       new LogRow(
           ReplicaId.of("gone"),
@@ -130,6 +132,21 @@ final class RecentRows {
       if (log.size() == 0) {
         logs.remove(origin);
       }
+    }
+  }
+
+  /**
+   * Drops rows that no peer lacks, as the collector would copy them again and again. The newest
+   * stay, to be compared with rows that come twice.
+   */
+  void release(VersionVector heldByAll) {
+    while (bytes > KEPT_BYTES) {
+      ReplicaId origin = order.element();
+      Log log = logs.get(origin);
+      if (log == null || log.first > heldByAll.get(origin)) {
+        return;
+      }
+      evict();
     }
   }
 
