@@ -29,6 +29,9 @@ abstract sealed class Cloud {
     if (!contains(replica, first) || !contains(replica, last)) {
       return false;
     }
+    if (last - first <= 1) {
+      return true;
+    }
     SequenceSet own = numbers().get(replica);
     return own != null && own.containsRange(first, last);
   }
@@ -44,7 +47,7 @@ abstract sealed class Cloud {
    * already.
    */
   final Cloud withRange(ReplicaId replica, long first, long last) {
-    if (last - first < FEW) {
+    if (last - first < FEW && !(this instanceof Many)) {
       Cloud result = this;
       for (long i = 0; i <= last - first; i++) {
         Dot dot = new Dot(replica, first + i);

@@ -9,18 +9,22 @@ import org.jspecify.annotations.Nullable;
  * {@link #contains}, {@link #with} and {@link #withoutLowest} cost O(log n).
  */
 final class SequenceSet {
-  static final SequenceSet EMPTY = new SequenceSet(PersistentLongMap.empty(), 0, 0);
+  static final SequenceSet EMPTY = new SequenceSet(PersistentLongMap.empty(), 0, 0, 0);
 
-  /** Bit words keyed by {@code sequence / 64}; no word is 0. */
+  /** Bit words keyed by {@code sequence / 64}; no word is 0, and the highest is not here. */
   private final PersistentLongMap<Long> words;
+
+  /** The highest word, kept apart because a writer adds its next number to it. */
+  private final long top;
 
   private final long size;
 
   /** The highest number; 0 if there is none. Valid because numbers only leave from the low end. */
   private final long max;
 
-  private SequenceSet(PersistentLongMap<Long> words, long size, long max) {
+  private SequenceSet(PersistentLongMap<Long> words, long top, long size, long max) {
     this.words = words;
+    this.top = top;
     this.size = size;
     this.max = max;
   }
@@ -34,6 +38,9 @@ final class SequenceSet {
   }
 
   private long word(long sequence) {
+    if (sequence >>> 6 == max >>> 6) {
+      return top;
+    }
     Long word = words.get(sequence >>> 6);
     return word == null ? 0 : word;
   }
@@ -47,9 +54,8 @@ final class SequenceSet {
    * the set, else a step for each 64.
    */
   boolean containsRange(long first, long last) {
-    long min = min();
-    if (max - min == size - 1) {
-      return first >= min && last <= max;
+    if (last - first > Long.SIZE && max - min() == size - 1) {
+      return first >= min() && last <= max;
     }
     for (long key = first >>> 6; key <= last >>> 6; key++) {
       long wanted = key == first >>> 6 ? -1L << first : -1L;
@@ -66,33 +72,42 @@ final class SequenceSet {
     if (size == 0) {
       return max + 1;
     }
-    long key = words.firstKey();
+    long key = size == Long.bitCount(top) ? max >>> 6 : words.firstKey();
     return (key << 6) + Long.numberOfTrailingZeros(word(key << 6));
   }
 
   SequenceSet with(long sequence) {
-    long word = word(sequence);
-    long changed = word | 1L << sequence;
-    return changed == word
-        ? this
-        : new SequenceSet(words.put(sequence >>> 6, changed), size + 1, Math.max(max, sequence));
+    return withBits(sequence >>> 6, 1L << sequence);
+  }
+
+  private SequenceSet withBits(long key, long bits) {
+    long word = word(key << 6);
+    long changed = word | bits;
+    if (changed == word) {
+      return this;
+    }
+    long grown = size + Long.bitCount(changed ^ word);
+    long topKey = max >>> 6;
+    if (key < topKey) {
+      return new SequenceSet(words.put(key, changed), top, grown, max);
+    }
+    long highest = (key << 6) + Long.SIZE - 1 - Long.numberOfLeadingZeros(changed);
+    return new SequenceSet(key == topKey ? words : allWords(), changed, grown, highest);
+  }
+
+  private PersistentLongMap<Long> allWords() {
+    return top == 0 ? words : words.put(max >>> 6, top);
   }
 
   /** Adds all numbers from {@code first} to {@code last}; O((last − first) / 64 · log n). */
   SequenceSet withRange(long first, long last) {
-    PersistentLongMap<Long> wider = words;
-    long added = 0;
+    SequenceSet wider = this;
     for (long key = first >>> 6; key <= last >>> 6; key++) {
       long from = key == first >>> 6 ? -1L << first : -1L;
       long to = key == last >>> 6 ? -1L >>> ~last : -1L;
-      long word = word(key << 6);
-      long changed = word | (from & to);
-      if (changed != word) {
-        wider = wider.put(key, changed);
-        added += Long.bitCount(changed) - Long.bitCount(word);
-      }
+      wider = wider.withBits(key, from & to);
     }
-    return added == 0 ? this : new SequenceSet(wider, size + added, Math.max(max, last));
+    return wider;
   }
 
   /** Removes {@code sequence}, which must be the lowest number. */
@@ -101,8 +116,12 @@ final class SequenceSet {
       return EMPTY;
     }
     long changed = word(sequence) & ~(1L << sequence);
+    if (sequence >>> 6 == max >>> 6) {
+      return new SequenceSet(words, changed, size - 1, max);
+    }
     return new SequenceSet(
         changed == 0 ? words.remove(sequence >>> 6) : words.put(sequence >>> 6, changed),
+        top,
         size - 1,
         max);
   }
@@ -128,12 +147,13 @@ final class SequenceSet {
 
   /** Visits the numbers in ascending order. */
   void forEach(LongConsumer action) {
-    words.forEach(
-        (key, word) -> {
-          for (long rest = word; rest != 0; rest &= rest - 1) {
-            action.accept((key << 6) + Long.numberOfTrailingZeros(rest));
-          }
-        });
+    allWords()
+        .forEach(
+            (key, word) -> {
+              for (long rest = word; rest != 0; rest &= rest - 1) {
+                action.accept((key << 6) + Long.numberOfTrailingZeros(rest));
+              }
+            });
   }
 
   /** The callback of {@link #forEachRun}. */
@@ -146,23 +166,24 @@ final class SequenceSet {
   /** Visits the maximal runs in ascending order. A step for each run, and for each 64 numbers. */
   void forEachRun(RunConsumer action) {
     long[] run = {0, -1}; // none has begun
-    words.forEach(
-        (key, word) -> {
-          long rest = word;
-          while (rest != 0) {
-            int from = Long.numberOfTrailingZeros(rest);
-            int length = Long.numberOfTrailingZeros(~(rest >>> from));
-            long first = (key << 6) + from;
-            if (run[1] < 0 || first - 1 != run[1]) {
-              if (run[1] >= 0) {
-                action.accept(run[0], run[1]);
+    allWords()
+        .forEach(
+            (key, word) -> {
+              long rest = word;
+              while (rest != 0) {
+                int from = Long.numberOfTrailingZeros(rest);
+                int length = Long.numberOfTrailingZeros(~(rest >>> from));
+                long first = (key << 6) + from;
+                if (run[1] < 0 || first - 1 != run[1]) {
+                  if (run[1] >= 0) {
+                    action.accept(run[0], run[1]);
+                  }
+                  run[0] = first;
+                }
+                run[1] = first + length - 1;
+                rest = from + length == Long.SIZE ? 0 : rest & (-1L << (from + length));
               }
-              run[0] = first;
-            }
-            run[1] = first + length - 1;
-            rest = from + length == Long.SIZE ? 0 : rest & (-1L << (from + length));
-          }
-        });
+            });
     if (run[1] >= 0) {
       action.accept(run[0], run[1]);
     }
@@ -170,11 +191,14 @@ final class SequenceSet {
 
   @Override
   public boolean equals(@Nullable Object o) {
-    return o instanceof SequenceSet other && words.equals(other.words);
+    return o instanceof SequenceSet other
+        && max == other.max
+        && top == other.top
+        && words.equals(other.words);
   }
 
   @Override
   public int hashCode() {
-    return words.hashCode();
+    return allWords().hashCode();
   }
 }

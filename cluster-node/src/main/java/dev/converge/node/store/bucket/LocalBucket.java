@@ -257,7 +257,7 @@ public final class LocalBucket {
               }
             });
     state = after;
-    untold.add(delta, seen.next(writer.replica()).sequence() - 1);
+    untold.add(delta, seen.next(writer.replica()));
     long base = untold.base();
     ORMap<String, Variant> told = delta;
     if (isAwaited) {

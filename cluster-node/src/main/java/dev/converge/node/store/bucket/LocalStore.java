@@ -229,7 +229,7 @@ public final class LocalStore {
   }
 
   private void tell(int index) {
-    if (isChanged.compareAndSet(index, 0, 1)) {
+    if (isChanged.get(index) == 0 && isChanged.compareAndSet(index, 0, 1)) {
       changed.add(index);
       onChange.run();
     }

@@ -2,9 +2,13 @@ package dev.converge.node.store.bucket;
 
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
+import dev.converge.crdt.causal.DotStore;
+import dev.converge.crdt.clock.CausalContext;
+import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deltas of this node's own writes that others have not been told of. They are joined by whoever
@@ -18,6 +22,12 @@ final class UnsentDeltas {
   private final List<ORMap<String, Variant>> deltas = new ArrayList<>(1);
   private long base;
 
+  /** The contexts of deltas whose values a later one has replaced. */
+  private CausalContext replaced = CausalContext.empty();
+
+  /** The only value's dot in the last delta; null if that has none or several. */
+  private @Nullable Dot lastWritten;
+
   boolean isEmpty() {
     return deltas.isEmpty();
   }
@@ -28,15 +38,22 @@ final class UnsentDeltas {
   }
 
   /**
-   * Adds the latest.
+   * Adds the latest. A busy counter or register replaces its last write each time, and then only
+   * contexts need joining.
    *
-   * @param counted how far the writer had counted before it
+   * @param next the dot that the writer was to use next before it
    */
-  void add(ORMap<String, Variant> delta, long counted) {
+  void add(ORMap<String, Variant> delta, Dot next) {
     if (deltas.isEmpty()) {
-      base = counted;
+      base = next.sequence() - 1;
+    }
+    DotStore written = Buckets.store(delta);
+    boolean isSingle = written.size() == 1 && written.contains(next);
+    if (isSingle && lastWritten != null && Buckets.context(delta).contains(lastWritten)) {
+      replaced = replaced.merge(Buckets.context(deltas.remove(deltas.size() - 1)));
     }
     deltas.add(delta);
+    lastWritten = isSingle ? next : null;
     if (deltas.size() >= MAX_WAITING) {
       joined();
     }
@@ -65,6 +82,11 @@ final class UnsentDeltas {
     for (ORMap<String, Variant> delta : deltas.subList(1, deltas.size())) {
       all = all.merge(delta);
     }
+    if (!replaced.isEmpty()) {
+      all = all.merge(Buckets.widened(Buckets.EMPTY, replaced));
+      replaced = CausalContext.empty();
+    }
+    lastWritten = null;
     deltas.clear();
     deltas.add(all);
     return all;
