@@ -3,6 +3,7 @@ package dev.converge.crdt.clock;
 import dev.converge.crdt.algebra.Crdt;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,26 @@ public final class VersionVector implements Crdt<VersionVector> {
           }
         });
     return ofSorted(copy);
+  }
+
+  /**
+   * Returns the vector with these {@link #lastDots}, in any order.
+   *
+   * @throws IllegalArgumentException if two are of one replica
+   */
+  public static VersionVector ofLastDots(Collection<Dot> dots) {
+    Dot[] sorted = dots.toArray(new Dot[0]);
+    Arrays.sort(sorted);
+    ReplicaId[] replicas = new ReplicaId[sorted.length];
+    long[] sequences = new long[sorted.length];
+    for (int i = 0; i < sorted.length; i++) {
+      replicas[i] = sorted[i].replica();
+      sequences[i] = sorted[i].sequence();
+      if (i > 0 && replicas[i].equals(replicas[i - 1])) {
+        throw new IllegalArgumentException("a vector names " + replicas[i] + " twice");
+      }
+    }
+    return sorted.length == 0 ? EMPTY : new VersionVector(replicas, sequences);
   }
 
   private static VersionVector ofSorted(TreeMap<ReplicaId, Long> entries) {

@@ -8,6 +8,9 @@ public final class Sha256 {
   /** The digest that others are cloned from, which is quicker than a look-up by name. */
   private static final MessageDigest PROTOTYPE = lookUp();
 
+  /** A digest for each thread, as making one costs as much as hashing an event. */
+  private static final ThreadLocal<MessageDigest> REUSED = ThreadLocal.withInitial(Sha256::digest);
+
   private Sha256() {}
 
   /** Returns a digest that nothing was added to. */
@@ -29,7 +32,8 @@ public final class Sha256 {
 
   /** Returns the hash of these bytes, one part after the other. */
   public static byte[] of(byte[]... parts) {
-    MessageDigest digest = digest();
+    MessageDigest digest = REUSED.get();
+    digest.reset();
     for (byte[] part : parts) {
       digest.update(part);
     }

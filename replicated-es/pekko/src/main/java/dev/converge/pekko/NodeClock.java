@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.pekko.replication.HybridClock;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
@@ -98,7 +99,7 @@ public final class NodeClock implements HybridClock {
   @Override
   public void observe(HybridTimestamp seen) {
     // Read first: most times are old, and a write takes the cache line from all other threads.
-    if (seen.compareTo(clock.get().last()) > 0) {
+    if (seen.compareTo(Objects.requireNonNull(clock.get()).last()) > 0) {
       clock.updateAndGet(c -> c.observe(seen));
     }
   }

@@ -92,14 +92,12 @@ public class CausalBuffer<E> {
     return cause == null ? deliver(event) : new Offered.Impossible<>(event, cause);
   }
 
-  /**
-   * Delivers a new event that is later than all, lacks nothing and wakes nothing; false for others.
-   */
-  public final boolean deliverLatest(ReplicatedEvent<E> event) {
+  /** Delivers a new, sound event that lacks nothing and wakes nothing; false for others. */
+  public final boolean deliverAtOnce(ReplicatedEvent<E> event) {
     if (!waiting.isEmpty()
-        || event.time().packed() <= latest
         || vector.contains(event.dot())
-        || firstMissing(event) != null) {
+        || firstMissing(event) != null
+        || causeNotBefore(event, Map.of()) != null) {
       return false;
     }
     count(event);

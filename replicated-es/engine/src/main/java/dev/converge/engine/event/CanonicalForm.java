@@ -5,12 +5,11 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.List;
 
 /** Writes the form that {@link ContentHash} documents. Changing it changes every hash. */
 final class CanonicalForm {
-  private final BinaryWriter out = new BinaryWriter(256);
+  private final BinaryWriter out = new BinaryWriter(160);
 
   CanonicalForm u8(int value) {
     out.writeByte(value);
@@ -55,7 +54,7 @@ final class CanonicalForm {
     return this;
   }
 
-  void feed(MessageDigest digest) {
-    digest.update(out.toByteArray());
+  byte[] toByteArray() {
+    return out.toByteArray();
   }
 }

@@ -86,10 +86,7 @@ public final class ContentHash {
       fields.values().forEach((number, value) -> form.i32(number).i32(value.length).bytes(value));
     }
     form.i32(payload.length);
-    MessageDigest digest = Sha256.digest();
-    form.feed(digest);
-    digest.update(payload);
-    return new ContentHash(digest.digest());
+    return new ContentHash(Sha256.of(form.toByteArray(), payload));
   }
 
   /**

@@ -260,12 +260,13 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * Takes in a stored event in one step, if it is later than all others and lacks nothing.
+   * Takes in stored events in one step, up to the first that is not new or lacks something.
    *
-   * @return false if it needs {@link #admit} and {@link #applied}; nothing is changed then
+   * @param stored in the total order
+   * @return how many were taken; the others need {@link #admit} and {@link #applied}
    */
-  public boolean append(ReplicatedEvent<E> stored) {
-    return intake.append(stored);
+  public int takeStored(List<ReplicatedEvent<E>> stored) {
+    return intake.takeStored(stored);
   }
 
   /**

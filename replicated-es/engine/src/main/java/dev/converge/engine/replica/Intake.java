@@ -104,14 +104,26 @@ final class Intake<S, E> {
     held.fold().insert(fresh);
   }
 
-  boolean append(ReplicatedEvent<E> stored) {
-    if (!inFlight.isEmpty()
-        || held.fold().needsTail(stored, VersionVector.empty())
-        || !buffer.deliverLatest(stored)) {
-      return false;
+  int takeStored(List<ReplicatedEvent<E>> stored) {
+    if (stored.isEmpty() || !inFlight.isEmpty()) {
+      return 0;
     }
-    held.log().add(stored);
-    held.fold().insert(List.of(stored));
-    return true;
+    boolean isLate = stored.get(0).time().compareTo(held.log().latestTime()) <= 0;
+    int taken = 0;
+    for (ReplicatedEvent<E> event : stored) {
+      if (held.fold().needsTail(event, VersionVector.empty()) || !buffer.deliverAtOnce(event)) {
+        break;
+      }
+      held.log().add(event);
+      taken++;
+      if (!isLate) {
+        held.fold().insert(List.of(event));
+      }
+    }
+    if (isLate) {
+      // Together, so that what follows them is folded again only once.
+      held.fold().insert(stored.subList(0, taken));
+    }
+    return taken;
   }
 }

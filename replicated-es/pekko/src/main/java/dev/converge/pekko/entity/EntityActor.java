@@ -99,6 +99,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     this.key = type.key(id);
     this.host = host;
     this.slot = slot;
+    slot.isWatched = type.escalates();
     this.archive = new EntityStorage<>(key, kind, host.log(), host.checkpoints());
     this.publishing = new Publishing<>(slot);
     this.checkpointing = new Checkpointing<>(key, kind, host);
@@ -299,6 +300,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     boolean waits = !slot.waiters.isEmpty() || !slot.feeds.isEmpty();
     if (waits != waitsForFrontier) {
       waitsForFrontier = waits;
+      slot.isWatched = waits || kind.type().escalates();
       host.waitsForFrontier(slot, waits);
     }
   }

@@ -37,6 +37,12 @@ final class EntityHandle {
   /** The time of the entity's last activity. */
   private volatile long usedAt;
 
+  /** True if new rows matter at once: to a waiter, a subscriber, or the list of conflicts. */
+  volatile boolean isWatched;
+
+  /** True while {@link Wakeups} owes it a turn; guarded by that. */
+  boolean isAsleep;
+
   volatile long parked;
   volatile List<Dot> cameTooLate = List.of();
 
@@ -140,6 +146,16 @@ final class EntityHandle {
     ActorRef<EntityMsg> ref = actor;
     if (ref != null && inbox.mustTell()) {
       ref.tell(new EntityMsg.WorkCame());
+    }
+  }
+
+  /** Has the actor take its rows and look at the frontier, in one turn. */
+  void catchUp() {
+    if (inbox.hasRows()) {
+      usedAt = System.nanoTime();
+      if (actor != null && frontierTold.compareAndSet(false, true)) {
+        tell(new EntityMsg.FrontierMoved());
+      }
     }
   }
 

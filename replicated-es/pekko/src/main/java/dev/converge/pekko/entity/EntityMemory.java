@@ -196,26 +196,20 @@ final class EntityMemory<S, E> {
    */
   @Nullable TailNeeded take(List<LoggedEvent> rows) {
     List<Schema.Read<E>> fresh = sorted(rows);
-    for (int i = 0; i < fresh.size(); i++) {
-      if (!append(fresh.get(i))) {
-        return admit(fresh.subList(i, fresh.size()));
-      }
+    if (fresh.isEmpty()) {
+      return null;
     }
-    return null;
-  }
-
-  /** Takes in the usual row, whose event is the latest; false for others. */
-  private boolean append(Schema.Read<E> read) {
-    ReplicatedEvent<E> event = read.event();
-    if (event == null || !parked.isEmpty() || !replica.append(event)) {
-      return false;
-    }
-    places.add(event.dot(), event.time(), read.row().lsn(), read.row().position());
-    return true;
-  }
-
-  private @Nullable TailNeeded admit(List<Schema.Read<E>> fresh) {
     List<ReplicatedEvent<E>> events = known(fresh);
+    int taken = events.size() == fresh.size() ? replica.takeStored(events) : 0;
+    if (taken == fresh.size()) {
+      place(fresh);
+      return null;
+    }
+    place(fresh.subList(0, taken));
+    return admit(fresh.subList(taken, fresh.size()), events.subList(taken, events.size()));
+  }
+
+  private @Nullable TailNeeded admit(List<Schema.Read<E>> fresh, List<ReplicatedEvent<E>> events) {
     AdmitResult<E> result = replica.admit(events);
     if (result.tailNeeded() != null) {
       return result.tailNeeded();

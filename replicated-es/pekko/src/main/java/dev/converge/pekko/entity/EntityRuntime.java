@@ -27,10 +27,8 @@ import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -58,6 +56,9 @@ public final class EntityRuntime implements EntityHost {
   /** Entities that nobody waits for look at the frontier so often. */
   private static final Duration SWEEP = Duration.ofSeconds(1);
 
+  /** The pause in large commits after which a load counts as ended. */
+  private static final Duration QUIET = Duration.ofMillis(40);
+
   private static final Duration LOOK = Duration.ofSeconds(30);
 
   private final EntityEnvironment parts;
@@ -68,6 +69,7 @@ public final class EntityRuntime implements EntityHost {
   private final Registry.Directory directory = new Registry.Directory();
   private final ActorRef<Registry.Msg> registry;
   private final DispatchProgress handedOut;
+  private final Wakeups wakeups;
 
   /** True while a frontier notification has been sent but not yet processed. */
   private final AtomicBoolean frontierTold = new AtomicBoolean();
@@ -89,6 +91,9 @@ public final class EntityRuntime implements EntityHost {
     this.settings = settings;
     this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
     this.executor = system.executionContext();
+    this.wakeups =
+        new Wakeups(
+            CompletableFuture.delayedExecutor(QUIET.toMillis(), TimeUnit.MILLISECONDS, executor));
     this.whole = new WholeEntities(this::nanoTime, OldEvents.SPACING, blocking);
     this.registry =
         system.systemActorOf(
@@ -107,7 +112,7 @@ public final class EntityRuntime implements EntityHost {
     frontierMoved();
     every(system, TICK, this::tick);
     Duration sweep = settings.idleTime().dividedBy(2);
-    every(system, sweep.compareTo(SWEEP) < 0 ? sweep : SWEEP, this::settleAgain);
+    every(system, sweep.compareTo(SWEEP) < 0 ? sweep : SWEEP, this::sweep);
     Hooks all = hooks;
     if (all != null) {
       every(system, LOOK, all::look);
@@ -124,6 +129,11 @@ public final class EntityRuntime implements EntityHost {
     if (hooks != null) {
       hooks.tick();
     }
+  }
+
+  private void sweep() {
+    wakeups.wakeAll();
+    settleAgain();
   }
 
   /** Signals that events may leave memory. */
@@ -153,7 +163,7 @@ public final class EntityRuntime implements EntityHost {
 
   /** Dispatches committed rows to the live entities; runs on the commit thread. */
   private void committed(List<LogRow> rows) {
-    Set<EntityHandle> touched = new LinkedHashSet<>();
+    List<EntityHandle> touched = new ArrayList<>(rows.size());
     for (LogRow row : rows) {
       if (row.entry() instanceof LogEntry.Event event) {
         if (isErased(event.key())) {
@@ -167,7 +177,7 @@ public final class EntityRuntime implements EntityHost {
         }
       }
     }
-    touched.forEach(EntityHandle::wake);
+    wakeups.committed(touched);
     conflicts.committed(rows);
     if (hooks != null) {
       hooks.committed(rows);

@@ -134,4 +134,8 @@ public final class Inbox {
   boolean hasRows() {
     return !rows.isEmpty();
   }
+
+  int rowCount() {
+    return rowsWaiting.get();
+  }
 }

@@ -117,13 +117,7 @@ public final class EventRecordCodec {
         originId = p.getText();
       }
       byte[] hash = binary(p, "a hash");
-      Map<ReplicaId, Long> vector = new TreeMap<>();
-      for (Dot entry : dots(p)) {
-        if (vector.put(entry.replica(), entry.sequence()) != null) {
-          throw new WireException("a vector names " + entry.replica() + " twice", null);
-        }
-      }
-      CausalContext context = CausalContext.of(VersionVector.of(vector), dots(p));
+      CausalContext context = CausalContext.of(VersionVector.ofLastDots(dots(p)), dots(p));
       byte[] payload = binary(p, "a payload");
       EventFields fields = form == PLAIN ? EventFields.NONE : fields(p);
       expect(p.nextToken(), JsonToken.END_ARRAY, "the end of an event");
