@@ -131,4 +131,15 @@ class ContextRangesTest {
     assertThatThrownBy(() -> CausalContext.empty().withRange(A, 2, 1))
         .isInstanceOf(IllegalArgumentException.class);
   }
+
+  @Test
+  void aVectorIsRebuiltFromItsLastDotsInAnyOrder() {
+    ReplicaId a = ReplicaId.of("a");
+    ReplicaId b = ReplicaId.of("b");
+    assertThat(VersionVector.ofLastDots(List.of(new Dot(b, 2), new Dot(a, 7))))
+        .isEqualTo(VersionVector.empty().with(a, 7).with(b, 2));
+    assertThatThrownBy(
+            () -> VersionVector.ofLastDots(List.of(new Dot(a, 1), new Dot(b, 2), new Dot(a, 7))))
+        .hasMessage("a vector names a twice");
+  }
 }

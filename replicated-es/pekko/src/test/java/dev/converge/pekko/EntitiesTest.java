@@ -105,6 +105,20 @@ class EntitiesTest {
   }
 
   @Test
+  void rows_of_a_large_commit_show_in_the_next_answer_of_each_entity() {
+    TestCluster.Node n1 = cluster.start("n1", NOTES);
+    TestCluster.Node n2 = cluster.start("n2", NOTES);
+    for (String id : numbers(40)) {
+      join(n2.get(NOTES, id).get());
+      join(n1.get(NOTES, id).run(new Append(id)));
+    }
+    cluster.shipAll();
+    for (String id : numbers(40)) {
+      assertThat(join(n2.get(NOTES, id).get()).state()).containsExactly(id);
+    }
+  }
+
+  @Test
   void concurrent_commands_share_commits_and_none_is_lost() {
     TestCluster.Node n1 = cluster.start("n1", NOTES);
     List<CompletionStage<EntityAnswer<List<String>>>> answers = new ArrayList<>();

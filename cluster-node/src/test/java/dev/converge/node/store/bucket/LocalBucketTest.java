@@ -23,6 +23,7 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -297,5 +298,35 @@ class LocalBucketTest {
         .isInstanceOf(BadInputException.class);
     assertThatThrownBy(() -> StoreType.GCOUNTER.operation("increment", fields("{\"bye\":1}")))
         .hasMessageContaining("bye");
+  }
+
+  @Test
+  void unsentWritesAreTheJoinOfTheirDeltasAlsoWhereOneReplacesAnother() {
+    for (long seed = 0; seed < 40; seed++) {
+      Random random = new Random(seed);
+      LocalBucket bucket = new LocalBucket(StoreLimits.DEFAULT, false);
+      Writer writer = new Writer(ReplicaId.of("a"), CLOCK, seed % 2 * 1_000);
+      for (int round = 0; round < 5; round++) {
+        ORMap<String, Variant> expected = increment(bucket, writer, 1).delta();
+        for (int i = random.nextInt(300); i > 0; i--) {
+          String element = "e" + random.nextInt(2);
+          LocalBucket.Step step =
+              switch (random.nextInt(10)) {
+                case 0 -> bucket.remove("k", writer, false);
+                case 1, 2, 3 ->
+                    bucket.update(
+                        Key.of("set", StoreType.ORSET),
+                        (set, w) -> set.add(w.replica(), Element.of(element)),
+                        writer,
+                        false);
+                default -> increment(bucket, writer, i);
+              };
+          expected = expected.merge(step.delta());
+        }
+        assertThat(Objects.requireNonNull(bucket.takeUnsaved()).own())
+            .as("seed %s", seed)
+            .isEqualTo(expected);
+      }
+    }
   }
 }

@@ -6,6 +6,7 @@ import static dev.converge.pekko.peer.TestRows.lsns;
 import static dev.converge.pekko.peer.TestRows.row;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.crdt.clock.VersionVector;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -57,5 +58,21 @@ class RecentRowsTest {
     assertThat(recent.get(A, 7)).isNotNull();
     assertThat(recent.get(B, 1)).isNotNull();
     assertThat(recent.bytes()).isEqualTo(RowSize.of(row(A, 7)) + RowSize.of(row(B, 1)));
+  }
+
+  @Test
+  void old_rows_go_once_every_peer_has_them_and_the_newest_stay() {
+    RecentRows recent = new RecentRows(64 << 20);
+    for (int lsn = 1; lsn <= 30_000; lsn++) {
+      recent.add(row(A, lsn));
+    }
+
+    recent.release(VersionVector.empty().with(A, 100));
+    assertThat(recent.get(A, 100)).isNull();
+    assertThat(recent.get(A, 101)).isNotNull();
+
+    recent.release(VersionVector.empty().with(A, 30_000));
+    assertThat(recent.bytes()).isBetween(500L << 10, 512L << 10);
+    assertThat(recent.get(A, 30_000)).isNotNull();
   }
 }
