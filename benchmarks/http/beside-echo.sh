@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # A node beside a server on Pekko HTTP that only echoes, each plain and with TLS; the node with TLS also asks for a token.
-# 32 connections to each in turn, five seconds at a time. Prints a table; the first rounds warm up. Needs wrk, and
-# `mvn -pl benchmarks -am package -DskipTests` before.
+# 32 connections to each in turn, ten seconds at a time. Prints each round, and the medians of the second half: the first
+# warms up. Needs wrk, and `mvn -pl benchmarks -am package -DskipTests` before.
 #
-#   benchmarks/http/beside-echo.sh [ROUNDS]    8 if nothing is said
+#   benchmarks/http/beside-echo.sh [ROUNDS]    10 if nothing is said
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . benchmarks/http/common.sh
@@ -24,14 +24,21 @@ for node in http://127.0.0.1:24700 https://127.0.0.1:24710; do
 done
 
 cell() { # ROW URL [TOKEN]
-  ROW=$1 TOKEN=${3:-} wrk -t1 -c32 -d5 --latency -s benchmarks/http/rows.lua "$2" | awk '
-    /50%/ { p50 = $2 } /Requests\/sec/ { rate = $2 } /Non-2xx/ { bad = " (" $NF " refused)" }
-    END { printf " %d%s; %s |", rate, bad, p50 }'
+  ROW=$1 TOKEN=${3:-} wrk -t1 -c32 -d10 --latency -s benchmarks/http/rows.lua "$2" | awk '
+    $1 == "50%" { p50 = $2 * ($2 ~ /us/ ? 0.001 : $2 ~ /ms/ ? 1 : 1000) } /Requests\/sec/ { rate = $2 }
+    /Non-2xx/ { bad = " (" $NF " refused)" }
+    END { printf " %d%s; %.2f |", rate, bad, p50 }'
 }
 
-echo '| a second; p50 | echo | echo, TLS | GET | GET, TLS and token | command | command, TLS and token |'
+median() { # COLUMN PART
+  tail -n $(((rounds + 1) / 2)) "$folder/rounds" | cut -d'|' -f"$1" | cut -d';' -f"$2" | sort -n |
+    awk '{ all[NR] = $1 } END { print (all[int((NR + 1) / 2)] + all[int(NR / 2) + 1]) / 2 }'
+}
+
+rounds=${1:-10}
+echo '| a second; p50, ms | echo | echo, TLS | GET | GET, TLS and token | command | command, TLS and token |'
 echo '| --- | --- | --- | --- | --- | --- | --- |'
-for round in $(seq "${1:-8}"); do
+for round in $(seq "$rounds"); do
   printf '| round %s |' "$round"
   cell 'GET of a key' http://127.0.0.1:24720
   cell 'GET of a key' https://127.0.0.1:24721
@@ -40,4 +47,7 @@ for round in $(seq "${1:-8}"); do
     cell "$row" https://127.0.0.1:24710 "$token"
   done
   echo
-done
+done | tee "$folder/rounds"
+printf '| median |'
+for column in 3 4 5 6 7 8; do printf ' %s; %s |' "$(median $column 1)" "$(median $column 2)"; done
+echo

@@ -32,7 +32,7 @@ row() { # NAME PORT PIDS...
   before=$(cpu "$@")
   ROW=$name wrk -t1 -c32 -d"$seconds" --latency -s benchmarks/http/rows.lua "http://127.0.0.1:$port" >"$folder/wrk"
   awk -v name="$name" -v cpu=$(($(cpu "$@") - before)) '
-    /50%/ { p50 = $2 } /99%/ { p99 = $2 } /requests in/ { count = $1 } /Requests\/sec/ { rate = $2 }
+    $1 == "50%" { p50 = $2 } $1 == "99%" { p99 = $2 } /requests in/ { count = $1 } /Requests\/sec/ { rate = $2 }
     /Non-2xx/ { bad = " (" $NF " refused)" }
     END { printf "| %s | %d%s | %s / %s | %d |\n", name, rate, bad, p50, p99, cpu * 10000 / count }' "$folder/wrk"
 }
