@@ -40,8 +40,13 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Tests with this tag run with -Pfull alone. -->
     <long.forms>full</long.forms>
+    <!-- With it, tests of random histories play all their seeds instead of the first ones. -->
+    <converge.full>false</converge.full>
     <!-- For test JVMs that start nodes and wait for them: the second compiler costs them more than it gives. -->
     <waiting.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</waiting.jvm>
+    <argLine>${waiting.jvm}</argLine>
+    <!-- For those that compute for long: the default collector's barriers and threads slow them down. -->
+    <computing.jvm>-XX:+UseParallelGC</computing.jvm>
 
     <!-- What the product runs on -->
     <scala.binary>2.13</scala.binary>
@@ -488,6 +493,9 @@
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <excludedGroups>${long.forms}</excludedGroups>
+          <systemPropertyVariables>
+            <converge.full>${converge.full}</converge.full>
+          </systemPropertyVariables>
           <includes>
             <include>**/*Test.java</include>
             <include>**/*Laws.java</include>
@@ -534,6 +542,7 @@
       <properties>
         <long.forms>none</long.forms>
         <waiting.jvm/>
+        <converge.full>true</converge.full>
       </properties>
     </profile>
     <profile>

@@ -54,6 +54,7 @@
         <configuration>
           <!-- The module itself is tried out by PlainJarIT; here the class path is less in the way. -->
           <useModulePath>false</useModulePath>
+          <argLine>${computing.jvm}</argLine>
           <!-- Pure tests share nothing, so they use every core; seeds make their own order. -->
           <properties>
             <configurationParameters>

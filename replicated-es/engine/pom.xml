@@ -31,6 +31,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <argLine>${computing.jvm}</argLine>
           <!-- Pure tests share nothing, so they use every core; seeds make their own order. -->
           <properties>
             <configurationParameters>

@@ -2,6 +2,7 @@ package dev.converge.crdt.causal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
@@ -10,6 +11,7 @@ import dev.converge.crdt.testing.Property;
 import dev.converge.crdt.testing.Rng;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -176,12 +178,14 @@ class WritesTest {
       for (ReplicaId replica : REPLICAS) {
         for (long sequence = 1; sequence <= 300; sequence++) {
           Dot dot = new Dot(replica, sequence);
-          assertThat(map.keyOf(dot)).isEqualTo(keys.get(dot));
+          assertEquals(keys.get(dot), map.keyOf(dot));
         }
       }
       List<Dot> dots = new ArrayList<>();
       map.forEachDot(dots::add);
-      assertThat(dots).containsExactlyInAnyOrderElementsOf(keys.keySet());
+      // AssertJ would compare each dot with each, which takes most of a minute here.
+      assertEquals(keys.keySet(), new HashSet<>(dots));
+      assertEquals(keys.size(), dots.size());
       map.forEach(
           (key, store) -> {
             if (store instanceof DotMap<?, ?> nested) {

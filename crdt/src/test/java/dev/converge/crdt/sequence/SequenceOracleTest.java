@@ -1,7 +1,6 @@
 package dev.converge.crdt.sequence;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.converge.crdt.testing.Oracle;
 import dev.converge.crdt.testing.Property;
@@ -16,17 +15,24 @@ class SequenceOracleTest {
 
   @Test
   void crowdedText() {
-    Oracle.agrees(Edits.crowdedText(), Text::toString, new FugueMaxSpecification(true));
+    // As many histories as it takes to tell FugueMax from Fugue.
+    Oracle.agrees(
+        Integer.getInteger("converge.cases", Property.FULL_CASES),
+        Edits.crowdedText(),
+        Text::toString,
+        new FugueMaxSpecification(true));
   }
 
   @Test
   void theSuiteTellsFugueMaxFromFugue() {
     // The two differ in few histories.
-    assumeTrue(Property.cases() >= Property.DEFAULT_CASES);
     assertThatThrownBy(
             () ->
                 Oracle.agrees(
-                    Edits.crowdedText(), Text::toString, new FugueMaxSpecification(true, false)))
+                    Property.FULL_CASES,
+                    Edits.crowdedText(),
+                    Text::toString,
+                    new FugueMaxSpecification(true, false)))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("differs from its specification");
   }

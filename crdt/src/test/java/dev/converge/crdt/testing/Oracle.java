@@ -25,8 +25,15 @@ public final class Oracle {
    */
   public static <S extends Crdt<S>, O> void agrees(
       Subject<S, O> subject, Function<S, ?> value, Function<View<O>, ?> specification) {
+    agrees(Property.cases(), subject, value, specification);
+  }
+
+  /** Checks the given number of histories. */
+  public static <S extends Crdt<S>, O> void agrees(
+      int cases, Subject<S, O> subject, Function<S, ?> value, Function<View<O>, ?> specification) {
     Property.check(
         subject.name() + " oracle",
+        cases,
         rng -> History.random(rng, subject.operations()),
         steps -> new Run<>(subject, value, specification).check(steps));
   }

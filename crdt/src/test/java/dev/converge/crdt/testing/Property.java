@@ -8,15 +8,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a check on many seeded cases; a case is a list of steps, so it can be made smaller. */
 public final class Property {
-  /** The number of cases per property, unless {@code -Dconverge.cases} says otherwise. */
-  public static final int DEFAULT_CASES = 10_000;
+  /** The number of cases per property with {@code -Pfull}. */
+  public static final int FULL_CASES = 10_000;
+
+  private static final int DEFAULT_CASES = Boolean.getBoolean("converge.full") ? FULL_CASES : 2_000;
 
   private static final int MAX_ATTEMPTS = 5_000;
   private static final long DEFAULT_SEED = 20_260_517L;
 
   private Property() {}
 
-  /** Returns {@code -Dconverge.cases}, else {@link #DEFAULT_CASES}. */
+  /** Returns {@code -Dconverge.cases}, else the default. */
   public static int cases() {
     return Integer.getInteger("converge.cases", DEFAULT_CASES);
   }

@@ -10,8 +10,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The harness itself: a failure is made small, and the seed it names replays it. */
+@Isolated("it sets the seed and the number of cases for the whole JVM")
 class PropertyTest {
   private static List<Integer> numbers(Rng rng) {
     List<Integer> numbers = new ArrayList<>();

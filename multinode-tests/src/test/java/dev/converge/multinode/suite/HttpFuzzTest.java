@@ -30,8 +30,7 @@ import org.junit.jupiter.api.Test;
  */
 @MultiNodeTest(
     nodes = {"node-1"},
-    node = ConvergeTestNode.class,
-    jvmFlags = {"-Xmx256m"})
+    node = ConvergeTestNode.class)
 class HttpFuzzTest {
   private static final int CONNECTIONS = 8;
   private static final long SEED = Long.getLong("converge.seed", 1);

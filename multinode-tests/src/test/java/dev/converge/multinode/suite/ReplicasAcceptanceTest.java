@@ -6,11 +6,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.multinode.MultiNode;
 import dev.converge.multinode.MultiNodeTest;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -210,6 +212,9 @@ class ReplicasAcceptanceTest extends Scenario {
                           while (!ends.get()) {
                             nodes.count(node, "load", 1);
                             written[node - 1]++;
+                            // Three writers at full speed leave the new node no processor to start
+                            // on.
+                            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
                           }
                         }))
             .toList();

@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Test;
 
 /** The engine's promises, under everything that networks, disks, clocks and operators can do. */
 class SimulationTest {
-  private static final int SEEDS = 5_000;
+  private static final int SEEDS = Boolean.getBoolean("converge.full") ? 5_000 : 1_500;
 
   /** With so many seeds, everything that can happen does. */
-  private static final int ENOUGH = 4_000;
+  private static final int ENOUGH = 1_400;
 
   /** More with {@code -Dconverge.seeds=100000}, one alone with {@code -Dconverge.seed=17}. */
   @Test

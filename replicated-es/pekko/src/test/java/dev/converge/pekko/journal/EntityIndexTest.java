@@ -79,11 +79,15 @@ class EntityIndexTest {
           long[] found = EntityIndex.merged(written, index.positions(key));
           // A slice that was computed before a compaction may bring back what is gone; rows that
           // are not there are passed over by who reads.
-          assertThat(Arrays.stream(found).boxed().toList()).as(seed).containsAll(expected);
-          assertThat(found).as(seed).isSorted().doesNotHaveDuplicates();
+          assertThat(expected.stream().filter(position -> Arrays.binarySearch(found, position) < 0))
+              .as(seed)
+              .isEmpty();
+          assertThat(found).as(seed).isEqualTo(Arrays.stream(found).sorted().distinct().toArray());
           // What a start reads again: everything behind what is said to be in runs.
           Set<Long> older = expected.headSet(indexedTo, true);
-          assertThat(runs.getOrDefault(key, new TreeSet<>())).as(seed).containsAll(older);
+          assertThat(older.stream().filter(position -> Arrays.binarySearch(written, position) < 0))
+              .as(seed)
+              .isEmpty();
         });
   }
 

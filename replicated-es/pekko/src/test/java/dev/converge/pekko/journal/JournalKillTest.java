@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * H2 file over. {@code -Dconverge.kills=300} for more, {@code -Dconverge.seed=N} for others.
  */
 class JournalKillTest {
-  private static final int KILLS = Integer.getInteger("converge.kills", 5);
+  private static final int KILLS =
+      Integer.getInteger("converge.kills", Boolean.getBoolean("converge.full") ? 5 : 3);
   private static final long SEED = Long.getLong("converge.seed", 1L);
 
   @TempDir Path folder;

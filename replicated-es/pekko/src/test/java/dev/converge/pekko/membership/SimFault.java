@@ -6,7 +6,7 @@ enum SimFault {
   /** The state machine's decisions are not stored, so a crash forgets them. */
   EFFECTS_BEFORE_STORED(350),
   /** A row on its way into the journal does not hold up the closing of its log. */
-  CLOSED_WHILE_STORING(66),
+  CLOSED_WHILE_STORING(108),
   /** Nothing is carried over from a former incarnation. */
   NO_CARRY_OVER(1);
 

@@ -15,7 +15,9 @@ import org.junit.jupiter.params.provider.EnumSource;
  * {@code -Dconverge.histories=N} as many.
  */
 class DeviceHistoriesTest {
-  private static final int HISTORIES = Integer.getInteger("converge.histories", 10_000);
+  private static final int HISTORIES =
+      Integer.getInteger(
+          "converge.histories", Boolean.getBoolean("converge.full") ? 10_000 : 2_000);
 
   @Test
   void each_write_counts_once_in_its_place_and_all_see_the_same() {
