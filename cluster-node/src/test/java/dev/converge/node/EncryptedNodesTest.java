@@ -1,15 +1,18 @@
 package dev.converge.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.cli.Main;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.TlsConfig;
+import dev.converge.node.json.Json;
 import dev.converge.node.metrics.MonitoringFiles;
 import dev.converge.node.metrics.PrometheusText;
 import dev.converge.node.metrics.SyncMetrics;
@@ -328,6 +331,35 @@ class EncryptedNodesTest {
                   .forEach(series -> told.add(series.replaceFirst("\\{.*", "")));
               assertThat(told).containsAll(MonitoringFiles.metrics());
             });
+  }
+
+  @Test
+  void aSyntheticDeviceSyncsOverTlsWithItsOwnToken() throws Exception {
+    Path authority = folder.resolve("ca.crt");
+    HttpClient client = client(Authorities.trusting(authority));
+    replicates(client, "probed");
+    String enrolled =
+        ask(
+                client,
+                0,
+                "/v1/devices",
+                "{\"device\":\"converge-probe\",\"types\":[\"counter:converge-probe\"]}")
+            .body();
+    Path token =
+        Files.writeString(
+            folder.resolve("probe.token"),
+            Json.read(enrolled.getBytes(UTF_8)).get("token").asText());
+    assertThat(
+            Main.run(
+                Main.class,
+                RestartingNode::start,
+                "probe",
+                "--device",
+                "--limit=60s",
+                "--url=https://" + peers.get(0).http(),
+                "--ca=" + authority,
+                "--token-file=" + token))
+        .isZero();
   }
 
   private static String serial() throws Exception {

@@ -20,6 +20,7 @@ import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.entity.CounterType;
 import dev.converge.pekko.SessionToken;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -309,6 +310,17 @@ class SyncOverHttpTest {
     assertThat(problem(phone.say(at, phone.frame(0, many)))).isEqualTo("too-large");
     byte[] endless = "[".repeat(1 << 21).getBytes(UTF_8);
     assertThat(Phone.post(at, null, endless).statusCode()).isEqualTo(413);
+  }
+
+  @Test
+  void versions_have_an_entry_for_each_node_and_none_for_a_device() throws Exception {
+    for (int i = 0; i < 30; i++) {
+      Phone phone = new Phone("crowd-" + i);
+      phone.write(at, phone.item("counter", "crowd", "{'command':'increment'}", ""));
+    }
+    var counter =
+        node.entities().get(new CounterType().type(), "crowd").get().toCompletableFuture().join();
+    assertThat(counter.version().entries()).containsExactly(Map.entry(node.entities().self(), 30L));
   }
 
   @Test

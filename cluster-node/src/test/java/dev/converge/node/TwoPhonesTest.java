@@ -1,17 +1,20 @@
 package dev.converge.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.EdgeDocument;
+import dev.converge.edge.client.Query;
 import dev.converge.edge.client.QueuedWrite;
 import dev.converge.edge.client.ReadLevel;
 import dev.converge.edge.client.View;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Status;
+import dev.converge.edge.protocol.Decision;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
@@ -203,6 +206,34 @@ class TwoPhonesTest {
       assertThat(fields(theirs.view())).isEqualTo("{'at':'half past one'}");
       assertThat(fields(mine.view())).isEqualTo("{'at':'half past one'}");
       assertThat(other.queue().all()).extracting(QueuedWrite::conflict).containsOnlyNulls();
+    }
+  }
+
+  @Test
+  void a_rule_keeps_two_creations_of_one_id_under_two_ids() throws Exception {
+    try (EdgeClient one = phone("early");
+        EdgeClient other = phone("late")) {
+      other.pause();
+      other.document("plan", "twice").patch(Map.of("at", "two"));
+      other.decide(
+          "plan",
+          (write, now) -> {
+            other.entity("plan", other.newId(write.id() + "-")).write(write.command());
+            return Decision.AS_IT_IS;
+          });
+      one.want("plan", "twice");
+      one.document("plan", "twice")
+          .patch(Map.of("at", "one"))
+          .verdict()
+          .get(SECONDS, TimeUnit.SECONDS);
+      other.resume();
+      await()
+          .atMost(SECONDS, TimeUnit.SECONDS)
+          .untilAsserted(
+              () ->
+                  assertThat(one.query(Query.of("plan")))
+                      .extracting(row -> fields(row.view()))
+                      .containsExactly("{'at':'one'}", "{'at':'two'}"));
     }
   }
 

@@ -2,9 +2,6 @@ package dev.converge.edge.client.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.store.MemoryStore;
-import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
@@ -12,119 +9,14 @@ import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.Limits;
 import dev.converge.edge.protocol.StatePatch;
 import dev.converge.edge.protocol.Verdict;
-import dev.converge.edge.protocol.WriteItem;
-import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.json.Json;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** The machine's choices of what to send, how much and when. */
-class ThinLinkRulesTest {
-  private static final String PLACE = "AQEGbm9kZS0xAAE";
-  private static final JsonNode COMMAND = Json.object().put("command", "delete");
-  private final MemoryStore store = new MemoryStore("phone");
-  private final List<Frame> sent = new ArrayList<>();
-  private long time = 1_000;
-  private DeviceState state = start("r1");
-
-  private DeviceState start(String run) {
-    return DeviceState.of(
-        Settings.DEFAULT,
-        new Self("phone", run, "test", Map.of(), new TreeSet<>()),
-        store.load(),
-        0,
-        new Moment(time, time, 0.5));
-  }
-
-  private void take(Input input) {
-    DeviceSync.Next next = DeviceSync.step(state, new Moment(time, time, 0.5), input);
-    state = next.state();
-    for (Effect effect : next.effects()) {
-      if (effect instanceof Effect.Save save) {
-        store.save(save, COMMAND);
-        take(new Input.Stored());
-      } else if (effect instanceof Effect.Send send) {
-        sent.add(send.frame());
-      } else if (effect instanceof Effect.SendWrites writes) {
-        sent.add(writes.frame(store::command));
-      }
-    }
-  }
-
-  private static EntityName note(String id) {
-    return new EntityName("note", id);
-  }
-
-  private void write(String id, Priority priority, long needs) {
-    take(new Input.Command(note(id), 1, 128, new Handling(priority, false, needs)));
-  }
-
-  private void writeMany(int count) {
-    for (int i = 0; i < count; i++) {
-      write("n" + i, Priority.NORMAL, 0);
-    }
-  }
-
-  private void hear(Frame... frames) {
-    take(new Input.Received(state.link(), List.of(frames)));
-  }
-
-  private void hello() {
-    take(new Input.Wake(true));
-    take(new Input.Opened(state.link()));
-  }
-
-  private void welcome() {
-    hear(
-        new Frame.Welcome(
-            1,
-            "node-1",
-            "s",
-            time,
-            Map.of(),
-            List.of(),
-            Limits.DEFAULT,
-            1L << 40,
-            Set.of(Capabilities.PATCH)));
-  }
-
-  private void connect() {
-    hello();
-    welcome();
-  }
-
-  private <F> F last(Class<F> kind) {
-    return kind.cast(sent.get(sent.size() - 1));
-  }
-
-  private List<Long> batch() {
-    return last(Frame.Write.class).items().stream().map(item -> item.name().number()).toList();
-  }
-
-  private void answer(Function<WriteName, Verdict> verdict) {
-    Frame.Write write = last(Frame.Write.class);
-    hear(
-        new Frame.Verdicts(
-            write.batch(),
-            write.items().stream().map(WriteItem::name).map(verdict).toList(),
-            List.of()));
-  }
-
-  private void applyAfter(long millis) {
-    time += millis;
-    answer(name -> Verdict.applied(name, PLACE));
-  }
-
-  private void states(EntityState... items) {
-    hear(new Frame.Changes(last(Frame.Got.class).ask(), List.of(items), PLACE, 0, false));
-  }
-
+class ThinLinkRulesTest extends DrivenDevice {
   @Test
   void an_urgent_write_goes_first_and_takes_along_what_it_depends_on() {
     write("log", Priority.LOW, 0);
@@ -168,6 +60,10 @@ class ThinLinkRulesTest {
     take(new Input.Lost(state.link(), "cut", 0));
     connect();
     assertThat(batch()).hasSize(32);
+    take(new Input.Network(NetworkQuality.LIMITED));
+    applyAfter(10);
+    applyAfter(10);
+    assertThat(batch()).hasSize(50);
     take(new Input.Network(NetworkQuality.POOR));
     applyAfter(10);
     assertThat(batch()).hasSize(10);

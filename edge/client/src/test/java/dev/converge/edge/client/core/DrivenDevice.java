@@ -1,0 +1,126 @@
+package dev.converge.edge.client.core;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.store.MemoryStore;
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Limits;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.WriteName;
+import dev.converge.node.json.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/** A device's machine that a test drives step by step, in the place of clock and gateway. */
+abstract class DrivenDevice {
+  static final String PLACE = "AQEGbm9kZS0xAAE";
+  static final JsonNode COMMAND = Json.object().put("command", "delete");
+  final MemoryStore store = new MemoryStore("phone");
+  final List<Frame> sent = new ArrayList<>();
+  final List<Phase> phases = new ArrayList<>();
+  long time = 1_000;
+  long clockError;
+  DeviceState state = start("r1");
+
+  DeviceState start(String run) {
+    return DeviceState.of(
+        Settings.DEFAULT,
+        new Self("phone", run, "test", Map.of(), new TreeSet<>()),
+        store.load(),
+        0,
+        new Moment(time + clockError, time, 0.5));
+  }
+
+  void take(Input input) {
+    DeviceSync.Next next = DeviceSync.step(state, new Moment(time + clockError, time, 0.5), input);
+    state = next.state();
+    for (Effect effect : next.effects()) {
+      if (effect instanceof Effect.Save save) {
+        store.save(save, COMMAND);
+      } else if (effect instanceof Effect.Send send) {
+        sent.add(send.frame());
+      } else if (effect instanceof Effect.SendWrites writes) {
+        sent.add(writes.frame(store::command));
+      } else if (effect instanceof Effect.Tell tell && tell.news() instanceof News.Now now) {
+        phases.add(now.phase());
+      }
+    }
+    if (next.effects().stream().anyMatch(Effect.Save.class::isInstance)) {
+      take(new Input.Stored());
+    }
+  }
+
+  static EntityName note(String id) {
+    return new EntityName("note", id);
+  }
+
+  void write(String id, Priority priority, long needs) {
+    take(new Input.Command(note(id), 1, 128, new Handling(priority, false, needs)));
+  }
+
+  void writeMany(int count) {
+    for (int i = 0; i < count; i++) {
+      write("n" + i, Priority.NORMAL, 0);
+    }
+  }
+
+  void hear(Frame... frames) {
+    take(new Input.Received(state.link(), List.of(frames)));
+  }
+
+  void hello() {
+    take(new Input.Wake(true));
+    take(new Input.Opened(state.link()));
+  }
+
+  void welcome() {
+    hear(
+        new Frame.Welcome(
+            1,
+            "node-1",
+            "s",
+            time,
+            Map.of(),
+            List.of(),
+            Limits.DEFAULT,
+            1L << 40,
+            Set.of(Capabilities.PATCH)));
+  }
+
+  void connect() {
+    hello();
+    welcome();
+  }
+
+  <F> F last(Class<F> kind) {
+    return kind.cast(sent.get(sent.size() - 1));
+  }
+
+  List<Long> batch() {
+    return last(Frame.Write.class).items().stream().map(item -> item.name().number()).toList();
+  }
+
+  void answer(Function<WriteName, Verdict> verdict) {
+    Frame.Write write = last(Frame.Write.class);
+    hear(
+        new Frame.Verdicts(
+            write.batch(),
+            write.items().stream().map(WriteItem::name).map(verdict).toList(),
+            List.of()));
+  }
+
+  void applyAfter(long millis) {
+    time += millis;
+    answer(name -> Verdict.applied(name, PLACE));
+  }
+
+  void states(EntityState... items) {
+    hear(new Frame.Changes(last(Frame.Got.class).ask(), List.of(items), PLACE, 0, false));
+  }
+}
