@@ -50,7 +50,7 @@ export class Tab {
     this.self = {
       device: '',
       run,
-      client: 'converge-edge-js',
+      client: options.client ?? 'converge-edge-js',
       can: ['gzip', 'patch'],
       models: modelsOf(options),
       nextName: () => `${run}.${++number}`,

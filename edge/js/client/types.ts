@@ -55,6 +55,8 @@ export interface Options {
   name?: string;
   /** The device's name in a new database; random by default. */
   device?: string;
+  /** The application's name and version, such as `till/2.4`, by which nodes can ask for an upgrade. */
+  client?: string;
   /** Addresses of nodes, tried in turn from a random one; the page's origin by default. */
   gateways?: string[];
   /** A bearer token, or a function that is asked for one at each connection. */

@@ -3,17 +3,21 @@ package dev.converge.node.cli;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.core.Settings;
+import dev.converge.edge.client.mqtt.Broker;
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.node.entity.CounterType;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -29,7 +33,7 @@ final class DeviceProbe implements ProbeRound.Source, AutoCloseable {
       new Settings(100, 1_000, 0.25, 30_000, 0, 25_000, 10_000, 500, 1 << 18, 5, 0);
 
   private final Map<URI, SyntheticDevice> writers = new LinkedHashMap<>();
-  private final Function<URI, Transport> transports;
+  private final Map<URI, Supplier<Transport>> transports = new HashMap<>();
   private final String name;
   private final Duration limit;
   private final ProbeMetrics metrics;
@@ -50,11 +54,20 @@ final class DeviceProbe implements ProbeRound.Source, AutoCloseable {
       String name,
       Duration limit,
       ProbeMetrics metrics) {
-    this.transports = transports;
     this.name = name;
     this.limit = limit;
     this.metrics = metrics;
-    nodes.forEach(node -> writers.computeIfAbsent(node, this::device));
+    for (URI address : nodes) {
+      URI node = withoutSecrets(address);
+      this.transports.put(node, () -> transports.apply(address));
+      writers.computeIfAbsent(node, this::device);
+    }
+  }
+
+  /** Returns an address for tables and metrics: a broker's may have passwords in it. */
+  private static URI withoutSecrets(URI address) {
+    String text = address.toString();
+    return Broker.isAddress(text) ? URI.create(Broker.parse(text).toString()) : address;
   }
 
   private SyntheticDevice device(URI node) {
@@ -69,7 +82,8 @@ final class DeviceProbe implements ProbeRound.Source, AutoCloseable {
             Map.of(),
             "converge-probe",
             EAGER);
-    return new SyntheticDevice(EdgeClient.open(inMemory, transports.apply(node)), name);
+    return new SyntheticDevice(
+        EdgeClient.open(inMemory, Objects.requireNonNull(transports.get(node)).get()), name);
   }
 
   /** Syncs the writers once, which also keeps the start of this JVM out of the measurements. */

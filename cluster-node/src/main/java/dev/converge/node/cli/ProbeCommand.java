@@ -2,6 +2,8 @@ package dev.converge.node.cli;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigValueFactory;
+import dev.converge.edge.client.mqtt.Broker;
+import dev.converge.edge.client.mqtt.MqttTransport;
 import dev.converge.edge.client.shell.HttpTransport;
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.client.shell.WebSocketTransport;
@@ -104,7 +106,7 @@ final class ProbeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException, InterruptedException {
-    List<URI> nodes = addresses.all();
+    List<URI> nodes = isDevice ? addresses.gateways() : addresses.all();
     if (!name.matches("[A-Za-z0-9._-]{1,64}") || name.matches("\\.{1,2}")) {
       throw new ParameterException(
           spec.commandLine(), "--name has 1 to 64 characters of [A-Za-z0-9._-], not " + name);
@@ -132,9 +134,11 @@ final class ProbeCommand implements Callable<Integer> {
     Function<URI, Transport> transports =
         node ->
             new LossyTransport(
-                new WebSocketTransport(
-                    new HttpTransport(
-                        List.of(node.toString()), token, authorities, patience.toMillis())),
+                Broker.isAddress(node.toString())
+                    ? new MqttTransport(List.of(node.toString()), token, authorities)
+                    : new WebSocketTransport(
+                        new HttpTransport(
+                            List.of(node.toString()), token, authorities, patience.toMillis())),
                 () -> random.nextInt(100) < loss);
     try (DeviceProbe probe = new DeviceProbe(nodes, transports, name, limit, metrics)) {
       probe.warmUp(patience);

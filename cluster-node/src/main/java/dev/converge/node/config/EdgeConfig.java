@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param enrollers the names of tokens that may enrol devices, besides those of operators
  * @param telemetry where and how long readings are kept
  * @param mqtt the broker over which devices are served too
+ * @param lowestClients the oldest versions of applications that may sync
  */
 public record EdgeConfig(
     boolean enabled,
@@ -25,7 +26,8 @@ public record EdgeConfig(
     long bytesPerDay,
     List<String> enrollers,
     TelemetryConfig telemetry,
-    Optional<MqttConfig> mqtt) {
+    Optional<MqttConfig> mqtt,
+    LowestClients lowestClients) {
   /** The defaults of {@code reference-converge.conf}. */
   public static final EdgeConfig DEFAULT = new EdgeConfig(true, 500, 256 << 10);
 
@@ -81,20 +83,27 @@ public record EdgeConfig(
         bytesPerDay,
         enrollers,
         telemetry,
-        Optional.empty());
+        Optional.empty(),
+        LowestClients.ANY);
   }
 
   /** Returns these settings with a broker. */
   public EdgeConfig withMqtt(MqttConfig broker) {
-    return with(telemetry, Optional.of(broker));
+    return with(telemetry, Optional.of(broker), lowestClients);
   }
 
   /** Returns these settings with other tiers of telemetry. */
   public EdgeConfig withTelemetry(TelemetryConfig tiers) {
-    return with(tiers, mqtt);
+    return with(tiers, mqtt, lowestClients);
   }
 
-  private EdgeConfig with(TelemetryConfig tiers, Optional<MqttConfig> broker) {
+  /** Returns these settings with lowest versions of applications, such as {@code till/2.4}. */
+  public EdgeConfig withLowestClients(String... entries) {
+    return with(telemetry, mqtt, new LowestClients(List.of(entries)));
+  }
+
+  private EdgeConfig with(
+      TelemetryConfig tiers, Optional<MqttConfig> broker, LowestClients lowest) {
     return new EdgeConfig(
         enabled,
         maxWrites,
@@ -104,7 +113,8 @@ public record EdgeConfig(
         bytesPerDay,
         enrollers,
         tiers,
-        broker);
+        broker,
+        lowest);
   }
 
   /** Reads it from {@code converge.edge}. */
@@ -123,7 +133,8 @@ public record EdgeConfig(
             quotas.bytes("bytes-per-day", 0, 1L << 40, "must be a size from 0 to 1 TiB"),
             edge.texts("enrollers", name -> !name.isEmpty(), "must be a list of names of tokens"),
             TelemetryConfig.of(edge.section("telemetry")),
-            MqttConfig.of(edge.section("mqtt")));
+            MqttConfig.of(edge.section("mqtt")),
+            LowestClients.of(edge));
     quotas.finish();
     return config;
   }

@@ -10,6 +10,7 @@ import dev.converge.edge.protocol.FrameProblem;
 import dev.converge.edge.protocol.Limits;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.config.EdgeConfig;
+import dev.converge.node.config.LowestClients;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.recording.Exchanged;
@@ -60,6 +61,7 @@ public final class Gateway implements AutoCloseable {
   private final NodeSide node;
   private final DeviceTypes types;
   private final Limits limits;
+  private final LowestClients lowestClients;
   private final Upstream upstream;
   private final Downstream downstream;
   private final Rooms rooms = new Rooms();
@@ -81,6 +83,7 @@ public final class Gateway implements AutoCloseable {
     this.node = node;
     this.types = new DeviceTypes(types);
     this.limits = limits;
+    this.lowestClients = config.lowestClients();
     Admission admission = new Admission(node, this.types, limits, conflicts, pace.earlier());
     this.upstream =
         new Upstream(
@@ -260,7 +263,8 @@ public final class Gateway implements AutoCloseable {
         Stream.of(
                 Scoped.refusal(exchange.who.scopes(), hello),
                 GatewaySession.refusal(hello),
-                record.refusal(hello.device(), exchange.who))
+                record.refusal(hello.device(), exchange.who),
+                GatewaySession.outdated(hello, lowestClients))
             .filter(Objects::nonNull)
             .findFirst();
     if (refusal.isPresent()) {

@@ -3,6 +3,7 @@ package dev.converge.node.sync;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.node.config.LowestClients;
 import dev.converge.pekko.SessionToken;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -68,6 +69,21 @@ final class GatewaySession {
         null,
         0,
         Frame.PROTOCOL);
+  }
+
+  /** Returns the prompt to upgrade a device's application; null if that is new enough. */
+  static Frame.@Nullable Problem outdated(Frame.Hello hello, LowestClients lowest) {
+    return lowest
+        .upgradeFor(hello.client())
+        .map(
+            wanted ->
+                new Frame.Problem(
+                    Frame.Problem.UPGRADE_REQUIRED,
+                    "Install " + wanted + " or newer; what you wrote is kept.",
+                    "client",
+                    0,
+                    Frame.PROTOCOL))
+        .orElse(null);
   }
 
   /** Replaces the set of entities that the device wants. */

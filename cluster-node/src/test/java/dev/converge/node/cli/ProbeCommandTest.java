@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.edge.client.shell.HttpTransport;
+import dev.converge.edge.client.shell.Transport;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.RestartingNode;
 import dev.converge.node.cli.local.FreePorts;
@@ -183,6 +184,22 @@ class ProbeCommandTest {
     }
     assertThat(probe("--device", "--name", "out", "--limit", "60s")).isEqualTo(1);
     assertThat(out.toString()).contains("cold-start: revoked");
+  }
+
+  @Test
+  void aBrokersPasswordIsNotShown() throws Exception {
+    Transport lost = new LossyTransport(new HttpTransport(urls, null, 1_000), () -> true);
+    try (DeviceProbe probe =
+        new DeviceProbe(
+            List.of(URI.create("mqtt://probe:secret@127.0.0.1:1")),
+            node -> lost,
+            "p",
+            Duration.ofMillis(50),
+            new ProbeMetrics())) {
+      assertThat(probe.next().toString())
+          .contains("127.0.0.1:1, cold-start")
+          .doesNotContain("secret");
+    }
   }
 
   @Test

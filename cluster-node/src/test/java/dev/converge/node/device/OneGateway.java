@@ -41,7 +41,9 @@ final class OneGateway implements AutoCloseable {
                 .dataDir(folder.resolve("node"))
                 .http(new Endpoint("127.0.0.1", port))
                 .remote(new Endpoint("127.0.0.1", port + 1))
-                .edge(new dev.converge.node.config.EdgeConfig(true, 500, 1 << 20))
+                .edge(
+                    new dev.converge.node.config.EdgeConfig(true, 500, 1 << 20)
+                        .withLowestClients("till/2.4"))
                 .documents(
                     Map.of(
                         "note",
