@@ -60,7 +60,7 @@ class EdgeChecklistTest {
   }
 
   private static Pattern declaration(String file, String test) {
-    String name = Pattern.quote(test);
+    String name = Pattern.quote(test.replace("*", "")) + (test.endsWith("*") ? "\\w*" : "");
     if (file.endsWith(".java")) {
       return Pattern.compile(
           test.isEmpty() ? "@(Parameterized)?Test" : "(void|Test>)\\s+" + name + "\\(");

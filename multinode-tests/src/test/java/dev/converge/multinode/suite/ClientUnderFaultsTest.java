@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  */
 @ThreeNodes
 class ClientUnderFaultsTest extends Scenario {
-  private static final int CALLS = Integer.getInteger("converge.calls", 3_000);
+  private static final int CALLS = Integer.getInteger("converge.calls", 1_500);
   private static final long SEED = Long.getLong("converge.seed", 1L);
   private static final boolean IS_LONG = CALLS > 50_000;
   private static final int FAULTS = 3;

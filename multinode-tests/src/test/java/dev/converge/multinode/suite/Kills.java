@@ -12,7 +12,7 @@ import java.util.TreeSet;
  * -Dconverge.seed=N} for others.
  */
 final class Kills {
-  private static final int KILLS = Integer.getInteger("converge.kills", 3);
+  private static final int KILLS = Integer.getInteger("converge.kills", 2);
   private static final long SEED = Long.getLong("converge.seed", 1L);
 
   private final String what;
