@@ -24,6 +24,7 @@
     <module>client</module>
     <module>edge/protocol</module>
     <module>edge/client</module>
+    <module>edge/android</module>
     <module>cluster-node</module>
     <module>cluster-node/spring-boot-starter</module>
     <module>examples</module>

@@ -58,6 +58,11 @@
       </dependency>
       <dependency>
         <groupId>dev.converge</groupId>
+        <artifactId>converge-edge-android</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.converge</groupId>
         <artifactId>converge-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>

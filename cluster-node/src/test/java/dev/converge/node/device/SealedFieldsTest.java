@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
@@ -22,6 +23,9 @@ import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.entity.ReadyMadeTypes;
+import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import java.io.IOException;
 import java.net.URI;
@@ -253,6 +257,18 @@ class SealedFieldsTest {
     assertThat(call("entities/legacy/l1", null).body())
         .contains("sealed:1:")
         .doesNotContain("Ada L.");
+  }
+
+  @Test
+  void an_imported_history_cannot_bring_plaintext_in() throws Exception {
+    HostedType<?, ?, ?> patient =
+        ReadyMadeTypes.with(config("name").node().documents()).stream()
+            .filter(type -> type.type().name().equals("patient"))
+            .findFirst()
+            .orElseThrow();
+    JsonNode event = Json.tree(Map.of("event", "patched", "fields", Map.of("name", SECRET)));
+    assertThatThrownBy(() -> patient.event(Fields.of("the event", event)))
+        .hasMessageContaining("takes no plaintext");
   }
 
   @Test

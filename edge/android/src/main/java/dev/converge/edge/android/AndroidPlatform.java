@@ -1,0 +1,30 @@
+package dev.converge.edge.android;
+
+import android.content.Context;
+import android.os.SystemClock;
+import dev.converge.edge.client.EdgeConfig;
+import dev.converge.edge.client.Platform;
+import dev.converge.edge.client.store.SqlDatabase;
+import java.io.File;
+
+/** Android's own SQLite, and a clock that runs while the device sleeps. */
+public final class AndroidPlatform implements Platform {
+  /**
+   * Returns a configuration for Android. Its folder is outside the app's backups, which would give
+   * a second phone the same name, and data without its key.
+   */
+  public static EdgeConfig config(Context context) {
+    return EdgeConfig.in(new File(context.getNoBackupFilesDir(), "converge"))
+        .platform(new AndroidPlatform());
+  }
+
+  @Override
+  public SqlDatabase openDatabase(File file) {
+    return new AndroidDatabase(file);
+  }
+
+  @Override
+  public long steadyMillis() {
+    return SystemClock.elapsedRealtime();
+  }
+}
