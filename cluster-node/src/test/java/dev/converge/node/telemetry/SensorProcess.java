@@ -5,8 +5,10 @@ import dev.converge.edge.client.telemetry.EdgeTelemetry;
 import dev.converge.edge.client.telemetry.TelemetryOptions;
 import dev.converge.telemetry.Reading;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -34,12 +36,18 @@ final class SensorProcess {
       }
       sensor.flush().get(2, TimeUnit.MINUTES);
       System.out.println(sensor.status());
-      Path status = Path.of("/proc/self/status");
-      if (Files.exists(status)) {
-        Files.readAllLines(status).stream()
-            .filter(line -> line.matches("(VmHWM|RssAnon).*"))
-            .forEach(System.out::println);
-      }
+      memoryOf("self").forEach(System.out::println);
+    }
+  }
+
+  /** Returns Linux's lines on the memory of a process; none elsewhere, or once it has ended. */
+  static List<String> memoryOf(String pid) {
+    try {
+      return Files.readAllLines(Path.of("/proc", pid, "status")).stream()
+          .filter(line -> line.matches("(VmHWM|RssAnon).*"))
+          .toList();
+    } catch (IOException e) {
+      return List.of();
     }
   }
 }

@@ -24,7 +24,6 @@ import dev.converge.node.security.access.Token;
 import dev.converge.telemetry.Reading;
 import dev.converge.telemetry.ReadingSchemas;
 import dev.converge.telemetry.TelemetryType;
-import java.io.BufferedReader;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -36,7 +35,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -292,49 +290,39 @@ class TelemetryOverHttpTest {
 
   @Test
   void aKilledSensorLosesAndDoublesNothing() throws Exception {
-    recordThroughKills("north-short", 600, 2);
+    recordThroughKills("north-short", 600, 2, "-Xmx16m");
   }
 
   @Test
   @Tag("full")
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void tenMinutesOfTwoHundredReadingsASecondSurviveTwentyKills() throws Exception {
-    recordThroughKills("north-long", 120_000, 20);
+    long peakKiB = recordThroughKills("north-long", 120_000, 20, SensorRuns.SMALL);
+    assertThat(peakKiB).isLessThanOrEqualTo(64 << 10);
   }
 
-  private static void recordThroughKills(String device, int total, int kills) throws Exception {
+  private static long recordThroughKills(String device, int total, int kills, String flags)
+      throws Exception {
     long start = System.currentTimeMillis();
-    ProcessBuilder sensor =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx16m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-Djava.io.tmpdir=" + folder,
-                "-cp",
-                System.getProperty("java.class.path"),
-                SensorProcess.class.getName(),
-                folder.resolve(device).toString(),
-                device,
-                url,
-                NORTH,
-                "" + start,
-                "" + total)
-            .redirectErrorStream(true);
-    Set<String> acknowledged = new HashSet<>();
+    SensorRuns sensor =
+        new SensorRuns(
+            folder,
+            flags,
+            List.of(folder.resolve(device).toString(), device, url, NORTH, "" + start, "" + total));
+    Set<String> acknowledged = sensor.acknowledged;
     Random random = new Random(total);
     int share = total / (kills + 1);
     for (int kill = 1; kill <= kills; kill++) {
       int killAt = kill * share - random.nextInt(share / 2);
-      runUntil(sensor, acknowledged, killAt);
+      sensor.runUntil(killAt);
       assertThat(acknowledged.size())
           .as("readings before kill %d", kill)
           .isGreaterThanOrEqualTo(killAt);
     }
-    assertThat(runUntil(sensor, acknowledged, Integer.MAX_VALUE)).isZero();
+    assertThat(sensor.runUntil(Integer.MAX_VALUE)).isZero();
     System.out.printf(
-        "%d readings, %d kills, %d ms%n", total, kills, System.currentTimeMillis() - start);
+        "%d readings, %d kills, %d ms, at most %d KiB resident%n",
+        total, kills, System.currentTimeMillis() - start, sensor.peakKiB());
 
     List<Reading> stored = query(device).map(Reading::of).toList();
     assertThat(stored.stream().mapToLong(one -> one.fields().get("n").asLong()).sorted().toArray())
@@ -342,25 +330,6 @@ class TelemetryOverHttpTest {
     stored.forEach(one -> acknowledged.remove(one.eventId().toString()));
     assertThat(acknowledged).as("appended, but missing").isEmpty();
     assertThat(ask(ALL, ENTITIES + device, "").body()).contains("{\"count\":" + total + ",");
-  }
-
-  private static int runUntil(ProcessBuilder sensor, Set<String> acknowledged, int killAt)
-      throws Exception {
-    Process process = sensor.start();
-    try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (line.startsWith("appended ")) {
-          acknowledged.add(line.substring("appended ".length()));
-        } else {
-          System.out.println(line);
-        }
-        if (acknowledged.size() >= killAt) {
-          process.toHandle().destroyForcibly(); // by the handle, which leaves the output readable
-        }
-      }
-      return process.waitFor();
-    } finally {
-      process.destroyForcibly();
-    }
+    return sensor.peakKiB();
   }
 }
