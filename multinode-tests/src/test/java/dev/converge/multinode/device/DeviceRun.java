@@ -243,6 +243,10 @@ final class DeviceRun {
       Process process = builder.start();
       try (BufferedReader said = process.inputReader(StandardCharsets.UTF_8)) {
         for (String line = said.readLine(); line != null; line = said.readLine()) {
+          if (!line.matches("\\d+")) {
+            System.out.println(line); // the process logs to the same stream
+            continue;
+          }
           last = Integer.parseInt(line);
           written.add(name + "-" + last);
           if (process.isAlive() && rate.strikes()) {
