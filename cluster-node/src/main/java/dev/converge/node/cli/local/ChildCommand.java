@@ -37,6 +37,9 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
    */
   List<String> defaults(int javaVersion) {
     List<String> options = new ArrayList<>(List.of("-Xmx512m", "-XX:+ExitOnOutOfMemoryError"));
+    // Inline less: several JVMs that share a few cores otherwise spend minutes on compiling.
+    options.addAll(
+        List.of("-XX:FreqInlineSize=70", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=6"));
     if (jvmOptions.stream().noneMatch(option -> option.matches("-XX:\\+Use\\w*GC"))) {
       options.add("-XX:+UseSerialGC");
       // The store lives in the old generation, which this collector keeps at two thirds by default.
