@@ -42,7 +42,7 @@
     <!-- Tests with this tag run with -Pfull alone. -->
     <long.forms>full</long.forms>
     <!-- With it, tests of random histories play all their seeds instead of the first ones. -->
-    <converge.full>false</converge.full>
+    <tests.full>false</tests.full>
     <!-- For test JVMs that start nodes and wait for them: the second compiler costs them more than it gives. -->
     <waiting.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</waiting.jvm>
     <argLine>${waiting.jvm}</argLine>
@@ -495,7 +495,7 @@
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <excludedGroups>${long.forms}</excludedGroups>
           <systemPropertyVariables>
-            <converge.full>${converge.full}</converge.full>
+            <tests.full>${tests.full}</tests.full>
           </systemPropertyVariables>
           <includes>
             <include>**/*Test.java</include>
@@ -543,7 +543,7 @@
       <properties>
         <long.forms>none</long.forms>
         <waiting.jvm/>
-        <converge.full>true</converge.full>
+        <tests.full>true</tests.full>
       </properties>
     </profile>
     <profile>

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /** Whatever happened before, one cluster comes of it, and then it rests. */
 class TopologySimulationTest {
   private static final long SEEDS =
-      Long.getLong("converge.seeds", Boolean.getBoolean("converge.full") ? 400 : 100);
+      Long.getLong("converge.seeds", Boolean.getBoolean("tests.full") ? 400 : 100);
   private static final long CHAOS = 120_000;
   private static final long LONGEST = 600_000;
   private static final long SETTLED = 10_000;

@@ -20,7 +20,7 @@ class DatabaseKillTest {
 
   @Test
   void nothing_committed_is_lost_by_kill_9() throws IOException, InterruptedException {
-    int kills = Integer.getInteger("converge.kills", Boolean.getBoolean("converge.full") ? 15 : 5);
+    int kills = Integer.getInteger("converge.kills", Boolean.getBoolean("tests.full") ? 15 : 5);
     long seed = Long.getLong("converge.seed", 1L);
     Random random = new Random(seed);
     long[] stored = new long[KilledWriter.THREADS];

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class JournalKillTest {
   private static final int KILLS =
-      Integer.getInteger("converge.kills", Boolean.getBoolean("converge.full") ? 5 : 3);
+      Integer.getInteger("converge.kills", Boolean.getBoolean("tests.full") ? 5 : 3);
   private static final long SEED = Long.getLong("converge.seed", 1L);
 
   @TempDir Path folder;
