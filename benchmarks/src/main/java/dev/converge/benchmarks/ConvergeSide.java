@@ -49,6 +49,11 @@ final class ConvergeSide implements EntitySide {
     for (int i = 0; i < Arrivals.REPLICAS; i++) {
       nodes.add(node(i));
     }
+    Waiting.until(
+        "three nodes that take writes",
+        60_000,
+        () ->
+            nodes.stream().allMatch(node -> node.replication().replicas().refusesWrites() == null));
   }
 
   private Node node(int replica) {
