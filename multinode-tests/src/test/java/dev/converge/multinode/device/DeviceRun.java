@@ -32,15 +32,17 @@ final class DeviceRun {
   private static final int NODES = 3;
   private static final int WRITES = 20;
   private static final int PAUSE_MICROS = 60_000;
+  private static final Duration HTTP_LIMIT = Duration.ofMinutes(2);
 
   /** Each message that a broker loses costs a device its whole time for an answer. */
-  private static final Duration LIMIT = Duration.ofMinutes(10);
+  private static final Duration BROKER_LIMIT = Duration.ofMinutes(10);
 
   private final MultiNode group;
   private final List<Gate> gates;
   private final Fault.Rate rate;
   private final String cart;
   private final Path folder;
+  private final Duration limit;
 
   /** Items that a device has acknowledged. */
   private final Set<String> written = new HashSet<>();
@@ -62,12 +64,19 @@ final class DeviceRun {
     }
   }
 
-  private DeviceRun(MultiNode group, List<Gate> gates, Fault.Rate rate, String cart, Path folder) {
+  private DeviceRun(
+      MultiNode group,
+      List<Gate> gates,
+      Fault.Rate rate,
+      String cart,
+      Path folder,
+      Duration limit) {
     this.group = group;
     this.gates = gates;
     this.rate = rate;
     this.cart = cart;
     this.folder = folder;
+    this.limit = limit;
   }
 
   /**
@@ -89,7 +98,8 @@ final class DeviceRun {
         gates.add(
             new FaultyGate(group.servicePort("node-" + node), group.servicePort("node-" + next)));
       }
-      return new DeviceRun(group, gates, rate, cart, folder.resolve(cart)).run();
+      Duration limit = broker.isPresent() ? BROKER_LIMIT : HTTP_LIMIT;
+      return new DeviceRun(group, gates, rate, cart, folder.resolve(cart), limit).run();
     } finally {
       gates.forEach(Gate::close);
     }
@@ -162,8 +172,8 @@ final class DeviceRun {
     return queue.pending() + queue.sending() == 0;
   }
 
-  private static boolean await(BooleanSupplier condition) {
-    long end = System.nanoTime() + LIMIT.toNanos();
+  private boolean await(BooleanSupplier condition) {
+    long end = System.nanoTime() + limit.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > end) {
         return false;
