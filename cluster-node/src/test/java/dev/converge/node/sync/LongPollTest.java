@@ -2,22 +2,15 @@ package dev.converge.node.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.Limits;
-import dev.converge.engine.event.OriginId;
-import dev.converge.node.config.EdgeConfig;
-import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
-import dev.converge.node.sync.TagsType.Tag;
 import dev.converge.pekko.SessionToken;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,33 +25,15 @@ class LongPollTest {
 
   private Runnable meanwhile = () -> {};
 
-  private final SimulatedNode node =
-      new SimulatedNode(
-          "node-1",
+  private final SimulatedGateway node =
+      new SimulatedGateway(
           () -> {
             Runnable now = meanwhile;
             meanwhile = () -> {};
             now.run();
             return 1_000_000;
-          },
-          new ArrayList<>());
-  private final Gateway gateway =
-      new Gateway(
-          node.name(),
-          node,
-          node.recent(),
-          List.of(new TagsType()),
-          Limits.DEFAULT,
-          GatewayHistoriesTest.NO_CONFLICTS,
-          new SyncMetrics(new PrometheusRegistry()),
-          Pace.USUAL,
-          EdgeConfig.DEFAULT);
-
-  private void write(String id) {
-    String key = new TagsType().type().key(id);
-    node.next(key);
-    node.mint(key, new Tag("tea", false), new OriginId("r.1"), CausalContext.empty());
-  }
+          });
+  private final Gateway gateway = node.gateway;
 
   private CompletableFuture<List<Frame>> ask(String session, Frame frame) {
     return gateway
@@ -106,7 +81,7 @@ class LongPollTest {
     String session = session();
     Frame.Changes last =
         (Frame.Changes) ask(session, new Frame.Got(1, begun, List.of(), 0)).join().get(0);
-    write("a");
+    node.write("a");
     Frame.Changes next =
         (Frame.Changes) ask(session, new Frame.Got(2, last.from(), List.of(), 0)).join().get(0);
     assertThat(next.items()).hasSize(1);
@@ -118,7 +93,7 @@ class LongPollTest {
     Frame.Changes first =
         (Frame.Changes) ask(session, new Frame.Got(1, null, List.of(), 0)).join().get(0);
 
-    meanwhile = () -> write("a");
+    meanwhile = () -> node.write("a");
     CompletableFuture<List<Frame>> next =
         ask(session, new Frame.Got(2, first.from(), List.of(), DELAY));
 

@@ -9,22 +9,31 @@ import dev.converge.node.sync.TagsType.Tag;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /** A gateway on one simulated node that has the type {@code tags}. */
 public final class SimulatedGateway {
-  private final SimulatedNode node =
-      new SimulatedNode("node-1", () -> 1_000_000, new ArrayList<>());
-  public final Gateway gateway =
-      new Gateway(
-          node.name(),
-          node,
-          node.recent(),
-          List.of(new TagsType()),
-          Limits.DEFAULT,
-          GatewayHistoriesTest.NO_CONFLICTS,
-          new SyncMetrics(new PrometheusRegistry()),
-          Pace.USUAL,
-          EdgeConfig.DEFAULT);
+  private final SimulatedNode node;
+  public final Gateway gateway;
+
+  public SimulatedGateway() {
+    this(() -> 1_000_000);
+  }
+
+  SimulatedGateway(LongSupplier millis) {
+    node = new SimulatedNode("node-1", millis, new ArrayList<>());
+    gateway =
+        new Gateway(
+            node.name(),
+            node,
+            node.recent(),
+            List.of(new TagsType()),
+            Limits.DEFAULT,
+            GatewayHistoriesTest.NO_CONFLICTS,
+            new SyncMetrics(new PrometheusRegistry()),
+            Pace.USUAL,
+            EdgeConfig.DEFAULT);
+  }
 
   /** Changes an entity. */
   public void write(String id) {

@@ -227,7 +227,7 @@ public final class IndexedFold<S, E> {
       VersionVector wanted, Collection<CausalContext> others, Predicate<Entry<S, E>> chosen) {
     VersionVector seen = wanted;
     for (CausalContext context : others) {
-      seen = context.vector().covers(seen) ? seen : seen.meet(context.vector());
+      seen = seen.meet(context.vector());
     }
     for (int i = 0; i < tail.size(); i++) {
       Entry<S, E> entry = tail.get(i);

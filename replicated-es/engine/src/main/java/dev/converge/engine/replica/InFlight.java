@@ -32,9 +32,6 @@ final class InFlight<E> {
   }
 
   List<ReplicatedEvent<E>> takeWoken() {
-    if (woken.isEmpty()) {
-      return List.of();
-    }
     List<ReplicatedEvent<E>> taken = woken;
     woken = new ArrayList<>();
     return taken;

@@ -80,11 +80,10 @@ final class Intake<S, E> {
       inFlight.add(event);
       held.noteIfIgnorant(event);
     }
-    List<ReplicatedEvent<E>> woken = inFlight.takeWoken();
-    if (woken.isEmpty()) {
+    List<ReplicatedEvent<E>> toPersist = inFlight.takeWoken();
+    if (toPersist.isEmpty()) {
       return result;
     }
-    List<ReplicatedEvent<E>> toPersist = new ArrayList<>(woken);
     toPersist.addAll(result.toPersist());
     return new AdmitResult<>(
         toPersist, result.waiting(), result.duplicates(), result.refused(), null);
