@@ -8,6 +8,7 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.EntityType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * Starts a node with the entity types of a program. Not thread-safe.
@@ -23,6 +24,7 @@ public final class NodeBuilder {
   private final List<EntityType<?, ?, ?>> hosted = new ArrayList<>();
   private final List<HostedType<?, ?, ?>> served = new ArrayList<>();
   private Config settings = ConfigFactory.empty();
+  private LongSupplier wallMillis = System::currentTimeMillis;
 
   NodeBuilder(NodeConfig config) {
     this.config = config;
@@ -57,6 +59,18 @@ public final class NodeBuilder {
   }
 
   /**
+   * Replaces the system clock, so that a test can cover weeks in seconds. The clock dates events
+   * and drives the offline horizon, retention and compaction. Timeouts and the expiry of
+   * credentials stay in real time.
+   *
+   * @param millis milliseconds since the epoch; thread-safe
+   */
+  public NodeBuilder clock(LongSupplier millis) {
+    wallMillis = millis;
+    return this;
+  }
+
+  /**
    * Starts the node.
    *
    * @throws StartupException if it cannot start; nothing of it is left running then
@@ -77,7 +91,6 @@ public final class NodeBuilder {
   private NodeSetup setup() {
     List<EntityType<?, ?, ?>> unserved = new ArrayList<>(hosted);
     served.forEach(type -> unserved.remove(type.type()));
-    return new NodeSetup(
-        config, settings, unserved, List.copyOf(served), System::currentTimeMillis);
+    return new NodeSetup(config, settings, unserved, List.copyOf(served), wallMillis);
   }
 }

@@ -115,6 +115,7 @@ final class NodeWiring {
     ReplicaHome home = NodeStorage.open(config, incarnations);
     parts.add("database", home::close);
     database = home.database();
+    database.useClock(wallMillis);
     LOG.info("{} starts as replica {}", config.name(), database.self());
 
     system =

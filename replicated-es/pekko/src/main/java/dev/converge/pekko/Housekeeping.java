@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class Housekeeping implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
   private static final Duration STEP = Duration.ofSeconds(5);
+  private static final Duration POLL = Duration.ofMillis(250);
   private static final int ENTITIES_A_STEP = 50;
   private static final long ARCHIVE_FILE_BYTES = 64L * 1024 * 1024;
 
@@ -43,13 +44,15 @@ public final class Housekeeping implements AutoCloseable {
   private final Entities entities;
   private final Duration retention;
   private final BiPredicate<String, Long> release;
-  private final LongSupplier wallMillis = System::currentTimeMillis;
+  private final LongSupplier wallMillis;
   private final @Nullable JournalArchive archive;
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
   private final Worker timer = new Worker("converge-housekeeping", 1, ended);
 
   /** Only on the timer's thread. */
   private String last = "";
+
+  private long steppedMillis;
 
   private Housekeeping(
       Replication replication,
@@ -62,10 +65,11 @@ public final class Housekeeping implements AutoCloseable {
     this.database = replication.home().database();
     this.entities = entities;
     this.retention = retention;
+    this.wallMillis = entities.clock().wallMillis();
+    this.steppedMillis = wallMillis.getAsLong();
     this.archive =
         archive
-            .map(
-                folder -> new JournalArchive(folder, ARCHIVE_FILE_BYTES, System::currentTimeMillis))
+            .map(folder -> new JournalArchive(folder, ARCHIVE_FILE_BYTES, wallMillis))
             .orElse(null);
   }
 
@@ -94,8 +98,19 @@ public final class Housekeeping implements AutoCloseable {
       BiPredicate<String, Long> release) {
     Housekeeping housekeeping =
         new Housekeeping(replication, entities, retention, archive, release);
-    housekeeping.timer.repeat(STEP, STEP, housekeeping::step);
+    housekeeping.timer.repeat(POLL, POLL, housekeeping::stepIfDue);
     return housekeeping;
+  }
+
+  /** Paces the work by the node's clock, which also measures retention and may jump either way. */
+  private void stepIfDue() {
+    if (Math.abs(wallMillis.getAsLong() - steppedMillis) >= STEP.toMillis()) {
+      try {
+        step();
+      } finally {
+        steppedMillis = wallMillis.getAsLong();
+      }
+    }
   }
 
   private void step() {

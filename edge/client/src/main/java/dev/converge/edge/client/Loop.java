@@ -103,7 +103,7 @@ final class Loop implements Transport.Listener, AutoCloseable {
 
   Moment now() {
     return new Moment(
-        System.currentTimeMillis(),
+        platform.wallMillis(),
         platform.steadyMillis() - start,
         ThreadLocalRandom.current().nextDouble());
   }

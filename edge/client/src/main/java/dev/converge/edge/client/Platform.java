@@ -20,4 +20,9 @@ public interface Platform {
   default long steadyMillis() {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
+
+  /** Reads the device's wall clock, in milliseconds since the epoch. */
+  default long wallMillis() {
+    return System.currentTimeMillis();
+  }
 }

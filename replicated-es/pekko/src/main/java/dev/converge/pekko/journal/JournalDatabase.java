@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
 public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalDatabase.class);
 
-  private final LongSupplier wallMillis = System::currentTimeMillis;
+  private volatile LongSupplier wallMillis = System::currentTimeMillis;
   private final JournalConnections connections;
   private final ReplicaId self;
   private final ReplicaTable replicas;
@@ -124,6 +124,11 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   public static JournalDatabase open(
       DatabaseAddress address, String what, String name, LongSupplier newIncarnation) {
     return JournalConnections.open(address, what, name, newIncarnation, JournalDatabase::new);
+  }
+
+  /** Sets the clock that dates checkpoints; the default is the system clock. */
+  public void useClock(LongSupplier millis) {
+    wallMillis = millis;
   }
 
   /** Returns this replica's id, which lives as long as the database. */

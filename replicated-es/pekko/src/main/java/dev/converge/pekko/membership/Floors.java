@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 final class Floors {
   private static final Logger LOG = LoggerFactory.getLogger(Floors.class);
 
-  private record Sample(long nanos, VersionVector stable) {}
+  private record Sample(long millis, VersionVector stable) {}
 
   private final MembershipContext shell;
   private final Supplier<VersionVector> stable;
@@ -30,6 +30,7 @@ final class Floors {
   private VersionVector events = VersionVector.empty();
   private volatile VersionVector own;
   private boolean busy;
+  private long tickedMillis;
 
   /**
    * @param announced what was announced before
@@ -62,13 +63,19 @@ final class Floors {
     return false;
   }
 
-  /** Advances the floor; call it once per interval while writes are accepted. */
+  /**
+   * Advances the floor once per interval of the node's clock; call it while writes are accepted.
+   */
   void tick() {
-    long now = shell.nanos();
+    long now = shell.clock.wallMillis().getAsLong();
+    if (Math.abs(now - tickedMillis) < shell.settings.floorInterval().toMillis()) {
+      return;
+    }
+    tickedMillis = now;
     samples.add(new Sample(now, stable.get()));
     VersionVector old = VersionVector.empty();
     while (!samples.isEmpty()
-        && now - samples.element().nanos() >= shell.settings.floorLag().toNanos()) {
+        && now - samples.element().millis() >= shell.settings.floorLag().toMillis()) {
       old = samples.remove().stable();
     }
     VersionVector next = own.merge(old);

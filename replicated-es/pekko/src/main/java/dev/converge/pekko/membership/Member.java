@@ -135,15 +135,7 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     promises.stored(shell.clock.now());
     epochs.offer(new MembershipInput.Restarted());
     peers.greet(true);
-    shell.later(shell.settings.floorInterval(), this::raiseFloor);
     listener.changed();
-  }
-
-  private void raiseFloor() {
-    if (accepts) {
-      floors.tick();
-    }
-    shell.later(shell.settings.floorInterval(), this::raiseFloor);
   }
 
   /** Runs the periodic work. */
@@ -151,6 +143,7 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     if (accepts) {
       proposals.tick();
       door.sponsor();
+      floors.tick();
     }
     promised();
     if (isStuck()) {
