@@ -21,7 +21,11 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@link EntityUnavailableException} if the replica cannot answer now: try again later;
  *   <li>{@link EntityDamagedException} if the entity's journal is damaged: repair it;
- *   <li>{@link dev.converge.engine.fold.FoldException} if the entity's handler or resolver threw.
+ *   <li>{@link dev.converge.engine.fold.FoldException} if the entity's handler or resolver threw on
+ *       a stored event;
+ *   <li>{@link dev.converge.engine.fold.UserCodeException} if a command's events cannot be encoded,
+ *       decoded or folded, or if its handler threw an error. Nothing is stored then. An unchecked
+ *       exception of the command handler is passed on as it is.
  * </ul>
  *
  * @param <C> commands

@@ -403,7 +403,7 @@ class EntityTroubleTest {
     cluster.ship(n2, n1);
     cluster.ship(n3, n1);
     goesOn.countDown();
-    assertThatThrownBy(() -> join(asked)).hasMessageContaining("stopped before it answered");
+    assertThatThrownBy(() -> join(asked)).hasMessageContaining("this time it fails");
     eventually(
         () -> assertThat(n1.entities.conflicted()).containsExactly(new EntityKey("board", "b")));
   }

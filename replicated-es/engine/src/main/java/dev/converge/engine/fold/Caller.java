@@ -101,7 +101,8 @@ final class Caller<S, E> {
   private S applyOnce(S before, E effect, EventContext context) {
     try {
       return Objects.requireNonNull(model.apply(before, effect, context), "the handler's answer");
-    } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
       throw FoldException.threw(options, context.dot(), handlerName(), e);
     } finally {
       context.close();
@@ -127,7 +128,8 @@ final class Caller<S, E> {
   private <T> T askOnce(Dot dot, String method, Supplier<T> question) {
     try {
       return Objects.requireNonNull(question.get(), "the resolver's answer");
-    } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
       throw FoldException.threw(options, dot, resolverName(method), e);
     }
   }

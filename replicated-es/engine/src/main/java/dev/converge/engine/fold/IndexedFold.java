@@ -6,6 +6,7 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Escalation;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
@@ -15,6 +16,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -358,6 +360,16 @@ public final class IndexedFold<S, E> {
    * @throws IllegalArgumentException if an argument is out of range
    */
   public HistoryPage<E> history(int from, int limit) {
+    HistoryPage<E> page = historySoFar(from, limit);
+    tail.requireFolded();
+    return page;
+  }
+
+  /**
+   * Works like {@link #history}, also if the handler or the resolver threw. The events that are not
+   * folded then appear as held and not final, with the failure as the reason.
+   */
+  public HistoryPage<E> historySoFar(int from, int limit) {
     if (from < 0 || limit < 1) {
       throw new IllegalArgumentException(
           "a page of history starts at 0 or later and has room for 1 or more: from "
@@ -365,15 +377,20 @@ public final class IndexedFold<S, E> {
               + ", limit "
               + limit);
     }
-    tail.requireFolded();
     int gone = Math.toIntExact(released.size());
     int start = Math.min(Math.max(from, gone), gone + tail.size());
     int end = (int) Math.min((long) start + limit, (long) gone + tail.size());
     List<Folded<E>> page = new ArrayList<>(end - start);
-    for (int i = start; i < end; i++) {
-      page.add(folded(tail.get(i - gone)));
+    int folded = tail.folded();
+    for (int i = start - gone; i < end - gone; i++) {
+      page.add(i < folded ? folded(tail.get(i)) : notFolded(tail.get(i)));
     }
     return new HistoryPage<>(page, start, gone + tail.size());
+  }
+
+  private Folded<E> notFolded(Entry<S, E> entry) {
+    String reason = "not folded: " + Objects.requireNonNull(tail.failure()).getMessage();
+    return new Folded<>(entry.event, Decision.escalateAndHold(reason), List.of(), null, false);
   }
 
   /**

@@ -289,6 +289,18 @@ final class Tail<S, E> {
     return now;
   }
 
+  /** Returns the number of leading entries that are folded: all, unless the last fold failed. */
+  int folded() {
+    if (failure == null) {
+      return timeline.size();
+    }
+    return toJudge.isEmpty() ? 0 : timeline.position(toJudge.first());
+  }
+
+  @Nullable FoldException failure() {
+    return failure;
+  }
+
   void requireFolded() {
     if (failure != null) {
       throw failure;

@@ -1,6 +1,7 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.CommandTooLateException;
@@ -127,11 +128,15 @@ final class Batch<C, E, S> {
         | EarlierRequestMissingException
         | FoldException
         | EntityUnavailableException e) {
-      answers.add(() -> write.answer().completeExceptionally(e));
+      fail(write, e);
       return;
-    } catch (RuntimeException e) {
-      LOG.warn("a command of {} failed in its handler", key, e);
-      answers.add(() -> write.answer().completeExceptionally(e));
+    } catch (Throwable e) {
+      RuntimeException failure =
+          e instanceof RuntimeException unchecked
+              ? unchecked
+              : UserCode.failure("the command handler of " + EntityRuntime.shown(key), e);
+      LOG.warn("a command of {} failed in its handler", key, failure);
+      fail(write, failure);
       return;
     }
     events.addAll(decided.events());
@@ -140,13 +145,15 @@ final class Batch<C, E, S> {
       followed.put(decided.events().get(decided.events().size() - 1), span);
     }
     answers.add(
-        () -> {
-          RuntimeException failure = decided.failure();
-          if (failure != null) {
-            write.answer().completeExceptionally(failure);
-          } else {
-            ((CompletableFuture) write.answer()).complete(live.answer(decided, write.request()));
-          }
-        });
+        () -> ((CompletableFuture) write.answer()).complete(live.answer(decided, write.request())));
+  }
+
+  private void fail(EntityMsg.Write write, RuntimeException failure) {
+    if (live.isSpoiled()) {
+      // This batch is abandoned, and the command must not be repeated with the others.
+      write.answer().completeExceptionally(failure);
+    } else {
+      answers.add(() -> write.answer().completeExceptionally(failure));
+    }
   }
 }

@@ -1,5 +1,7 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.engine.fold.UserCode;
+import dev.converge.pekko.snapshot.CheckpointForm;
 import dev.converge.pekko.snapshot.EntityCheckpoint;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,7 +66,8 @@ final class Checkpointing<S, E> {
     written = host.nanoTime();
     covered = memory.replica().fold().released();
     due = false;
-    if (kind.form() == null) {
+    CheckpointForm<S, E> form = kind.form();
+    if (form == null) {
       return;
     }
     EntityCheckpoint<S, E> checkpoint = memory.checkpoint();
@@ -72,7 +75,7 @@ final class Checkpointing<S, E> {
       return; // as much as none
     }
     try {
-      byte[] bytes = kind.form().encode(checkpoint);
+      byte[] bytes = UserCode.call("the state codec", () -> form.encode(checkpoint));
       if (covered - marked >= OldEvents.spacing(bytes, OldEvents.SPACING)) {
         marked = covered;
         host.checkpoints().saveMark(key, OldEvents.markOf(checkpoint), bytes);

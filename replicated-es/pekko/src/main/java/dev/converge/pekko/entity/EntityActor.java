@@ -1,6 +1,7 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.replica.TailNeededException;
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityErasedException;
@@ -9,6 +10,7 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.FencedException;
+import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.Erased;
@@ -16,6 +18,7 @@ import dev.converge.pekko.wire.LoggedEvent;
 import dev.converge.pekko.wire.WireException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -25,6 +28,7 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.japi.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +49,7 @@ import org.slf4j.LoggerFactory;
  * damaged</td></tr>
  * <tr><td>ready</td><td>work with events</td><td>storing</td></tr>
  * <tr><td>ready</td><td>a row or command that needs what has left memory</td><td>loading</td></tr>
+ * <tr><td>ready</td><td>a command whose events cannot be folded</td><td>loading</td></tr>
  * <tr><td>storing</td><td>the commit</td><td>ready, or loading</td></tr>
  * <tr><td>any</td><td>failure of the journal, a damaged row, too many rows</td><td>stopped</td></tr>
  * </table>
@@ -74,8 +79,11 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
   /** The write in progress, or null. */
   private @Nullable Storing<C, E, S> storing;
 
-  /** True once a failure of the handler or resolver has been reported. */
-  private boolean broken;
+  /** The last reported failure of the fold; null if it succeeded. */
+  private @Nullable FoldException broken;
+
+  /** The size limit of the next batch; see {@link #reload}. */
+  private int batchLimit = Integer.MAX_VALUE;
 
   /** The last reported answer to whether the entity has conflicts; null before the first report. */
   private @Nullable Boolean conflicts;
@@ -103,6 +111,10 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     this.archive = new EntityStorage<>(key, kind, host.log(), host.checkpoints());
     this.publishing = new Publishing<>(slot);
     this.checkpointing = new Checkpointing<>(key, kind, host);
+    load();
+  }
+
+  private void load() {
     read(
         () -> {
           if (host.log().isErased(key)) {
@@ -119,19 +131,57 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
   /** Returns the actor of an entity. */
   static <C, E, S> Behavior<EntityMsg> create(
       EntityType<C, E, S> type, String id, EntityHost host, EntityHandle slot) {
-    return Behaviors.setup(context -> new EntityActor<>(context, type, id, host, slot));
+    return Behaviors.setup(
+        context -> {
+          try {
+            return new EntityActor<>(context, type, id, host, slot);
+          } catch (Throwable e) {
+            slot.reason = codeFailed(slot.key, host, e);
+            return Behaviors.stopped();
+          }
+        });
+  }
+
+  /**
+   * Raises the alarm for an entity that its type's code cannot load, and returns the caller's
+   * exception. It is one to retry: the request is not at fault, and another node may have other
+   * code.
+   */
+  private static RuntimeException codeFailed(String key, EntityHost host, Throwable thrown) {
+    RuntimeException failure =
+        UserCode.failure("its factory, emptyState, a codec or an upcaster", thrown);
+    String message =
+        EntityRuntime.shown(key)
+            + " cannot be loaded: "
+            + failure.getMessage()
+            + "; correct the code of its type";
+    if (host.failing(key, message)) {
+      LOG.error("{}", message, thrown);
+    }
+    return new EntityUnavailableException(message, failure);
+  }
+
+  /** Keeps errors of the type's code from Pekko, which would end the JVM. */
+  private <M> Function<M, Behavior<EntityMsg>> contained(Function<M, Behavior<EntityMsg>> handler) {
+    return message -> {
+      try {
+        return handler.apply(message);
+      } catch (Throwable e) {
+        return stop(codeFailed(key, host, e));
+      }
+    };
   }
 
   @Override
   public Receive<EntityMsg> createReceive() {
     return newReceiveBuilder()
-        .onMessage(EntityMsg.WorkCame.class, came -> onWork())
-        .onMessage(EntityMsg.Stored.class, this::onStored)
-        .onMessage(EntityMsg.FrontierMoved.class, moved -> onFrontierMoved())
-        .onMessage(EntityMsg.Loaded.class, this::onLoaded)
-        .onMessage(EntityMsg.TailRead.class, this::onTailRead)
-        .onMessage(EntityMsg.ReadFailed.class, failed -> stop(reason(failed.error())))
-        .onMessage(EntityMsg.Stop.class, stop -> onStop())
+        .onMessage(EntityMsg.WorkCame.class, contained(came -> onWork()))
+        .onMessage(EntityMsg.Stored.class, contained(this::onStored))
+        .onMessage(EntityMsg.FrontierMoved.class, contained(moved -> onFrontierMoved()))
+        .onMessage(EntityMsg.Loaded.class, contained(this::onLoaded))
+        .onMessage(EntityMsg.TailRead.class, contained(this::onTailRead))
+        .onMessage(EntityMsg.ReadFailed.class, failed -> onReadFailed(failed.error()))
+        .onMessage(EntityMsg.Stop.class, contained(stop -> onStop()))
         .onSignal(PostStop.class, signal -> onPostStop())
         .build();
   }
@@ -140,6 +190,15 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     endMinting();
     host.waitsForFrontier(slot, false);
     return this;
+  }
+
+  private Behavior<EntityMsg> onReadFailed(Throwable failure) {
+    boolean isStorage =
+        failure instanceof JournalException
+            || failure instanceof UnreadableException
+            || failure instanceof EntityUnavailableException
+            || host.log().isErased(key);
+    return stop(isStorage ? reason(failure) : codeFailed(key, host, failure));
   }
 
   private RuntimeException reason(Throwable failure) {
@@ -178,6 +237,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     EntityMemory<S, E> memory = (EntityMemory<S, E>) loaded.memory();
     live = new LiveEntity<>(kind, id, entity, memory, host.clock(), host::level);
     checkpointing.loaded(memory);
+    tellFolded(memory);
     slot.changed = true;
     return onWork();
   }
@@ -199,7 +259,12 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     }
     Batch<C, E, S> commit = new Batch<>(key, present, publishing);
     TailWanted wanted = null;
-    for (int i = 0; i < batch.size() && wanted == null; i++) {
+    int size = Math.min(batch.size(), batchLimit);
+    batchLimit = Integer.MAX_VALUE;
+    if (size < batch.size()) {
+      slot.backlog = new ArrayList<>(batch.subList(size, batch.size()));
+    }
+    for (int i = 0; i < size && wanted == null; i++) {
       EntityMsg.Work work = batch.get(i);
       if (minting == null && (work instanceof EntityMsg.Write || work instanceof EntityMsg.Erase)) {
         minting = host.clock().writing();
@@ -209,6 +274,9 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
       } catch (TailWantedException e) {
         wanted = e.wanted();
         slot.backlog = new ArrayList<>(batch.subList(i, batch.size()));
+      }
+      if (present.isSpoiled()) {
+        return reload(batch, i);
       }
     }
     if (commit.events().isEmpty()) {
@@ -229,6 +297,22 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
               span.accept(cause);
               getContext().getSelf().tell(new EntityMsg.Stored(cause));
             });
+    return this;
+  }
+
+  /**
+   * Abandons a batch in which a command's events could not be folded, and loads the entity again.
+   * The work before that command is then committed by itself, so that further failing commands
+   * cannot delay it indefinitely.
+   *
+   * @param failed the index of the command, which has been answered
+   */
+  private Behavior<EntityMsg> reload(List<EntityMsg.Work> batch, int failed) {
+    endMinting();
+    slot.backlog = batch;
+    batchLimit = failed + 1;
+    live = null;
+    load();
     return this;
   }
 
@@ -289,7 +373,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     watchFrontier();
     if (!stopping
         && !loading
-        && (!slot.inbox.isEmpty() || slot.inbox.hasRows())
+        && (!slot.inbox.isEmpty() || slot.inbox.hasRows() || !slot.backlog.isEmpty())
         && slot.inbox.mustTell()) {
       getContext().getSelf().tell(new EntityMsg.WorkCame());
     }
@@ -312,8 +396,30 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
         conflicts = open;
         host.conflicts(key, open);
       }
+      folded(null);
     } catch (FoldException e) {
-      LOG.debug("{} cannot be folded", key, e);
+      folded(e);
+    }
+  }
+
+  /** Reports the result of a load, which replaces any alarm from an earlier one. */
+  private void tellFolded(EntityMemory<S, E> memory) {
+    try {
+      var unused = memory.replica().state();
+      broken = null;
+      host.failing(key, null);
+    } catch (FoldException e) {
+      folded(e);
+    }
+  }
+
+  /** Raises or clears the alarm for a fold that fails. */
+  private void folded(@Nullable FoldException failure) {
+    if (!Objects.equals(failure, broken)) {
+      broken = failure;
+      if (host.failing(key, failure == null ? null : String.valueOf(failure.getMessage()))) {
+        LOG.error("{} cannot be folded", key, failure);
+      }
     }
   }
 
@@ -401,12 +507,8 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
         checkpointing.settled(present.memory());
         tellConflicts(present);
         slot.cameTooLate = present.memory().replica().fold().cameTooLate();
-        broken = false;
       } catch (FoldException e) {
-        if (!broken) {
-          LOG.error("{} cannot be folded: {}", key, e.getMessage());
-        }
-        broken = true;
+        folded(e);
       }
     }
     slot.parked = present.memory().parked().count();

@@ -114,13 +114,17 @@ final class EntityHandle {
     return true;
   }
 
-  /** Takes the backlog and the next batch of the inbox; for the actor alone. */
+  /**
+   * Takes the backlog, or else the next batch of the inbox; for the actor alone. The backlog is not
+   * extended, so that it stays bounded while commands keep failing.
+   */
   List<EntityMsg.Work> takeWork() {
-    List<EntityMsg.Work> work = inbox.take();
-    if (!backlog.isEmpty()) {
-      work.addAll(0, backlog);
-      backlog = new ArrayList<>();
+    if (backlog.isEmpty()) {
+      return inbox.take();
     }
+    inbox.unattended();
+    List<EntityMsg.Work> work = backlog;
+    backlog = new ArrayList<>();
     return work;
   }
 

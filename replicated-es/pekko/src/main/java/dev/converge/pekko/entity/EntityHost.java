@@ -9,6 +9,7 @@ import dev.converge.pekko.snapshot.CheckpointStore;
 import dev.converge.pekko.trace.WriteTraces;
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The node services that a live entity needs. Thread-safe; nothing blocks but on {@link #blocking}.
@@ -45,6 +46,14 @@ interface EntityHost {
 
   /** Reports a change in whether an entity has conflicts that await a human decision. */
   void conflicts(String key, boolean open);
+
+  /**
+   * Raises or clears the alarm for an entity on which its type's code fails.
+   *
+   * @param why null if the code no longer fails
+   * @return whether the alarm is new
+   */
+  boolean failing(String key, @Nullable String why);
 
   /** Sets whether an entity gets frontier updates immediately rather than periodically. */
   void waitsForFrontier(EntityHandle slot, boolean waits);

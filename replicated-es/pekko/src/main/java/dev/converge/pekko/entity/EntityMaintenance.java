@@ -54,6 +54,7 @@ public final class EntityMaintenance {
   public EntitiesStatus status() {
     EntityRuntime.Census census = hosting.census();
     Map<String, String> damaged = new TreeMap<>();
+    hosting.directory().failing.forEach((key, why) -> damaged.put(EntityRuntime.shown(key), why));
     hosting.directory().damaged.forEach((key, why) -> damaged.put(EntityRuntime.shown(key), why));
     Map<String, String> differing;
     synchronized (comparison) {

@@ -51,6 +51,9 @@ import org.jspecify.annotations.Nullable;
 public final class EntityRuntime implements EntityHost {
   private static final int DOTS_PAGE = 500;
 
+  /** The most alarms for failing code; a faulty deploy can affect every entity. */
+  private static final int MAX_FAILING = 10_000;
+
   private static final Duration TICK = Duration.ofSeconds(1);
 
   /** Entities that nobody waits for look at the frontier so often. */
@@ -169,6 +172,7 @@ public final class EntityRuntime implements EntityHost {
         if (isErased(event.key())) {
           conflicts.conflicts(event.key(), false);
           whole.forget(event.key());
+          directory.failing.remove(event.key());
         }
         EntityHandle slot = directory.slots.get(event.key());
         if (slot != null) {
@@ -397,6 +401,15 @@ public final class EntityRuntime implements EntityHost {
   @Override
   public void conflicts(String key, boolean open) {
     conflicts.conflicts(key, open);
+  }
+
+  @Override
+  public boolean failing(String key, @Nullable String why) {
+    if (why == null || isErased(key)) {
+      directory.failing.remove(key);
+      return false;
+    }
+    return directory.failing.size() < MAX_FAILING && directory.failing.put(key, why) == null;
   }
 
   @Override

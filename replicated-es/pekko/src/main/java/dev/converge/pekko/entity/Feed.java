@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityUnavailableException;
 import java.util.concurrent.CompletableFuture;
@@ -10,12 +11,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One subscriber to an entity's changes. Of what it has not asked for yet only the newest is kept.
  * Its code runs on an executor, never on the entity's thread. Thread-safe.
  */
 public final class Feed<S> implements Flow.Subscription {
+  private static final Logger LOG = LoggerFactory.getLogger(Feed.class);
+
   private final Flow.Subscriber<? super EntityAnswer<S>> subscriber;
   private final Executor executor;
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
@@ -43,7 +48,7 @@ public final class Feed<S> implements Flow.Subscription {
   public void begin() {
     executor.execute(
         () -> {
-          subscriber.onSubscribe(this);
+          signal(() -> subscriber.onSubscribe(this));
           begun = true;
           drain();
         });
@@ -107,20 +112,32 @@ public final class Feed<S> implements Flow.Subscription {
       EntityAnswer<S> answer = newest.getAndSet(null);
       if (answer != null) {
         requested.updateAndGet(held -> held == Long.MAX_VALUE ? held : held - 1);
-        subscriber.onNext(answer);
+        signal(() -> subscriber.onNext(answer));
       }
     }
     if (ended.isDone() && !cancelled) {
       done = true;
       Throwable error = ended.handle((value, why) -> why == null ? null : why).getNow(null);
       if (error == null) {
-        subscriber.onComplete();
+        signal(subscriber::onComplete);
       } else {
-        subscriber.onError(
+        RuntimeException reason =
             error instanceof RuntimeException known
                 ? known
-                : new EntityUnavailableException(String.valueOf(error.getMessage()), error));
+                : new EntityUnavailableException(String.valueOf(error.getMessage()), error);
+        signal(() -> subscriber.onError(reason));
       }
+    }
+  }
+
+  /** Calls the subscriber. If it throws, the subscription ends with that failure. */
+  private void signal(Runnable call) {
+    try {
+      call.run();
+    } catch (Throwable e) {
+      RuntimeException failure = UserCode.failure("a subscriber to an entity's changes", e);
+      LOG.warn("a subscription ends", failure);
+      ended.completeExceptionally(failure);
     }
   }
 }

@@ -14,6 +14,8 @@ import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.FoldRules;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;
+import dev.converge.engine.fold.UserCode;
+import dev.converge.engine.fold.UserCodeException;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.engine.replica.TailNeededException;
 import dev.converge.pekko.Choice;
@@ -51,8 +53,8 @@ import org.jspecify.annotations.Nullable;
  * actor around it stores. Single-threaded, without I/O.
  *
  * <p>Own events count as soon as they are decided, so that the next command is decided on the state
- * with them; they are stored before anybody is told. If they cannot be stored, this object is to be
- * thrown away.
+ * with them; they are stored before anybody is told. If they cannot be stored, or cannot be
+ * {@linkplain #isSpoiled folded}, this object must be discarded.
  */
 final class LiveEntity<C, E, S> {
   /** The {@linkplain ReplicaState#level level} of the set from which on events have fields. */
@@ -76,6 +78,8 @@ final class LiveEntity<C, E, S> {
    * settle.
    */
   private HybridTimestamp settledTime = HybridTimestamp.ZERO;
+
+  private boolean isSpoiled;
 
   LiveEntity(
       EntityKind<C, E, S> kind,
@@ -137,6 +141,7 @@ final class LiveEntity<C, E, S> {
    * Decides a command, and takes its events in.
    *
    * @throws CommandRefusedException if the entity refuses
+   * @throws UserCodeException if its events cannot be encoded, decoded or folded
    * @throws TailWantedException if its context needs what has left memory; nothing is done then
    */
   Decided<S> run(C command, Request request) {
@@ -173,13 +178,27 @@ final class LiveEntity<C, E, S> {
   Decided<S> bring(EventRecord former, OriginId name, CausalContext seen) {
     Optional<Dot> counted = replica().find(name);
     if (counted.isPresent()) {
-      return new Decided<>(
-          replica().state(), replica().vector(), List.of(counted.get()), List.of(), null);
+      return brought(counted.get(), List.of());
     }
     E event = decoded(former);
     List<EventRecord> records = mint(List.of(event), name, former.fields(), seen, null);
-    return new Decided<>(
-        replica().state(), replica().vector(), List.of(records.get(0).dot()), records, null);
+    return brought(records.get(0).dot(), records);
+  }
+
+  /**
+   * Omits the state, which the caller does not use. The event was acknowledged once, so it is
+   * stored like a peer's event even if it cannot be folded.
+   */
+  private Decided<S> brought(Dot dot, List<EventRecord> records) {
+    return new Decided<>(kind.model().emptyState(), replica().vector(), List.of(dot), records);
+  }
+
+  /**
+   * Returns whether the memory contains events of a failed command. The fold cannot take an event
+   * back, so the entity must be loaded again.
+   */
+  boolean isSpoiled() {
+    return isSpoiled;
   }
 
   /**
@@ -216,7 +235,7 @@ final class LiveEntity<C, E, S> {
     List<Dot> counted = name == null ? List.of() : replica().fold().standsFor(name);
     if (name != null && !counted.isEmpty()) {
       requireSame(name, request.commandHash());
-      return new Decided<>(replica().state(), replica().vector(), counted, List.of(), null);
+      return new Decided<>(replica().state(), replica().vector(), counted, List.of());
     }
     CausalContext context = context(request);
     Effect<E> effect;
@@ -234,9 +253,35 @@ final class LiveEntity<C, E, S> {
             : List.of();
     List<Dot> written = mapped(records, EventRecord::dot);
     try {
-      return new Decided<>(replica().state(), replica().vector(), written, records, null);
+      return new Decided<>(replica().state(), replica().vector(), written, records);
     } catch (FoldException e) {
-      return new Decided<>(null, replica().vector(), written, records, e);
+      isSpoiled = true;
+      throw notStored("folding", Objects.requireNonNullElse(e.getCause(), e));
+    }
+  }
+
+  private UserCodeException notStored(String step, Throwable thrown) {
+    UserCode.rethrowIfFatal(thrown);
+    return new UserCodeException(
+        "%s an event of the command to %s/%s threw %s; nothing was stored"
+            .formatted(step, kind.type().name(), id, thrown),
+        thrown);
+  }
+
+  private byte[] encoded(E event) {
+    try {
+      return kind.schema().encode(event);
+    } catch (Throwable e) {
+      throw notStored("encoding", e);
+    }
+  }
+
+  /** Returns an event as peers, and this node after a restart, will read it. */
+  private E readBack(byte[] payload, int version) {
+    try {
+      return kind.schema().decode(payload, version);
+    } catch (Throwable e) {
+      throw notStored("decoding", e);
     }
   }
 
@@ -305,8 +350,14 @@ final class LiveEntity<C, E, S> {
       EventFields fields,
       @Nullable CausalContext seen,
       @Nullable Long notAfter) {
-    // All bytes first: an event that cannot be encoded must leave nothing minted behind.
-    List<byte[]> payloads = mapped(events, kind.schema()::encode);
+    // The codec runs first: if it fails, nothing has been minted.
+    List<byte[]> payloads = mapped(events, this::encoded);
+    int[] versions = new int[events.size()];
+    List<E> decoded = new ArrayList<>(events.size());
+    for (int i = 0; i < versions.length; i++) {
+      versions[i] = kind.schema().versionOf(events.get(i));
+      decoded.add(readBack(payloads.get(i), versions[i]));
+    }
     clock.observe(replica().latestTime());
     List<ReplicatedEvent<E>> minted = new ArrayList<>(events.size());
     List<EventRecord> records = new ArrayList<>(events.size());
@@ -323,10 +374,10 @@ final class LiveEntity<C, E, S> {
         event =
             replica()
                 .mint(
-                    events.get(i),
+                    decoded.get(i),
                     payloads.get(i),
                     time,
-                    kind.schema().versionOf(events.get(i)),
+                    versions[i],
                     name == null ? null : name.event(i + 1, events.size(), first),
                     fields,
                     context);
@@ -339,7 +390,10 @@ final class LiveEntity<C, E, S> {
       minted.add(event);
       records.add(EventRecord.of(event, payloads.get(i)));
     }
+    // The fold also calls equals() of states and decisions, which can throw.
+    isSpoiled = true;
     memory.minted(minted);
+    isSpoiled = false;
     return records;
   }
 
@@ -404,9 +458,8 @@ final class LiveEntity<C, E, S> {
   /** Builds the answer to a command once its events are stored and their positions known. */
   EntityAnswer<S> answer(Decided<S> decided, Request request) {
     boolean isFinal = memory.parked().isEmpty() && isFinal(decided.version());
-    S state = Objects.requireNonNull(decided.state(), "a failure has no answer");
     String lost = request.seen() == null ? null : lost(decided.written());
-    return answer(state, decided.version(), isFinal, decided.written(), lost);
+    return answer(decided.state(), decided.version(), isFinal, decided.written(), lost);
   }
 
   /**
@@ -414,9 +467,13 @@ final class LiveEntity<C, E, S> {
    * left memory.
    */
   private @Nullable String lost(List<Dot> written) {
-    return written.stream()
-        .findFirst()
-        .flatMap(this::event)
+    Optional<Folded<E>> first;
+    try {
+      first = written.stream().findFirst().flatMap(this::event);
+    } catch (FoldException e) {
+      return null; // a peer's event that arrived during the commit; the write is stored
+    }
+    return first
         .map(Folded::decision)
         .filter(
             decision ->
@@ -457,7 +514,7 @@ final class LiveEntity<C, E, S> {
   }
 
   HistoryPage<E> history(int from, int limit) {
-    return replica().history(from, limit);
+    return replica().fold().historySoFar(from, limit);
   }
 
   /** Returns the number of released events. */

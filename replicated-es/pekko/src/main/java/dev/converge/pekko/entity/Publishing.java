@@ -1,6 +1,7 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityUnavailableException;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,7 @@ final class Publishing<S> {
 
   static <A> void answer(EntityMsg.Look<A> look, LiveEntity<?, ?, ?> live) {
     try {
-      look.answer().complete(look.question().apply(live));
+      look.answer().complete(UserCode.call("the state codec", () -> look.question().apply(live)));
     } catch (RuntimeException e) {
       look.answer().completeExceptionally(e);
     }

@@ -101,6 +101,10 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   public static final class Directory {
     final Map<String, EntityHandle> slots = new ConcurrentHashMap<>();
     final Map<String, String> damaged = new ConcurrentHashMap<>();
+
+    /** The entities on which their type's code failed last time, with the error. */
+    final Map<String, String> failing = new ConcurrentHashMap<>();
+
     final InFlightCounts underway = new InFlightCounts();
 
     /** The entities that need immediate frontier updates. */
