@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.frontier.Retention;
 import dev.converge.pekko.ReplicaHome;
 import dev.converge.pekko.journal.CompactionReport;
+import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.JournalArchive;
 import dev.converge.pekko.journal.JournalDatabase;
 import java.nio.file.Path;
@@ -16,10 +17,14 @@ import java.nio.file.Path;
 public final class Compaction {
   private Compaction() {}
 
-  /** Says the data folder, the node's name, and the folder for the archive. */
+  /** Takes the data folder or a JDBC URL, the node's name, and the folder for the archive. */
   public static void main(String[] args) {
     long now = System.currentTimeMillis();
-    try (ReplicaHome home = ReplicaHome.open(Path.of(args[0]), args[1], false, () -> now);
+    try (ReplicaHome home =
+            args[0].startsWith("jdbc:")
+                ? ReplicaHome.at(
+                    DatabaseAddress.postgresql(args[0], "postgres", ""), args[1], () -> now)
+                : ReplicaHome.open(Path.of(args[0]), args[1], false, () -> now);
         JournalArchive archive = new JournalArchive(Path.of(args[2]), 1 << 20, () -> now)) {
       JournalDatabase journal = home.database();
       HybridTimestamp end = new HybridTimestamp(now, 0);

@@ -38,7 +38,7 @@ public final class DeviceTour {
   static EdgeConfig config(String gateway, Path folder, String name) {
     return EdgeConfig.in(folder.resolve(name).toFile())
         .device(name)
-        .documents("note")
+        .documents("profile")
         .gateway(gateway);
   }
 
@@ -51,10 +51,10 @@ public final class DeviceTour {
       mergeOfflineWrites(van, desk);
       meetInARoom(van, desk);
 
-      van.want("note", "photo/");
-      desk.document("note", "photo/1").patch(Map.of("photo", PHOTO));
-      await("a large write arrives", () -> !van.entities("note", "photo/").isEmpty());
-      desk.document("note", "photo/1").patch(Map.of("title", "harbour"));
+      van.want("profile", "photo/");
+      desk.document("profile", "photo/1").patch(Map.of("photo", PHOTO));
+      await("a large write arrives", () -> !van.entities("profile", "photo/").isEmpty());
+      desk.document("profile", "photo/1").patch(Map.of("title", "harbour"));
       await("a patch arrives", () -> fields(van, "photo/1").has("title"));
       assertThat(fields(van, "photo/1").path("photo").asText()).isEqualTo(PHOTO);
 
@@ -63,11 +63,11 @@ public final class DeviceTour {
       Written late = van.entity("cart", "tour").write(add);
       desk.entity("cart", "tour").write(add);
       desk.entity("cart", "tour").write(Json.tree(Map.of("command", "checkout"))).verdict().join();
-      desk.document("note", "tour").patch(Map.of("seats", "many")).verdict().join();
+      desk.document("profile", "tour").patch(Map.of("seats", "many")).verdict().join();
       van.resume();
       assertThat(late.verdict().join().rule()).isEqualTo("command");
       assertThat(
-              van.document("note", "tour")
+              van.document("profile", "tour")
                   .read(ReadLevel.strong())
                   .join()
                   .value()
@@ -79,14 +79,14 @@ public final class DeviceTour {
       sensor.flush().join();
       van.pause();
       sensor.append("climate", Map.of("celsius", 22));
-      van.document("note", "tour").increment("stops", 10);
+      van.document("profile", "tour").increment("stops", 10);
     }
   }
 
   private static void mergeOfflineWrites(EdgeClient... devices) {
     for (EdgeClient device : devices) {
       device.pause();
-      device.document("note", "tour").increment("stops", 1);
+      device.document("profile", "tour").increment("stops", 1);
       device.text("tour").splice(0, 0, device.device());
       device.list("tour").splice(0, 0, List.of(device.device()));
       device.value("orset", "tour").apply("add", Map.of("element", device.device()));
@@ -112,7 +112,7 @@ public final class DeviceTour {
   }
 
   static JsonNode fields(EdgeClient device, String id) {
-    return device.document("note", id).view().value().path("fields");
+    return device.document("profile", id).view().value().path("fields");
   }
 
   static void await(String what, BooleanSupplier condition) {

@@ -14,8 +14,8 @@ import java.util.List;
 
 /**
  * Has three nodes of a release write one of everything, cut off from each other for a while, and
- * keeps their databases, two of H2 and one of PostgreSQL, beside what they answer. Needs {@code
- * pg_dump}.
+ * keeps their databases, two of SQLite and one of PostgreSQL, beside what they answer. Adds a
+ * backup and the data of a Java device and a browser. Needs {@code pg_dump} and Chromium.
  */
 final class FixtureWriter {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -24,6 +24,12 @@ final class FixtureWriter {
       List.of(
           "cart/old",
           "profile/old",
+          "ledger/old",
+          "ledger/both",
+          "text/both",
+          "list/both",
+          "value/both",
+          "profile/edited",
           "cart/both",
           "cart/open",
           "contract/open",
@@ -88,12 +94,20 @@ final class FixtureWriter {
   }
 
   private void write() throws Exception {
+    Path classes = folder.resolve("classes");
+    Programs.compile(output.resolve("program"), release.classPath(List.of()), classes);
+    Programs.pack(output.resolve("program"), classes, output.resolve("program.jar"));
+    members.install(output.resolve("program.jar"));
     whileRunning(this::old);
-    compact("node-1");
+    compact("node-1", folder.resolve("node-1").toString());
+    compact("node-3", members.config(3).database().url());
     whileRunning(
         () -> {
+          devices();
           everything();
           record();
+          Files.write(
+              output.resolve("node-1.backup"), members.bytes(1, "/v1/backup?complete=true"));
         });
     Zip.pack(folder.resolve("node-1"), output.resolve("node-1.zip"));
     Zip.pack(folder.resolve("node-2"), output.resolve("node-2.zip"));
@@ -101,14 +115,16 @@ final class FixtureWriter {
     replay(output.resolve("cart.history"), output.resolve("cart.replay"));
   }
 
-  private void compact(String name) throws Exception {
-    Path data = folder.resolve(name);
-    Path tests = Path.of(Compaction.class.getResource("/").toURI());
-    List<String> arguments =
-        List.of(
-            Compaction.class.getName(), data.toString(), name, data.resolve("archive").toString());
-    Path log = folder.resolve("compaction.log");
-    check(release.java(log, List.of(tests), arguments), log);
+  private void compact(String name, String database) throws Exception {
+    release.run(folder, Compaction.class, database, name, folder + "/" + name + "/archive");
+  }
+
+  /** Leaves devices behind that have synced with node 1 and then written offline. */
+  private void devices() throws Exception {
+    Path devices = folder.resolve("devices");
+    release.run(folder, DeviceTour.class, members.url(1), devices.toString());
+    Zip.pack(devices, output.resolve("devices.zip"));
+    new BrowserRelease(release, members.url(1), folder).writeFixture(output);
   }
 
   private void replay(Path history, Path said) throws Exception {
@@ -123,25 +139,32 @@ final class FixtureWriter {
   }
 
   private void whileRunning(Work work) throws Exception {
-    String idle = "converge.entities.idle-time = 1s";
-    try (ReleasedNode one = ReleasedNode.start(release, members.config(1), idle);
-        ReleasedNode two = ReleasedNode.start(release, members.config(2), idle);
-        ReleasedNode three = ReleasedNode.start(release, members.config(3), idle)) {
+    String settings =
+        """
+        converge.entities { idle-time = 1s, plugins = "%s" }
+        converge.http.origins = ["%s"]
+        """
+            .formatted(members.plugins(), BrowserRelease.ORIGIN);
+    try (ReleasedNode one = ReleasedNode.start(release, members.config(1), settings);
+        ReleasedNode two = ReleasedNode.start(release, members.config(2), settings);
+        ReleasedNode three = ReleasedNode.start(release, members.config(3), settings)) {
       work.run();
       System.out.println("done with " + List.of(one, two, three));
     }
   }
 
-  /**
-   * Writes enough events for checkpoints; they leave the journal of node 1 before the others come.
-   */
+  /** Writes enough events for checkpoints; they leave the journals of nodes 1 and 3. */
   private void old() throws Exception {
     for (int i = 0; i < 120; i++) {
       int node = 1 + i % 3;
       post(node, "entities/cart/old", "{'command':'add','item':'tea-N','quantity':2}");
       post(node, "entities/profile/old", "{'command':'patch','fields':{'name':'Ada','n':N}}");
+      post(
+          node,
+          "entities/ledger/old",
+          "{'command':'posted','account':'cash-N','amount':1.25,'day':'2027-01-0N'}");
     }
-    awaitFinal(List.of("cart/old", "profile/old"));
+    awaitFinal(List.of("cart/old", "profile/old", "ledger/old"));
     // When they leave memory they are given checkpoints.
     Members.await("all are out of memory", () -> isIdle(1) && isIdle(2) && isIdle(3));
   }
@@ -168,6 +191,14 @@ final class FixtureWriter {
       for (String operation : OPERATIONS) {
         post(node, "data/" + operation.split("'")[3], operation);
       }
+      post(node, "entities/ledger/both", "{'command':'closed','account':'N'}");
+      post(node, "entities/text/both", "{'command':'splice','index':0,'text':'N 😀 '}");
+      post(node, "entities/list/both", "{'command':'splice','index':0,'elements':[N]}");
+      post(node, "entities/value/both", "{'command':'do','op':'add','type':'orset','element':N}");
+      post(
+          node,
+          "entities/profile/edited",
+          "{'command':'edit','edits':[{'op':'increment','path':'visits','value':N}]}");
       post(node, "entities/counter/both", "{'command':'increment','by':N}");
       post(node, "entities/cart/both", "{'command':'remove','item':'tea'}");
       post(node, "entities/cart/both", "{'command':'add','item':'tea','quantity':N}");
@@ -236,7 +267,7 @@ final class FixtureWriter {
     }
     paths.add("entities/cart/erased");
     paths.add(
-        "feed?from=" + members.http(2).get("/v1/feed?limit=260").body().path("next").asText());
+        "feed?from=" + members.http(2).get("/v1/feed?limit=390").body().path("next").asText());
     for (JsonNode key : get(1, "data").at("/body/keys")) {
       paths.add("data/" + key.path("key").asText());
     }
@@ -246,11 +277,11 @@ final class FixtureWriter {
       Members.await(
           "the same at all nodes: " + path,
           () ->
-              get(2, path).equals(get(3, path))
+              get(1, path).equals(get(3, path))
                   && (compacted || get(1, path).equals(get(2, path))));
-      answers.add(answer(path, compacted ? List.of(2, 3) : List.of(1, 2, 3)));
+      answers.add(answer(path, compacted ? List.of(1, 3) : List.of(1, 2, 3)));
       if (compacted) {
-        answers.add(answer(path, List.of(1)));
+        answers.add(answer(path, List.of(2)));
       }
     }
     Files.writeString(

@@ -1,9 +1,12 @@
 package dev.converge.multinode.release;
 
+import static org.junit.jupiter.api.Assumptions.abort;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.multinode.suite.Databases;
 import dev.converge.multinode.suite.JsonHttp;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.FreePorts;
@@ -11,6 +14,7 @@ import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.DatabaseConfig.Durability;
 import dev.converge.node.config.DatabaseConfig.Kind;
 import dev.converge.node.config.EntitiesConfig;
+import dev.converge.node.config.HttpAccess;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
@@ -19,17 +23,24 @@ import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.lifecycle.StartupException;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 
@@ -56,10 +67,12 @@ final class Members {
           EntitiesConfig.DEFAULT.plugins(),
           EntitiesConfig.DEFAULT.levels());
 
+  private final Path folder;
   private final List<NodeConfig> configs = new ArrayList<>();
 
   /** Configures the nodes on free ports, with a folder for each under {@code folder}. */
   Members(Path folder) {
+    this.folder = folder;
     int port = FreePorts.row(2 * NAMES.size(), new Random());
     List<Peer> all = new ArrayList<>();
     for (String name : NAMES) {
@@ -68,19 +81,16 @@ final class Members {
     }
     for (Peer self : all) {
       configs.add(
-          new NodeConfig(
-              self.name(),
-              folder.resolve(self.name()),
-              self.http(),
-              self.remote(),
-              all.stream().filter(peer -> !peer.equals(self)).toList(),
-              1 << 20,
-              true,
-              DOCUMENTS,
-              KEPT,
-              DatabaseConfig.DEFAULT,
-              true,
-              List.of()));
+          NodeConfig.builder(self.name())
+              .dataDir(folder.resolve(self.name()))
+              .http(self.http())
+              .remote(self.remote())
+              .peers(all)
+              .faultsEnabled(true)
+              .documents(DOCUMENTS)
+              .entities(KEPT.withPlugins(plugins()))
+              .httpAccess(new HttpAccess(4_096, Set.of(BrowserRelease.ORIGIN), Set.of()))
+              .build());
     }
   }
 
@@ -110,22 +120,52 @@ final class Members {
 
   /** Switches a node to this database. */
   void use(int node, DatabaseConfig database) {
-    NodeConfig old = config(node);
-    configs.set(
-        node - 1,
-        new NodeConfig(
-            old.name(),
-            old.dataDir(),
-            old.http(),
-            old.remote(),
-            old.peers(),
-            old.maxBodyBytes(),
-            old.faultsEnabled(),
-            old.documents(),
-            old.entities(),
-            database,
-            old.isStoreDurable(),
-            old.storeExpiry()));
+    configs.set(node - 1, config(node).toBuilder().database(database).build());
+  }
+
+  /** Removes a node's peers, so that it is a cluster of one. */
+  void leaveAlone(int node) {
+    configs.set(node - 1, config(node).toBuilder().peers(List.of()).build());
+  }
+
+  Path plugins() {
+    return folder.resolve("plugins");
+  }
+
+  /** Adds a plug-in to all nodes. */
+  void install(Path jar) throws IOException {
+    Files.copy(jar, Files.createDirectories(plugins()).resolve(jar.getFileName()));
+  }
+
+  /**
+   * Gives the nodes a release's data. Aborts the test where PostgreSQL cannot run.
+   *
+   * @return the server of node 3, which the caller closes
+   */
+  Databases unpack(Release release) throws IOException, SQLException {
+    for (String name : NAMES) {
+      Zip.unpack(release.file(name + ".zip"), folder);
+    }
+    Databases databases;
+    try {
+      databases = Databases.start(List.of("node-3"), folder);
+    } catch (IOException e) {
+      return abort("PostgreSQL cannot run here: " + e);
+    }
+    DatabaseConfig database = postgresql(databases.config("node-3"));
+    use(3, database);
+    // As psql does, without its own commands: each statement as it stands.
+    String url = database.url() + "?preferQueryMode=simple";
+    try (Connection connection =
+            DriverManager.getConnection(url, database.user(), database.password());
+        Statement statement = connection.createStatement()) {
+      String dump = Files.readString(folder.resolve("node-3.sql"));
+      statement.execute(dump.replaceAll("(?m)^\\\\.*$", ""));
+    } catch (IOException | SQLException e) {
+      databases.close();
+      throw e;
+    }
+    return databases;
   }
 
   /** Starts a node of today in this JVM. */
@@ -137,7 +177,11 @@ final class Members {
 
   /** Asks a node, from 1. */
   JsonHttp http(int node) {
-    return new JsonHttp("http://" + config(node).http());
+    return new JsonHttp(url(node));
+  }
+
+  String url(int node) {
+    return "http://" + config(node).http();
   }
 
   /** Sends a request that counts once, however often and at whichever node it is sent. */
@@ -157,7 +201,7 @@ final class Members {
   }
 
   private URI uri(int node, String path) {
-    return URI.create("http://" + config(node).http() + path);
+    return URI.create(url(node) + path);
   }
 
   private static byte[] send(HttpRequest.Builder request) throws Exception {

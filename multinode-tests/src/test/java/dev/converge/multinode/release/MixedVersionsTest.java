@@ -27,10 +27,9 @@ import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node of the last release and one of today in one cluster, until the old one is replaced. */
+/** A node of a release and one of today in one cluster, until the old one is replaced. */
 class MixedVersionsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String PROFILE = "/v1/entities/profile/p";
@@ -115,7 +114,7 @@ class MixedVersionsTest {
   void theyAgreeAndWriteWhatBothReadUntilTheOldOneIsReplaced() throws Exception {
     ConvergeNode today = ConvergeNode.start(config(1), RAW);
     try {
-      ReleasedNode old = ReleasedNode.start(config(2));
+      ReleasedNode old = ReleasedNode.start(Release.FIRST, config(2));
       try {
         write(first, "c", 1);
         write(second, "c", 10);
@@ -140,7 +139,7 @@ class MixedVersionsTest {
       } finally {
         replaced.stop();
       }
-      ReleasedNode tooLate = ReleasedNode.start(config(2));
+      ReleasedNode tooLate = ReleasedNode.start(Release.FIRST, config(2));
       try {
         await(() -> first.get("/v1/replicas").body().path("notes").toString(), "node-2 is refused");
         await(this::printed, "node-1 speaks versions 2 to 2");
@@ -153,11 +152,14 @@ class MixedVersionsTest {
     }
   }
 
-  /** Of any commit, see {@code multinode-tests/beside}: each node runs on what the other wrote. */
+  /**
+   * Each node runs on what the other version wrote. The former version is the last release, or any
+   * commit with {@code multinode-tests/beside}.
+   */
   @Test
-  @EnabledIfSystemProperty(named = "converge.former", matches = ".+")
   void aFormerCommitAndTodayAgreeThereAndBack() throws Exception {
-    Release former = Release.in(Path.of(System.getProperty("converge.former")));
+    String lib = System.getProperty("converge.former");
+    Release former = lib == null ? Release.LAST : Release.in(Path.of(lib));
     NodeConfig config = config(1).toBuilder().database(DatabaseConfig.DEFAULT).build();
     ReleasedNode other =
         ReleasedNode.start(former, config(2).toBuilder().database(DatabaseConfig.DEFAULT).build());

@@ -14,11 +14,14 @@ import org.jspecify.annotations.Nullable;
 
 /** A former release's preserved jars and data. */
 final class Release {
-  /** The last one, by its commit. */
-  static final Release LAST = new Release("3b84951");
+  /** The first one, by its commit. */
+  static final Release FIRST = new Release("3b84951");
 
   /** The first one with devices. */
   static final Release WITH_DEVICES = new Release("a01615c7");
+
+  /** The last one. */
+  static final Release LAST = new Release("5a07fdc5");
 
   private final String name;
   private final @Nullable Path lib;
@@ -55,6 +58,22 @@ final class Release {
     }
   }
 
+  /** Runs a test class on the release's jars, and returns its output. Fails if the program does. */
+  String run(Path folder, Class<?> main, String... arguments) throws Exception {
+    Path output = Files.createTempFile(folder, main.getSimpleName(), ".log");
+    Path tests = Path.of(main.getProtectionDomain().getCodeSource().getLocation().toURI());
+    List<String> command = Stream.concat(Stream.of(main.getName()), Stream.of(arguments)).toList();
+    Process process = java(output, List.of(tests), command);
+    try {
+      if (process.waitFor() != 0) {
+        throw new AssertionError(main.getSimpleName() + " failed:\n" + Files.readString(output));
+      }
+      return Files.readString(output);
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
   /**
    * Starts {@code java} with the release's jars, the libraries of others from this test's class
    * path, and {@code more}. The test kit stays out: it is of another version of Pekko, and a node
@@ -63,11 +82,6 @@ final class Release {
    * @param arguments the main class and its arguments
    */
   Process java(Path output, List<Path> more, List<String> arguments) throws IOException {
-    Stream<String> libraries =
-        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(entry -> entry.endsWith(".jar"))
-            .filter(entry -> !entry.matches(".*/(converge|pekko-multi-node-testkit)[^/]*"));
-    Stream<String> own = Stream.concat(jars().stream(), more.stream()).map(Path::toString);
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx384m"));
@@ -76,11 +90,19 @@ final class Release {
         new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
-    process
-        .environment()
-        .put(
-            "CLASSPATH",
-            Stream.concat(own, libraries).collect(Collectors.joining(File.pathSeparator)));
+    process.environment().put("CLASSPATH", classPath(more));
     return process.start();
+  }
+
+  String classPath(List<Path> more) {
+    Stream<String> libraries =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(entry -> entry.endsWith(".jar"))
+            .filter(entry -> !entry.matches(".*/(converge|pekko-multi-node-testkit)[^/]*"));
+    // These two add services and settings that need libraries which a node does not have.
+    Stream<Path> own =
+        jars().stream().filter(jar -> !jar.toString().matches(".*-(spring|distributed)-[^/]*"));
+    return Stream.concat(Stream.concat(own, more.stream()).map(Path::toString), libraries)
+        .collect(Collectors.joining(File.pathSeparator));
   }
 }

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A node of the last release, as a process of its own. It takes the configuration that {@link
+ * A node of a release, as a process of its own. It takes the configuration that {@link
  * dev.converge.node.ConvergeNode#start} takes too, so one can follow the other on the same ports
  * and data.
  */
@@ -45,10 +45,6 @@ public final class ReleasedNode implements AutoCloseable {
    * @param settings HOCON for what {@code config} does not say, such as {@code
    *     converge.entities.retention = 0s}
    */
-  public static ReleasedNode start(NodeConfig config, String... settings) throws IOException {
-    return start(Release.LAST, config, settings);
-  }
-
   static ReleasedNode start(Release release, NodeConfig config, String... settings)
       throws IOException {
     Files.createDirectories(config.dataDir());

@@ -3,56 +3,44 @@ package dev.converge.multinode.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.cli.local.FreePorts;
-import java.io.File;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
-import javax.tools.JavaCompiler;
-import javax.tools.StandardJavaFileManager;
-import javax.tools.ToolProvider;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** A program that uses what the documents show of the Java API, written for the last release. */
+/** Programs that use what the manual shows of the Java API, each written for one release. */
 class ReleasedProgramTest {
-  private static final Release RELEASE = Release.LAST;
+  static Stream<Arguments> programs() {
+    return Stream.of(
+        Arguments.of(Release.FIRST, "shop.Shop"), Arguments.of(Release.LAST, "depot.Depot"));
+  }
 
   @TempDir Path folder;
 
-  @Test
-  void runsAsItWasCompiled() throws Exception {
-    Path jar = RELEASE.file("program.jar");
+  @ParameterizedTest(name = "{1}")
+  @MethodSource("programs")
+  void runsAsItWasCompiled(Release release, String main) throws Exception {
+    Path jar = release.file("program.jar");
     Files.copy(jar, Files.createDirectory(folder.resolve("plugins")).resolve("program.jar"));
     try (URLClassLoader classes = new URLClassLoader(new URL[] {jar.toUri().toURL()})) {
       classes
-          .loadClass("shop.Shop")
+          .loadClass(main)
           .getMethod("run", Path.class, int.class)
           .invoke(null, folder, FreePorts.row(2, new Random()));
     }
   }
 
-  @Test
-  void compilesAsItWasWritten() throws IOException {
-    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-    StringWriter said = new StringWriter();
-    try (StandardJavaFileManager manager = compiler.getStandardFileManager(null, null, null);
-        Stream<Path> files = Files.walk(RELEASE.file("program"))) {
-      List<File> sources =
-          files.filter(file -> file.toString().endsWith(".java")).map(Path::toFile).toList();
-      List<String> options =
-          List.of("-d", folder.toString(), "-cp", System.getProperty("java.class.path"));
-      boolean compiles =
-          compiler
-              .getTask(
-                  said, manager, null, options, null, manager.getJavaFileObjectsFromFiles(sources))
-              .call();
-      assertThat(compiles).as(said.toString()).isTrue();
-    }
+  @ParameterizedTest(name = "{1}")
+  @MethodSource("programs")
+  void compilesAsItWasWritten(Release release, String main) throws IOException {
+    Programs.compile(release.file("program"), System.getProperty("java.class.path"), folder);
+    assertThat(folder.resolve(main.replace('.', '/') + ".class")).exists();
   }
 }

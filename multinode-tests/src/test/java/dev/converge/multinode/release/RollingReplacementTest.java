@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes of the last release become today's, one after the other, while clients write. */
+/** Three nodes of the first release become today's, one after the other, while clients write. */
 class RollingReplacementTest {
   private static final List<String> ENTITIES = List.of("counter/all", "cart/all", "profile/all");
 
@@ -86,7 +86,7 @@ class RollingReplacementTest {
 
   private static ReleasedNode start(Members members, int node) {
     try {
-      return ReleasedNode.start(members.config(node));
+      return ReleasedNode.start(Release.FIRST, members.config(node));
     } catch (java.io.IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -17,7 +17,12 @@ final class Zip {
   static void pack(Path from, Path zip) throws IOException {
     List<Path> files;
     try (Stream<Path> all = Files.walk(from)) {
-      files = all.filter(Files::isRegularFile).sorted().toList();
+      // A node unpacks the library of SQLite into its folder again.
+      files =
+          all.filter(Files::isRegularFile)
+              .filter(file -> !from.relativize(file).startsWith("native"))
+              .sorted()
+              .toList();
     }
     try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(zip))) {
       out.setLevel(9);

@@ -1,0 +1,128 @@
+// The browser's part of the release tests, which `BrowserRelease` in multinode-tests runs:
+//   node release.js write|open|tour NODE_URL CLIENT_FOLDER PROFILE SNAPSHOT
+/** @import { EdgeClient } from '../client/index.js' */
+/** @import { Options } from '../client/types.js' */
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { launch } from './chromium.js';
+
+// IndexedDB belongs to an origin, so the page has a fixed one. Its requests are answered from files.
+const ORIGIN = 'http://app.localhost';
+const [step = '', node = '', folder = '', profile = '', snapshotFile = ''] = process.argv.slice(2);
+
+const { browser, kill } = await launch(profile);
+const context = browser.contexts()[0] ?? assert.fail('Chromium has no default context');
+// Chromium does not know that a page from files is local. Older versions lack this permission, and need none.
+await context.grantPermissions(['local-network-access'], { origin: ORIGIN }).catch(() => {});
+await context.route(`${ORIGIN}/**`, (route) => {
+  const file = basename(route.request().url());
+  return file.endsWith('.js')
+    ? route.fulfill({ path: join(folder, file) })
+    : route.fulfill({ contentType: 'text/html', body: '' });
+});
+const page = await context.newPage();
+await page.goto(`${ORIGIN}/page`);
+
+/** @param {Options} options */
+function open(options) {
+  return page.evaluateHandle(
+    async ({ path, given }) => /** @type {EdgeClient} */ (await (await import(path)).EdgeClient.open(given)),
+    { path: '/index.js', given: /** @type {object} */ ({ documents: ['profile'], gateways: [node], ...options }) },
+  );
+}
+
+/** @param {string} type @param {string} id @param {object} [command] */
+async function atNode(type, id, command) {
+  const post = { method: 'POST', body: JSON.stringify(command), headers: { 'Content-Type': 'application/json' } };
+  return (await (await fetch(`${node}/v1/entities/${type}/${encodeURIComponent(id)}`, command && post)).json()).state;
+}
+
+/** Makes one write of each kind. Runs in the page. @param {EdgeClient} it @param {string} id */
+async function writeAll(it, id) {
+  await it.document('profile', id).edit({ op: 'increment', path: 'visits', value: 1 });
+  await it.entity('counter', id).write({ command: 'increment', by: 2 });
+  await it.text(id).splice(0, 0, 'a😀');
+  await it.list(id).push(it.list(id).view().value.elements.length);
+  await it.value(id).do('pncounter', 'increment', { by: 3 });
+}
+
+/** Waits for the verdicts on all writes, and returns why some were not applied. Runs in the page. @param {EdgeClient} it */
+async function drain(it) {
+  await it.resume();
+  const open = it.queue().filter(({ status }) => status === 'pending' || status === 'sending');
+  const writes = await Promise.all(open.map((write) => it.verdict(write)));
+  await it.sync();
+  return writes.filter(({ status }) => status !== 'applied' && status !== 'safe').map(({ why }) => why);
+}
+
+/** Returns what an application sees of the stored data. Runs in the page. @param {EdgeClient} it */
+function snapshot(it) {
+  const views = ['profile', 'counter', 'text', 'list', 'value'].flatMap((type) => it.query({ type }));
+  const queue = it.queue().filter(({ status }) => status !== 'safe');
+  return {
+    device: it.device,
+    views: views.map(({ type, id, value, pending }) => ({ type, id, value, pending })),
+    queue: queue.map(({ name, type, id, command, status, why = '' }) => ({ name, type, id, command, status, why })),
+  };
+}
+
+/** Asserts that the node has counted `writeAll` exactly this often. @param {string} id @param {number} times */
+async function assertCounted(id, times) {
+  assert.equal((await atNode('profile', id)).fields.visits, times);
+  assert.equal((await atNode('counter', id)).value, 2 * times);
+  assert.equal((await atNode('text', id)).text, 'a😀'.repeat(times));
+  assert.deepEqual((await atNode('list', id)).elements, [...Array(times).keys()]);
+  assert.equal((await atNode('value', id)).value, 3 * times);
+}
+
+/** Creates a profile at the node, and asserts that the client's filter brings it. @param {Awaited<ReturnType<typeof open>>} client @param {string} id */
+async function assertArrives(client, id) {
+  await atNode('profile', id, { command: 'patch', fields: { from: 'node' } });
+  await client.evaluate(
+    (it, id) =>
+      new Promise((resolve) => it.watch({ type: 'profile', prefix: id }, (views) => views.length && resolve(true))),
+    id,
+  );
+}
+
+/** Syncs writes, receives a change, and gets a refusal. @param {Options} options @param {string} id */
+async function tour(options, id) {
+  const client = await open(options);
+  await client.evaluate((it, id) => it.want({ type: 'profile', prefix: `${id}/` }), id);
+  await client.evaluate(writeAll, id);
+  assert.deepEqual(await client.evaluate(drain), []);
+  await assertCounted(id, 1);
+  await assertArrives(client, `${id}/first`);
+  await client.evaluate((it) => it.pause());
+  await client.evaluate((it, id) => it.entity('cart', id).write({ command: 'add', item: 'tea' }), id);
+  await atNode('cart', id, { command: 'checkout' });
+  assert.match(String(await client.evaluate(drain)), /checked out/);
+  return client;
+}
+
+/** @type {Record<string, () => Promise<void>>} */
+const steps = {
+  async write() {
+    const client = await tour({ device: 'kiosk', durability: 'strict' }, 'kiosk');
+    await client.evaluate((it) => it.pause());
+    await client.evaluate(writeAll, 'kiosk');
+    writeFileSync(snapshotFile, `${JSON.stringify(await client.evaluate(snapshot), null, 1)}\n`);
+    await client.evaluate((it) => it.close());
+  },
+  async open() {
+    const client = await open({ paused: true });
+    const found = JSON.stringify(await client.evaluate(snapshot));
+    assert.deepEqual(JSON.parse(found), JSON.parse(readFileSync(snapshotFile, 'utf8')));
+    assert.deepEqual(await client.evaluate(drain), []);
+    await assertCounted('kiosk', 2);
+    await assertArrives(client, 'kiosk/second');
+  },
+  async tour() {
+    await tour({ name: 'socket', transport: 'websocket' }, 'socket');
+    await tour({ name: 'http', transport: 'http' }, 'http');
+  },
+};
+await (steps[step] ?? assert.fail(`unknown step '${step}'`))();
+await kill();
+process.exit(0);

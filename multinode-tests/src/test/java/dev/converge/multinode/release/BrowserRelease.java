@@ -1,0 +1,76 @@
+package dev.converge.multinode.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Runs the steps of {@code edge/js/test/release.js} in Chromium against one node. */
+final class BrowserRelease {
+  /** The origin of the script's page, which the node must allow. */
+  static final String ORIGIN = "http://app.localhost";
+
+  private static final Path CURRENT_CLIENT = Path.of("../edge/js/client");
+
+  private final Release release;
+  private final String node;
+  private final Path folder;
+
+  BrowserRelease(Release release, String node, Path folder) {
+    this.release = release;
+    this.node = node;
+    this.folder = folder;
+  }
+
+  static boolean isAvailable() {
+    return Files.isDirectory(Path.of("../node_modules/playwright-core"))
+        && (System.getenv("CHROMIUM") != null
+            || Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .anyMatch(entry -> Files.isExecutable(Path.of(entry, "chromium"))));
+  }
+
+  /** Has the released client write a database, and stores it with a snapshot of its contents. */
+  void writeFixture(Path output) throws Exception {
+    Path profile = folder.resolve("profile");
+    step("write", releasedClient(), profile, output.resolve("browser.json"));
+    Zip.pack(profile.resolve("Default/IndexedDB"), output.resolve("browser.zip"));
+  }
+
+  /** Opens the released database with the current client, and sends its pending writes. */
+  void openFixture() throws Exception {
+    Path profile = folder.resolve("profile");
+    Zip.unpack(release.file("browser.zip"), profile.resolve("Default"));
+    step("open", CURRENT_CLIENT, profile, release.file("browser.json"));
+  }
+
+  /** Runs the released client over both transports. */
+  void tour() throws Exception {
+    step("tour", releasedClient(), folder.resolve("tour-profile"), folder.resolve("unused.json"));
+  }
+
+  private Path releasedClient() throws Exception {
+    run("tar", "-xzf", release.file("client.tgz").toString(), "-C", folder.toString());
+    return folder.resolve("package/client");
+  }
+
+  private void step(String step, Path client, Path profile, Path snapshot) throws Exception {
+    String script = "../edge/js/test/release.js";
+    run("node", script, step, node, client.toString(), profile.toString(), snapshot.toString());
+  }
+
+  private void run(String... command) throws Exception {
+    Path log = folder.resolve("browser.log");
+    Process process =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try {
+      boolean passed = process.waitFor(4, TimeUnit.MINUTES) && process.exitValue() == 0;
+      assertThat(passed).as("%s", Files.readString(log)).isTrue();
+    } finally {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly();
+    }
+  }
+}
