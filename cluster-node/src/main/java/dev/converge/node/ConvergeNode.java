@@ -14,6 +14,7 @@ import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.StoreException;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.LinkQuestions;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.threads.Daemon;
@@ -130,6 +131,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
       parts.stop();
       throw e;
     } catch (JournalException
+        | IncompatibleDataException
         | StoreException
         | UncheckedIOException
         | IllegalStateException

@@ -14,6 +14,7 @@ import dev.converge.node.entity.HostedType;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityErasedException;
+import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.StateCodec;
@@ -126,8 +127,9 @@ final class EncodedStates {
   }
 
   private static CompletionStage<Optional<Encoded>> skipIfDamaged(String key, Throwable error) {
-    if (Failures.cause(error) instanceof EntityDamagedException damage) {
-      LOG.warn("{} is not sent to devices: {}", key, damage.getMessage());
+    Throwable cause = Failures.cause(error);
+    if (cause instanceof EntityDamagedException || cause instanceof IncompatibleDataException) {
+      LOG.warn("{} is not sent to devices: {}", key, cause.getMessage());
       return completedFuture(Optional.empty());
     }
     return CompletableFuture.failedFuture(error);

@@ -1,118 +1,194 @@
 package dev.converge.pekko;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
-import com.fasterxml.jackson.databind.ser.std.StdSerializer;
-import com.fasterxml.jackson.databind.type.CollectionType;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
-import dev.converge.crdt.platform.ByteArrays;
 import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SortedSet;
+import java.util.function.UnaryOperator;
 
-/** States as canonical CBOR. */
-final class CborStates {
-  static final ObjectMapper MAPPER =
+/**
+ * States as CBOR, in two encodings that one reader reads. Hashes use the sorted one, so that equal
+ * states compare equal. Checkpoints use the one in iteration order, because a handler may depend on
+ * the order of a set or a map.
+ */
+final class CborStates<S> implements StateCodec<S> {
+  private static final ObjectMapper IN_ORDER =
       CBORMapper.builder()
           .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
           .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
-          .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
-          .addModule(new SimpleModule("converge-sets").setSerializerModifier(new SortSets()))
+          .addModule(
+              new SimpleModule("converge-set-order")
+                  .addAbstractTypeMapping(Set.class, LinkedHashSet.class))
           .build();
 
-  private CborStates() {}
+  static final ObjectMapper MAPPER =
+      IN_ORDER
+          .copy()
+          .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+          .registerModule(
+              new SimpleModule("converge-sets").setSerializerModifier(new SortedSets()));
+
+  /** The property under which a migration sees a state that is not a JSON object. */
+  private static final String VALUE = "value";
+
+  private final JavaType type;
+  private final TypeGraph graph;
+  private final ObjectMapper sorted;
+  private final ObjectMapper inOrder;
+
+  /** Omits empty optionals, which tells them from components that are null. */
+  private final ObjectMapper withoutAbsent;
+
+  private CborStates(JavaType type) {
+    this.type = type;
+    this.graph = new TypeGraph(MAPPER, type);
+    this.sorted = graph.mapper();
+    this.inOrder = new TypeGraph(IN_ORDER, type).mapper();
+    this.withoutAbsent = inOrder.copy();
+    for (Class<?> optional :
+        Arrays.asList(
+            Optional.class, OptionalInt.class, OptionalLong.class, OptionalDouble.class)) {
+      withoutAbsent
+          .configOverride(optional)
+          .setIncludeAsProperty(
+              JsonInclude.Value.construct(
+                  JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS));
+    }
+  }
 
   static <S> StateCodec<S> of(JavaType type) {
-    TypeGraph graph = new TypeGraph(MAPPER, type);
-    ObjectMapper mapper = graph.mapper();
-    return new StateCodec<>() {
-      @Override
-      public byte[] encode(S state) {
-        try {
-          return mapper.writerFor(type).writeValueAsBytes(state);
-        } catch (IOException e) {
-          throw new WireException("cannot encode a state of type " + type + ": " + e, e);
-        }
-      }
-
-      @Override
-      public S decode(byte[] bytes) {
-        try {
-          S state = mapper.readValue(bytes, type);
-          if (state == null) {
-            throw new WireException("null is no state of type " + type, null);
-          }
-          return state;
-        } catch (IOException e) {
-          throw new WireException(
-              "not a state of type " + type + ": " + e.getMessage() + graph.advice(), e);
-        }
-      }
-    };
+    return new CborStates<>(type);
   }
 
-  /** Sets have no order of their own, and Java's differ from one JVM to the next. */
-  private static final class SortSets extends BeanSerializerModifier {
-    private static final long serialVersionUID = 1L;
+  @Override
+  public byte[] encode(S state) {
+    return write(graph.declaresInsertionOrder() ? inOrder : sorted, state);
+  }
 
-    @Override
-    public JsonSerializer<?> modifyCollectionSerializer(
-        SerializationConfig config,
-        CollectionType valueType,
-        BeanDescription description,
-        JsonSerializer<?> serializer) {
-      Class<?> raw = valueType.getRawClass();
-      return Set.class.isAssignableFrom(raw) && !SortedSet.class.isAssignableFrom(raw)
-          ? new SetSerializer()
-          : serializer;
+  byte[] canonical(S state) {
+    return write(sorted, state);
+  }
+
+  /**
+   * Encodes a state for a checkpoint, which after compaction is its only copy.
+   *
+   * @throws WireException if reading it back would give another state
+   */
+  byte[] encodeVerified(S state) {
+    byte[] bytes = write(inOrder, state);
+    S back = decode(bytes);
+    byte[] again = write(inOrder, back);
+    // A component declared as HashSet or HashMap has no order to keep.
+    if (!same(bytes, again) && !same(canonical(state), canonical(back))) {
+      throw new WireException(
+          "a state of type "
+              + name()
+              + " changes when it is stored and read back; look for a sorted collection with a"
+              + " comparator, or a constructor that alters its arguments",
+          null);
+    }
+    return bytes;
+  }
+
+  private static boolean same(byte[] one, byte[] other) {
+    return Arrays.equals(one, other)
+        || StateTrees.same(StateTrees.read(one), StateTrees.read(other));
+  }
+
+  private byte[] write(ObjectMapper mapper, S state) {
+    try {
+      return mapper.writerFor(type).writeValueAsBytes(state);
+    } catch (IOException e) {
+      throw new WireException("cannot encode a state of type " + name() + ": " + e, e);
     }
   }
 
-  /** Writes the elements in the order of their bytes. */
-  private static final class SetSerializer extends StdSerializer<Object> {
-    private static final long serialVersionUID = 1L;
-
-    SetSerializer() {
-      super(Object.class);
-    }
-
-    @Override
-    public void serialize(Object set, JsonGenerator out, SerializerProvider provider)
-        throws IOException {
-      ObjectMapper mapper = out.getCodec() instanceof ObjectMapper own ? own : MAPPER;
-      List<Map.Entry<byte[], Object>> elements = new ArrayList<>();
-      for (Object value : (Set<?>) set) {
-        elements.add(Map.entry(mapper.writeValueAsBytes(value), value));
+  @Override
+  public S decode(byte[] bytes) {
+    try {
+      S state = inOrder.readValue(bytes, type);
+      if (state == null) {
+        throw new WireException("null is no state of type " + name(), null);
       }
-      elements.sort((a, b) -> ByteArrays.compareUnsigned(a.getKey(), b.getKey()));
-      out.writeStartArray();
-      for (Map.Entry<byte[], Object> element : elements) {
-        provider.defaultSerializeValue(element.getValue(), out);
-      }
-      out.writeEndArray();
+      return state;
+    } catch (IOException e) {
+      throw new WireException(
+          "not a state of type " + name() + ": " + e.getMessage() + graph.advice(), e);
     }
+  }
 
-    @Override
-    public boolean isEmpty(SerializerProvider provider, Object set) {
-      return ((Set<?>) set).isEmpty();
+  /** Decodes a state only if it was written with the components that its classes have now. */
+  S decodeUnchanged(byte[] bytes) {
+    S state = decode(bytes);
+    byte[] again = write(inOrder, state);
+    if (!Arrays.equals(bytes, again)
+        && !StateTrees.paths(StateTrees.read(bytes))
+            .equals(StateTrees.paths(StateTrees.read(again)))) {
+      throw new WireException("its components differ from those of " + name(), null);
     }
+    return state;
+  }
+
+  /** Decodes a state whose classes may have gained components; those come from {@code empty}. */
+  S decodeWithNewComponents(byte[] bytes, S empty) {
+    JsonNode stored = StateTrees.read(bytes);
+    StateTrees.addComponents(stored, empty, StateTrees.read(write(inOrder, empty)), inOrder);
+    S state = decode(StateTrees.write(stored));
+    Set<String> unknown =
+        StateTrees.paths(StateTrees.read(write(withoutAbsent, state)), JsonNode::isNull);
+    unknown.removeAll(StateTrees.paths(stored));
+    if (!unknown.isEmpty()) {
+      throw new WireException(
+          "neither it nor emptyState() has a value for the new component "
+              + unknown.iterator().next()
+              + " of "
+              + name(),
+          null);
+    }
+    return state;
+  }
+
+  /** Passes an encoded state through migrations. */
+  byte[] migrated(byte[] bytes, List<UnaryOperator<ObjectNode>> steps) {
+    JsonNode stored = StateTrees.read(bytes);
+    ObjectNode json =
+        stored instanceof ObjectNode object
+            ? object
+            : JsonNodeFactory.instance.objectNode().set(VALUE, stored);
+    for (UnaryOperator<ObjectNode> step : steps) {
+      json = step.apply(json);
+    }
+    boolean isObject =
+        type.isMapLikeType()
+            || !(type.isContainerType()
+                || type.isEnumType()
+                || type.getRawClass().getName().startsWith("java."));
+    return StateTrees.write(isObject || !json.has(VALUE) ? json : json.get(VALUE));
+  }
+
+  private String name() {
+    return type.toCanonical();
   }
 }

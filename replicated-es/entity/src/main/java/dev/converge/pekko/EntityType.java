@@ -2,6 +2,7 @@ package dev.converge.pekko;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.wire.TypeGraph;
 import java.util.Collections;
@@ -10,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +58,9 @@ public record EntityType<C, E, S>(
     if (!upcasters.isEmpty() && upcasters.firstKey() < 1) {
       throw new IllegalArgumentException(
           "schema versions start at 1, an upcaster of " + name + " at " + upcasters.firstKey());
+    }
+    if (states != null) {
+      states = RevisedStates.of(name, states, Revision.of(factory));
     }
   }
 
@@ -133,6 +138,61 @@ public record EntityType<C, E, S>(
   /** Returns a copy whose conflicts may be escalated to a person, and are searched for. */
   public EntityType<C, E, S> withEscalation() {
     return new EntityType<>(name, events, states, upcasters, finalHook, true, factory);
+  }
+
+  /**
+   * Returns a copy with this revision of the entity's code. Raise it whenever the same events would
+   * give another state: after a change to the state, to {@code onEvent} or to the resolver. An
+   * entity with checkpoints of an older revision is folded again if the journal has all its events,
+   * and {@linkplain #migrateState migrated} if it was compacted.
+   *
+   * @param revision from 1, which is the default
+   */
+  public EntityType<C, E, S> revision(int revision) {
+    if (revision < 1) {
+      throw new IllegalArgumentException(
+          "revisions start at 1, that of entity type '" + name + "' is " + revision);
+    }
+    return with(Revision.of(factory).withNumber(revision));
+  }
+
+  /** Returns the revision of the entity's code: the declared one, or its state codec's version. */
+  public int revision() {
+    return states != null ? states.version() : Math.max(1, Revision.of(factory).number());
+  }
+
+  /**
+   * Returns a copy that converts the state of a compacted entity from revision {@code from} to the
+   * next. A node does not start if one of its compacted entities needs a missing migration.
+   *
+   * @param migration a pure function, which may change and return its argument. It sees a state
+   *     that is not a JSON object as {@code {"value": state}}. Components that its result lacks are
+   *     taken from the empty state
+   * @throws IllegalArgumentException if the type has a custom state codec
+   */
+  public EntityType<C, E, S> migrateState(int from, UnaryOperator<ObjectNode> migration) {
+    if (from < 1) {
+      throw new IllegalArgumentException(
+          "revisions start at 1, a migration of entity type '" + name + "' at " + from);
+    }
+    return with(Revision.of(factory).withMigration(from, Objects.requireNonNull(migration)));
+  }
+
+  /**
+   * Returns a copy whose events are never compacted, so that corrected code can always fold them
+   * again. The journal then grows without bound.
+   */
+  public EntityType<C, E, S> keepHistory() {
+    return with(Revision.of(factory).keepingHistory());
+  }
+
+  /** Returns whether the type is {@linkplain #keepHistory exempt from compaction}. */
+  public boolean keepsHistory() {
+    return Revision.of(factory).keepsHistory();
+  }
+
+  private EntityType<C, E, S> with(Revision<C, E, S> revision) {
+    return new EntityType<>(name, events, states, upcasters, finalHook, escalates, revision);
   }
 
   /** Returns the persistence id, and the key in the index, of {@code id}. */

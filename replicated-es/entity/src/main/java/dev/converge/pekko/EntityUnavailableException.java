@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * it did not answer in time. Whether a command was written is not known; a retry with the same
  * {@linkplain RunOptions#request request} is safe, a plain one may count twice.
  */
-public final class EntityUnavailableException extends RuntimeException {
+public class EntityUnavailableException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   public EntityUnavailableException(String message, @Nullable Throwable cause) {

@@ -23,16 +23,16 @@ public interface StateCodec<S> {
 
   /**
    * Returns the version of the form that is written, from 1. Raise it when the form of states
-   * changes.
+   * changes. It is the type's {@linkplain EntityType#revision() revision}.
    */
   default int version() {
     return 1;
   }
 
   /**
-   * Returns the state that bytes of an older or a newer version stand for. Unless overridden, only
-   * the present version can be read: checkpoints of others are then passed over, and the state is
-   * folded again from the journal, which works as long as that was not compacted.
+   * Returns the state that bytes of an older or a newer version stand for. A node calls this with
+   * another version only for a compacted entity; all others are folded again from their events.
+   * Unless overridden, only the present version can be read.
    *
    * @param version the {@link #version} that wrote them
    * @throws WireException if they cannot be read
@@ -47,7 +47,9 @@ public interface StateCodec<S> {
 
   /**
    * Returns a CBOR codec that uses Jackson; properties, map entries and elements of sets are
-   * sorted, so equal states give equal bytes. Use {@link #cbor(TypeReference)} for a generic type.
+   * sorted, so equal states give equal bytes, unless the type declares a {@code LinkedHashSet} or
+   * {@code LinkedHashMap}. Checkpoints always keep the iteration order. Use {@link
+   * #cbor(TypeReference)} for a generic type.
    */
   static <S> StateCodec<S> cbor(Class<S> type) {
     return CborStates.of(CborStates.MAPPER.constructType(type));

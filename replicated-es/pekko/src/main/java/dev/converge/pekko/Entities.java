@@ -11,8 +11,10 @@ import dev.converge.pekko.entity.EntityEnvironment;
 import dev.converge.pekko.entity.EntityMaintenance;
 import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.entity.LocalRef;
+import dev.converge.pekko.entity.MigrationCheck;
 import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.journal.StoredCheckpoint;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.wire.EventRecord;
 import java.time.Duration;
@@ -114,6 +116,7 @@ public final class Entities {
    * shortly on the database.
    *
    * @throws IllegalArgumentException if two types have one name
+   * @throws IncompatibleDataException if a compacted entity needs a migration that its type lacks
    */
   public Entities(
       ActorSystem<?> system,
@@ -126,6 +129,7 @@ public final class Entities {
         throw new IllegalArgumentException("two entity types by the name '" + type.name() + "'");
       }
     }
+    MigrationCheck.require(parts, this.types.values());
     this.names = new ReplicaNames(parts.log().held().entries().keySet());
     names.learn(parts.log().self());
     parts.log().addRowListener(rows -> rows.forEach(row -> names.learn(row.origin())));
@@ -293,6 +297,11 @@ public final class Entities {
    */
   public CompletionStage<Optional<String>> compareNext() {
     return care.compareNext();
+  }
+
+  /** See {@link EntityMaintenance#mayCompactTo}. */
+  boolean mayCompactTo(String key, StoredCheckpoint checkpoint) {
+    return care.mayCompactTo(key, checkpoint);
   }
 
   /** Returns the entities' interface to membership, for {@link Replication#start}. */

@@ -158,6 +158,7 @@ public final class Housekeeping implements AutoCloseable {
     try {
       VersionVector dropped = CheckpointHeader.read(checkpoint.bytes()).dropped();
       return aboveFloor.stream().noneMatch(dropped::contains)
+          && entities.mayCompactTo(persistenceId, checkpoint)
           && release.test(persistenceId, checkpoint.position());
     } catch (WireException e) {
       LOG.warn("a checkpoint of {} cannot be read: {}", persistenceId, e.getMessage());

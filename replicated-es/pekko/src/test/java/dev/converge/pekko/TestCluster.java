@@ -80,8 +80,15 @@ public final class TestCluster implements AutoCloseable {
               .withFallback(ConfigFactory.load());
       this.system = ActorSystem.create(Behaviors.empty(), name, config);
       this.clock = new NodeClock(System::currentTimeMillis);
-      this.entities =
-          Entities.on(system, database, NodeParts.on(database, this, this, clock), types, settings);
+      try {
+        this.entities =
+            Entities.on(
+                system, database, NodeParts.on(database, this, this, clock), types, settings);
+      } catch (RuntimeException refused) {
+        system.terminate();
+        database.close();
+        throw refused;
+      }
     }
 
     public <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id) {

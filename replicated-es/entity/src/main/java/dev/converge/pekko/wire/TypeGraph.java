@@ -45,6 +45,7 @@ public final class TypeGraph {
   private final List<String> problems = new ArrayList<>();
   private final List<String> computed = new ArrayList<>();
   private boolean needsModules;
+  private boolean declaresInsertionOrder;
 
   /** The annotation that plain sealed types are given. No component can be called {@code @type}. */
   @JsonTypeInfo(
@@ -83,6 +84,11 @@ public final class TypeGraph {
           .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
     }
     return mapper;
+  }
+
+  /** Returns whether a component is declared as a collection that keeps its insertion order. */
+  public boolean declaresInsertionOrder() {
+    return declaresInsertionOrder;
   }
 
   /**
@@ -131,6 +137,8 @@ public final class TypeGraph {
     }
     String name = type.getRawClass().getName();
     needsModules |= name.startsWith("java.time.") || name.startsWith("java.util.Optional");
+    declaresInsertionOrder |=
+        name.startsWith("java.util.LinkedHash") || name.startsWith("java.util.Sequenced");
     if (name.startsWith("java.")) {
       type.getBindings().getTypeParameters().forEach(this::visit);
     } else if (type.isArrayType()) {

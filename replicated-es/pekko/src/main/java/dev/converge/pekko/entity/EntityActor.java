@@ -7,6 +7,7 @@ import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.FencedException;
@@ -208,6 +209,9 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
   /** Maps a journal read failure to the caller's exception. */
   static RuntimeException unreadable(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof IncompatibleDataException incompatible) {
+        return incompatible;
+      }
       if (cause instanceof DamagedRowException || cause instanceof UnreadableException) {
         return new EntityDamagedException(
             cause.getMessage() + "; the entity answers again when it is repaired");

@@ -3,6 +3,8 @@ package dev.converge.pekko.entity;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.StateCodec;
+import dev.converge.pekko.StoredStates;
 import dev.converge.pekko.snapshot.CheckpointForm;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * A type with what follows from the code of its entities: the schema that it knows, the form of its
  * checkpoints. Made for each entity, as only an entity says its version.
  *
- * @param form null if the type stores no checkpoints
+ * @param form writes checkpoints, and reads those that this code could have written; null if the
+ *     type stores none
  */
 record EntityKind<C, E, S>(
     EntityType<C, E, S> type,
@@ -24,6 +27,16 @@ record EntityKind<C, E, S>(
         type,
         entity.model(),
         schema,
-        type.states() == null ? null : new CheckpointForm<>(schema, type.states()));
+        type.states() == null
+            ? null
+            : new CheckpointForm<>(schema, StoredStates.current(type.states())));
+  }
+
+  /** Returns a reader that converts checkpoints of other code; null if the type stores none. */
+  @Nullable CheckpointForm<S, E> convertingForm() {
+    StateCodec<S> states = type.states();
+    return states == null
+        ? null
+        : new CheckpointForm<>(schema, StoredStates.converting(states, model::emptyState));
   }
 }

@@ -7,7 +7,9 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.StateHash;
+import dev.converge.pekko.StoredStates;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.journal.StoredCheckpoint;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.replication.PeerRequests;
 import dev.converge.pekko.wire.WireException;
@@ -50,6 +52,17 @@ public final class EntityMaintenance {
     return repair.repair(type, id);
   }
 
+  /**
+   * Returns whether compaction may make a checkpoint the only copy of the events before it. Runs
+   * the type's codecs.
+   */
+  public boolean mayCompactTo(String key, StoredCheckpoint checkpoint) {
+    EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(key));
+    return type != null
+        && !type.keepsHistory()
+        && EntityStorage.of(type, key, hosting.parts()).usable(checkpoint) != null;
+  }
+
   /** Returns the status of this node's entities. */
   public EntitiesStatus status() {
     EntityRuntime.Census census = hosting.census();
@@ -88,7 +101,8 @@ public final class EntityMaintenance {
   private static <S> StateHash hash(StateCodec<S> codec, LiveEntity<?, ?, ?> live) {
     VersionVector version = live.version();
     byte[] form = PeerForms.vector(version).getBytes(StandardCharsets.US_ASCII);
-    return new StateHash(version, Sha256.of(form, codec.encode((S) live.state())), codec.version());
+    return new StateHash(
+        version, Sha256.of(form, StoredStates.canonical(codec, (S) live.state())), codec.version());
   }
 
   private CompletionStage<byte[]> answer(byte[] question) {

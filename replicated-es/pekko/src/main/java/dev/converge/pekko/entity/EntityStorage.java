@@ -6,10 +6,13 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.replica.EntityFrontier;
 import dev.converge.engine.replica.TailNeededException;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.entity.Stretch.Place;
 import dev.converge.pekko.entity.WholeEntities.Whole;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.CheckpointStore;
 import dev.converge.pekko.snapshot.EntityCheckpoint;
@@ -47,37 +50,61 @@ final class EntityStorage<S, E> {
     this.checkpoints = checkpoints;
   }
 
-  /** Loads the entity, from the newest checkpoint that serves all rows behind it. */
+  /** Returns the storage of an entity that need not be in memory. */
+  static <C, E, S> EntityStorage<S, E> of(
+      EntityType<C, E, S> type, String key, EntityEnvironment parts) {
+    EntityKind<C, E, S> kind = EntityKind.of(type, type.factory().apply(Keys.idOf(key)));
+    return new EntityStorage<>(key, kind, parts.log(), parts.checkpoints());
+  }
+
+  /**
+   * Loads the entity, from the newest checkpoint of the deployed code that serves all rows behind
+   * it, or else from the {@linkplain #earliest earliest start}.
+   *
+   * @throws IncompatibleDataException if the deployed code cannot rebuild it
+   */
   EntityMemory<S, E> load(ReplicaId self) {
-    EntityCheckpoint<S, E> oldest = null;
-    for (StoredCheckpoint stored : checkpoints.checkpoints(key)) {
+    List<StoredCheckpoint> all = checkpoints.checkpoints(key);
+    for (StoredCheckpoint stored : all) {
       EntityCheckpoint<S, E> start = usable(stored);
       if (start != null) {
-        oldest = start;
         try {
-          return load(self, start, false);
+          return load(self, start, rows(start.position()), false);
         } catch (TailNeededException e) {
           LOG.info("an older checkpoint of {} is used: {}", key, e.getMessage());
         }
       }
     }
+    Tail<S, E> earliest = earliest(all);
     try {
-      return load(self, EntityMemory.nothing(kind.model()), false);
-    } catch (UnreadableException e) {
-      if (oldest == null) {
-        throw e;
-      }
+      return load(self, earliest.start(), earliest.rows(), false);
+    } catch (TailNeededException e) {
       LOG.error(
           "no checkpoint of {} is old enough for all its events, and the journal no longer goes"
               + " back to the first; the oldest is used, and replicas may differ",
           key);
-      return load(self, oldest, true);
+      return load(self, earliest.start(), earliest.rows(), true);
     }
   }
 
-  private EntityMemory<S, E> load(
-      ReplicaId self, EntityCheckpoint<S, E> start, boolean withoutTail) {
-    return load(self, start, rows(start.position()), withoutTail);
+  /**
+   * Returns the earliest start of a fold that misses no event: the empty state if the journal has
+   * the whole history, and otherwise the oldest checkpoint that can be read or converted.
+   *
+   * @throws IncompatibleDataException if there is none
+   */
+  Tail<S, E> earliest() {
+    return earliest(checkpoints.checkpoints(key));
+  }
+
+  private Tail<S, E> earliest(List<StoredCheckpoint> all) {
+    List<LoggedEvent> rows = rows(0);
+    if (FoldStart.isWhole(all, rows, checkpoints::compactedLogs)) {
+      return new Tail<>(nothing(), rows);
+    }
+    EntityCheckpoint<S, E> start = FoldStart.oldest(key, kind, all);
+    return new Tail<>(
+        start, rows.stream().filter(row -> row.position() > start.position()).toList());
   }
 
   private EntityMemory<S, E> load(
@@ -115,32 +142,13 @@ final class EntityStorage<S, E> {
   }
 
   private Whole<S, E> everything() {
-    EntityCheckpoint<S, E> start = nothing();
-    List<LoggedEvent> rows = rows(start.position());
-    try {
-      return whole(start, rows, false);
-    } catch (UnreadableException e) {
-      EntityCheckpoint<S, E> oldest = oldest();
-      if (oldest == null) {
-        throw e;
-      }
-      return whole(oldest, rows(oldest.position()), true);
-    }
+    Tail<S, E> earliest = earliest();
+    return whole(earliest.start(), earliest.rows(), earliest.start().fold().size() > 0);
   }
 
   /** Returns the checkpoint before any event. */
   EntityCheckpoint<S, E> nothing() {
     return EntityMemory.nothing(kind.model());
-  }
-
-  /** Returns the oldest checkpoint; null if none can be used. */
-  @Nullable EntityCheckpoint<S, E> oldest() {
-    EntityCheckpoint<S, E> oldest = null;
-    for (StoredCheckpoint stored : checkpoints.checkpoints(key)) {
-      EntityCheckpoint<S, E> usable = usable(stored);
-      oldest = usable == null ? oldest : usable;
-    }
-    return oldest;
   }
 
   /**
@@ -194,16 +202,23 @@ final class EntityStorage<S, E> {
 
   /** Reads the newest checkpoint that meets all of these needs, and the rows behind it. */
   Tail<S, E> tail(List<TailWanted> wanted) {
-    for (StoredCheckpoint stored : checkpoints.checkpoints(key)) {
+    List<StoredCheckpoint> all = checkpoints.checkpoints(key);
+    for (StoredCheckpoint stored : all) {
       EntityCheckpoint<S, E> start = usable(stored);
       if (start != null && wanted.stream().allMatch(need -> need.isMetBy(start))) {
         return new Tail<>(start, rows(start.position()));
       }
     }
-    return new Tail<>(EntityMemory.nothing(kind.model()), rows(0));
+    Tail<S, E> earliest = earliest(all);
+    if (earliest.start().fold().size() == 0
+        || wanted.stream().allMatch(need -> need.isMetBy(earliest.start()))) {
+      return earliest;
+    }
+    // No start is old enough. Restoring from this fails, which the caller handles.
+    return new Tail<>(nothing(), List.of());
   }
 
-  /** Returns a checkpoint, or null if it cannot be used. */
+  /** Returns a checkpoint, or null if the deployed code would not have written it. */
   @Nullable EntityCheckpoint<S, E> usable(StoredCheckpoint stored) {
     if (kind.form() == null) {
       return null;
@@ -211,8 +226,8 @@ final class EntityStorage<S, E> {
     try {
       return kind.form().decode(stored.bytes());
     } catch (WireException e) {
-      LOG.warn(
-          "a checkpoint of {} at position {} is passed over: {}",
+      LOG.debug(
+          "a checkpoint of {} at position {} is skipped: {}",
           key,
           stored.position(),
           e.getMessage());

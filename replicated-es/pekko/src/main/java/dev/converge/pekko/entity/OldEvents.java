@@ -99,8 +99,8 @@ final class OldEvents<S, E> {
     if (first != null) {
       return first;
     }
-    EntityCheckpoint<S, E> oldest = archive.oldest();
-    return oldest == null ? null : read(oldest, wanted, places, gone);
+    EntityCheckpoint<S, E> earliest = archive.earliest().start();
+    return earliest.fold().size() == 0 ? null : read(earliest, wanted, places, gone);
   }
 
   private @Nullable Stretch<S, E> read(

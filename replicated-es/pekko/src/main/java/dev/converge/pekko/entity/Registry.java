@@ -2,6 +2,7 @@ package dev.converge.pekko.entity;
 
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -105,6 +106,9 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     /** The entities on which their type's code failed last time, with the error. */
     final Map<String, String> failing = new ConcurrentHashMap<>();
 
+    /** The entities that the deployed code cannot rebuild, with the reason. */
+    final Map<String, String> incompatible = new ConcurrentHashMap<>();
+
     final InFlightCounts underway = new InFlightCounts();
 
     /** The entities that need immediate frontier updates. */
@@ -181,6 +185,11 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
         work.answer().completeExceptionally(new EntityDamagedException(damage));
         return;
       }
+      String incompatibility = directory.incompatible.get(key);
+      if (incompatibility != null) {
+        work.answer().completeExceptionally(new IncompatibleDataException(incompatibility, null));
+        return;
+      }
       if (!makeRoom()) {
         refuse(work, "all " + maxLive + " entities that may be in memory are busy; try again");
         return;
@@ -240,6 +249,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   }
 
   private Behavior<Msg> onReplaced(Replaced replaced) {
+    directory.incompatible.clear();
     for (EntityHandle slot : directory.slots.values()) {
       if (!slot.leaving) {
         leave(slot);
@@ -283,6 +293,10 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
           slot.key,
           reason.getMessage());
       directory.damaged.put(slot.key, String.valueOf(reason.getMessage()));
+    }
+    if (reason instanceof IncompatibleDataException) {
+      LOG.error("{}", reason.getMessage());
+      directory.incompatible.put(slot.key, String.valueOf(reason.getMessage()));
     }
     if (!goesOn) {
       RuntimeException why =
@@ -332,6 +346,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
   private Behavior<Msg> onRepaired(Repaired repaired) {
     directory.damaged.remove(repaired.key());
+    directory.incompatible.remove(repaired.key());
     repaired.done().complete(Done.getInstance());
     return this;
   }

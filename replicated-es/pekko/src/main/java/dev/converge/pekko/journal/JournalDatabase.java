@@ -305,6 +305,21 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   }
 
   /**
+   * Works like {@link #checkpoints}, and lists a damaged one without bytes: it may have been the
+   * only copy of compacted events.
+   */
+  public List<StoredCheckpoint> checkpointsWithDamaged(String persistenceId) {
+    return isErased(persistenceId)
+        ? List.of()
+        : read("the checkpoints of " + persistenceId, () -> snapshots.withDamaged(persistenceId));
+  }
+
+  /** Returns the replicas of whose logs compaction has removed rows. */
+  public Set<ReplicaId> compactedLogs() {
+    return read("which logs are compacted", () -> reader.fullFrom().keySet());
+  }
+
+  /**
    * Stores a place in an entity's history, in place of one after as many events. They go when
    * compaction takes what is behind them.
    *

@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 /** Reads from the snapshot table, and deletions requested by actors. Thread-safe; blocks. */
 final class Snapshots {
   private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
+  private static final byte[] DAMAGED = {};
 
   private final DataSource source;
   private final WriteAccess writing;
@@ -45,6 +46,13 @@ final class Snapshots {
 
   /** Returns all readable checkpoints of an entity, newest first. */
   List<StoredCheckpoint> checkpoints(String persistenceId) throws SQLException {
+    List<StoredCheckpoint> found = withDamaged(persistenceId);
+    found.removeIf(checkpoint -> checkpoint.bytes() == DAMAGED);
+    return found;
+  }
+
+  /** Returns all checkpoints of an entity, newest first; a damaged one has no bytes. */
+  List<StoredCheckpoint> withDamaged(String persistenceId) throws SQLException {
     try (Connection connection = source.getConnection()) {
       List<StoredCheckpoint> found = new ArrayList<>();
       for (long position : SnapshotSql.checkpoints(connection, persistenceId)) {
@@ -57,6 +65,7 @@ final class Snapshots {
           }
         } catch (DamagedRowException e) {
           LOG.warn("{}", e.getMessage());
+          found.add(new StoredCheckpoint(DAMAGED, position));
         }
       }
       return found;

@@ -63,6 +63,15 @@ public record CheckpointHeader(
   }
 
   /**
+   * Returns the dots of the events that a checkpoint covers.
+   *
+   * @throws WireException as above
+   */
+  public static VersionVector dotsOf(byte[] checkpoint) {
+    return Parts.vector(open(checkpoint), 9);
+  }
+
+  /**
    * Rewrites a checkpoint for a journal in which the entity's rows have other positions.
    *
    * @param position no row of the entity that is not covered is at it or before

@@ -1,10 +1,12 @@
 package dev.converge.pekko.snapshot;
 
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.journal.HistoryMark;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.StoredCheckpoint;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -25,8 +27,16 @@ public interface CheckpointStore {
    */
   CompletionStage<Void> save(String persistenceId, long position, byte[] checkpoint);
 
-  /** Returns the checkpoints of an entity, newest first. May block on the database. */
+  /**
+   * Returns the checkpoints of an entity, newest first; a damaged one has no bytes. May block on
+   * the database.
+   */
   List<StoredCheckpoint> checkpoints(String persistenceId);
+
+  /** Returns the replicas of whose logs compaction has removed rows. May block on the database. */
+  default Set<ReplicaId> compactedLogs() {
+    return Set.of();
+  }
 
   /** Stores a checkpoint as a mark, in place of one after as many events. Does not block. */
   CompletionStage<Void> saveMark(String persistenceId, HistoryMark mark, byte[] checkpoint);
@@ -47,7 +57,12 @@ public interface CheckpointStore {
 
       @Override
       public List<StoredCheckpoint> checkpoints(String persistenceId) {
-        return database.checkpoints(persistenceId);
+        return database.checkpointsWithDamaged(persistenceId);
+      }
+
+      @Override
+      public Set<ReplicaId> compactedLogs() {
+        return database.compactedLogs();
       }
 
       @Override

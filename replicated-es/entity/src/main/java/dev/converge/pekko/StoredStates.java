@@ -1,0 +1,106 @@
+package dev.converge.pekko;
+
+import dev.converge.pekko.wire.WireException;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/**
+ * The two ways in which a node reads the state in a checkpoint: {@linkplain #current as the
+ * deployed code wrote it}, or {@linkplain #converting converted} from what other code wrote. For
+ * the project's own modules.
+ */
+public final class StoredStates {
+  private StoredStates() {}
+
+  /** Returns a codec that reads only states with this revision and these components. */
+  public static <S> StateCodec<S> current(StateCodec<S> codec) {
+    return reading(
+        codec,
+        (bytes, version) -> {
+          if (version != codec.version()) {
+            throw new WireException(
+                "it is of revision " + version + ", and this node runs " + codec.version(), null);
+          }
+          return RevisedStates.plain(codec) instanceof CborStates<S> cbor
+              ? cbor.decodeUnchanged(bytes)
+              : codec.decode(bytes, version);
+        });
+  }
+
+  /**
+   * Returns a codec that migrates states of older revisions, and takes new components from the
+   * empty state. It fails rather than drop a stored value or invent one.
+   */
+  public static <S> StateCodec<S> converting(StateCodec<S> codec, Supplier<S> emptyState) {
+    return reading(
+        codec,
+        (bytes, version) -> {
+          if (!(RevisedStates.plain(codec) instanceof CborStates<S> cbor)) {
+            return codec.decode(bytes, version);
+          }
+          if (version > codec.version()) {
+            throw newer(version, codec.version());
+          }
+          return cbor.decodeWithNewComponents(
+              codec instanceof RevisedStates<S> revised ? revised.migrated(bytes, version) : bytes,
+              emptyState.get());
+        });
+  }
+
+  /** Returns the oldest revision whose states are known to be readable without trying. */
+  public static int oldestMigrated(StateCodec<?> codec) {
+    return codec instanceof RevisedStates<?> revised ? revised.oldestMigrated() : codec.version();
+  }
+
+  /** Returns bytes that are the same for equal states at every node, to be hashed. */
+  public static <S> byte[] canonical(StateCodec<S> codec, S state) {
+    return RevisedStates.plain(codec) instanceof CborStates<S> cbor
+        ? cbor.canonical(state)
+        : codec.encode(state);
+  }
+
+  static WireException newer(int stored, int running) {
+    return new WireException(
+        "it is of revision "
+            + stored
+            + ", and this node runs the older revision "
+            + running
+            + "; deploy the newer code, or the older code as revision "
+            + (stored + 1)
+            + " with migrateState",
+        null);
+  }
+
+  private static <S> StateCodec<S> reading(
+      StateCodec<S> codec, BiFunction<byte[], Integer, S> reader) {
+    return new StateCodec<>() {
+      @Override
+      public byte[] encode(S state) {
+        return RevisedStates.plain(codec) instanceof CborStates<S> cbor
+            ? cbor.encodeVerified(state)
+            : codec.encode(state);
+      }
+
+      @Override
+      public S decode(byte[] bytes) {
+        return decode(bytes, version());
+      }
+
+      @Override
+      public int version() {
+        return codec.version();
+      }
+
+      @Override
+      public S decode(byte[] bytes, int version) {
+        try {
+          return reader.apply(bytes, version);
+        } catch (WireException e) {
+          throw e;
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+          throw new WireException("a migration or the state codec failed: " + e, e);
+        }
+      }
+    };
+  }
+}
