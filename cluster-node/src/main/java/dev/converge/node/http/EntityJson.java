@@ -2,6 +2,7 @@ package dev.converge.node.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
@@ -13,6 +14,7 @@ import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;
 import dev.converge.engine.fold.Judged;
+import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.history.Author;
 import dev.converge.node.json.Json;
@@ -35,7 +37,12 @@ final class EntityJson {
 
   <S> ObjectNode answer(HostedType<?, ?, S> type, EntityAnswer<S> answer) {
     ObjectNode node = Json.object().put("id", answer.id()).put("type", type.type().name());
-    node.set("state", type.state(answer.state()));
+    try {
+      node.set("state", type.state(answer.state()));
+    } catch (UserCodeException e) {
+      // The response is rendered after the commit, so the client must not repeat the command.
+      throw answer.written().isEmpty() ? e : Problem.of(e).with("stands", BooleanNode.TRUE);
+    }
     node.set("version", version(answer.version()));
     node.put("final", answer.isFinal());
     // Only where there are some: events that this node is too old to read.

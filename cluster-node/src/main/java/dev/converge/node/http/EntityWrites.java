@@ -100,7 +100,7 @@ final class EntityWrites {
           }
           EntityAnswer<S> late = late(error);
           if (late == null || !LateWrite.isAccepted(call)) {
-            throw Problem.of(error);
+            throw Problem.ofCommand(error);
           }
           return Answers.seen(
               call, LateWrite.accepted(call, json.answer(type, late)), late.token());
@@ -176,7 +176,7 @@ final class EntityWrites {
           EntityAnswer<S> late = late(error);
           return late != null && LateWrite.isAccepted(call)
               ? new Done(LateWrite.marked(seen(type, late)), late, true)
-              : new Done(Problem.of(error).json(), late, late != null);
+              : new Done(Problem.ofCommand(error).json(), late, late != null);
         });
   }
 

@@ -1,6 +1,7 @@
 package dev.converge.node.http;
 
 import dev.converge.node.config.EntitiesConfig.Levels;
+import dev.converge.node.entity.GuardedType;
 import dev.converge.node.entity.HostedType;
 import java.util.Collection;
 import java.util.Collections;
@@ -29,7 +30,7 @@ final class HostedTypes {
   HostedTypes(Collection<HostedType<?, ?, ?>> types, Map<String, Levels> levels) {
     this.levels = Map.copyOf(levels);
     SortedMap<String, HostedType<?, ?, ?>> byName = new TreeMap<>();
-    types.forEach(type -> byName.put(type.type().name(), type));
+    types.forEach(type -> byName.put(type.type().name(), GuardedType.of(type)));
     this.types = Collections.unmodifiableSortedMap(byName);
     for (String name : levels.keySet()) {
       if (!byName.containsKey(name)) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Credentials;
@@ -31,6 +32,7 @@ import org.apache.pekko.http.javadsl.model.StatusCode;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.scaladsl.model.EntityStreamException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -136,6 +138,31 @@ final class Problem extends RuntimeException {
   /** Maps an error to the problem that the client sees. */
   static Problem of(Throwable error) {
     Throwable e = Failures.cause(error);
+    Problem known = known(e);
+    if (known != null) {
+      return known;
+    }
+    LOG.error("a request failed in a way that nobody planned for", e);
+    return new Problem(ProblemType.INTERNAL, "the node made a mistake; its log says what happened");
+  }
+
+  /**
+   * Works like {@link #of} for the failure of a command, where an unknown exception is that of the
+   * command handler. The entity has logged it.
+   */
+  static Problem ofCommand(Throwable error) {
+    Throwable e = Failures.cause(error);
+    Problem known = known(e);
+    return known != null
+        ? known
+        : new Problem(
+            ProblemType.CODE_FAILED,
+            "the command handler threw "
+                + e.getClass().getName()
+                + "; nothing was stored; see the node's log");
+  }
+
+  private static @Nullable Problem known(Throwable e) {
     if (e instanceof Problem problem) {
       return problem;
     }
@@ -179,16 +206,15 @@ final class Problem extends RuntimeException {
           e.getMessage()
               + "; POST to /repair below the entity, or ./converge repair, gets it from the peers");
     }
-    if (e instanceof FoldException) {
-      LOG.error("an entity's handler or resolver failed", e);
+    if (e instanceof FoldException || e instanceof UserCodeException) {
+      LOG.error("the code of an entity type failed", e);
       return new Problem(ProblemType.CODE_FAILED, String.valueOf(e.getMessage()));
     }
     if (e instanceof EntityStreamException) {
       // Nobody is there any more to read it.
       return badRequest("the request ended in the middle of its body");
     }
-    LOG.error("a request failed in a way that nobody planned for", e);
-    return new Problem(ProblemType.INTERNAL, "the node made a mistake; its log says what happened");
+    return null;
   }
 
   ObjectNode json() {

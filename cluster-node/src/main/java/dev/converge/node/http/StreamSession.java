@@ -2,6 +2,7 @@ package dev.converge.node.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
@@ -197,8 +198,14 @@ final class StreamSession {
         of,
         key,
         () -> {
-          EventStream.Event shown = event.get();
-          return of.isNew(shown) ? List.of(text(of.message(shown))) : List.of();
+          try {
+            EventStream.Event shown = event.get();
+            return of.isNew(shown) ? List.of(text(of.message(shown))) : List.of();
+          } catch (UserCodeException e) {
+            ended(of, Problem.of(e));
+            of.end.run();
+            return List.of();
+          }
         });
   }
 

@@ -14,6 +14,8 @@ import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.engine.event.OriginId;
+import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.history.Author;
 import dev.converge.node.json.BadInputException;
@@ -27,10 +29,12 @@ import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.CommandTooLateException;
 import dev.converge.pekko.EarlierRequestMissingException;
 import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.HistoryGivenUpException;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.RequestReusedException;
 import dev.converge.pekko.RunOptions;
@@ -70,6 +74,9 @@ final class Admission {
   private static final Duration PAUSE = Duration.ofMillis(50);
   private static final long SOON = 1_000;
   private static final long PARTS_BYTES = 64 << 20;
+
+  /** The rule of a refusal because the type's code threw on this write. */
+  private static final String CODE_FAILED = "code-failed";
 
   /** The verdicts of writes without effect, whose dependents therefore lack nothing. */
   private static final Set<Verdict.Is> NOTHING = EnumSet.of(Verdict.Is.NONE, Verdict.Is.REFUSED);
@@ -260,8 +267,14 @@ final class Admission {
               batch.until,
               batch.author);
       return new Ready(item, options, attempt(type, item));
-    } catch (BadInputException | StoreLimitException | IllegalArgumentException e) {
+    } catch (BadInputException
+        | StoreLimitException
+        | IllegalArgumentException
+        | CommandRefusedException e) {
       throw refused(item, "command", String.valueOf(e.getMessage()));
+    } catch (UserCodeException e) {
+      LOG.warn("a device's command to {} '{}' failed", item.type(), item.id(), e);
+      throw refused(item, CODE_FAILED, String.valueOf(e.getMessage()));
     }
   }
 
@@ -342,7 +355,15 @@ final class Admission {
                                 place,
                                 conflicts.name(type.name(), item.id(), one.escalation().id()),
                                 "somebody else has written meanwhile; a person decides"))
-                    .orElse(applied));
+                    .orElse(applied))
+        .exceptionally(
+            error -> {
+              if (Failures.cause(error) instanceof EntityErasedException erased) {
+                throw erased;
+              }
+              // The write is stored, so it must not be refused as a failure of the type's code.
+              throw new EntityUnavailableException("its conflicts cannot be read now", error);
+            });
   }
 
   /**
@@ -457,10 +478,27 @@ final class Admission {
     if (cause instanceof CommandTooLateException) {
       return Verdict.again(item.name(), Frame.Problem.LATE_BATCH, why, 0);
     }
+    if (!isEntityFailure(cause)) {
+      // A retry would fail again, and the device's later writes would wait for it indefinitely.
+      return Refusals.of(
+          item, CODE_FAILED, cause instanceof UserCodeException ? why : cause.toString(), finalTo);
+    }
     if (!(cause instanceof EntityUnavailableException)) {
       LOG.warn("a device's command to {} '{}' failed", item.type(), item.id(), cause);
     }
     // A commit that took too long may still succeed.
     return new Verdict(item.name(), Verdict.Is.WAIT, null, Verdict.UNDECIDED, why, null, SOON);
+  }
+
+  /**
+   * Returns whether the entity could not look at the write, which may therefore be stored already.
+   * Any other exception comes from the type's code, and nothing is stored.
+   */
+  private static boolean isEntityFailure(Throwable cause) {
+    return cause instanceof EntityUnavailableException
+        || cause instanceof EntityDamagedException
+        || cause instanceof FoldException
+        || cause instanceof HistoryGivenUpException
+        || !(cause instanceof RuntimeException);
   }
 }

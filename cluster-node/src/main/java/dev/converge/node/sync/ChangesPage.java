@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.sync.EncodedStates.Encoded;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.peer.Keys;
@@ -16,12 +17,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One {@code changes} frame in the making: first the entities that the device names as behind, then
  * those of a listing, until the frame is full. Used by one thread after the other.
  */
 final class ChangesPage {
+  private static final Logger LOG = LoggerFactory.getLogger(ChangesPage.class);
+
   /** So many entities are read side by side. */
   private static final int AT_ONCE = 64;
 
@@ -91,7 +96,14 @@ final class ChangesPage {
     if (!hasChanged && !behind.has(key)) {
       return;
     }
-    if (meetsConditions(encoded)) {
+    boolean isWanted;
+    try {
+      isWanted = meetsConditions(encoded);
+    } catch (UserCodeException e) {
+      LOG.warn("{} is not sent to devices: {}", key, e.getMessage());
+      return;
+    }
+    if (isWanted) {
       items.add(states.send(open, key, encoded, behind.has(key)));
       size += ENVELOPE + key.length() + encoded.size();
     } else if (behind.keys().contains(key)

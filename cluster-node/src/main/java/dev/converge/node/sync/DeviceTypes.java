@@ -1,6 +1,7 @@
 package dev.converge.node.sync;
 
 import dev.converge.edge.protocol.Frame;
+import dev.converge.node.entity.GuardedType;
 import dev.converge.node.entity.HostedType;
 import java.util.Collection;
 import java.util.HashMap;
@@ -17,7 +18,7 @@ final class DeviceTypes {
   private final Map<String, Integer> versions = new ConcurrentHashMap<>();
 
   DeviceTypes(Collection<HostedType<?, ?, ?>> types) {
-    types.forEach(type -> this.types.put(type.type().name(), type));
+    types.forEach(type -> this.types.put(type.type().name(), GuardedType.of(type)));
   }
 
   @Nullable HostedType<?, ?, ?> find(String name) {

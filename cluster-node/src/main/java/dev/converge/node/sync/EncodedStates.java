@@ -10,6 +10,9 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.UserCode;
+import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.entity.HostedType;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityDamagedException;
@@ -114,6 +117,7 @@ final class EncodedStates {
         read(type, Keys.idOf(key), ReadLevel.session(SessionToken.of(at)), code)
             .thenApply(Optional::of)
             .exceptionallyCompose(error -> skipIfDamaged(key, error))
+            .exceptionallyCompose(error -> skipIfCodeFailed(key, error))
             .toCompletableFuture();
     Read begun = new Read(at, result, 0);
     reads.put(name, begun);
@@ -129,6 +133,18 @@ final class EncodedStates {
   private static CompletionStage<Optional<Encoded>> skipIfDamaged(String key, Throwable error) {
     Throwable cause = Failures.cause(error);
     if (cause instanceof EntityDamagedException || cause instanceof IncompatibleDataException) {
+      LOG.warn("{} is not sent to devices: {}", key, cause.getMessage());
+      return completedFuture(Optional.empty());
+    }
+    return CompletableFuture.failedFuture(error);
+  }
+
+  /** Omits an entity on which its type's code fails, so that devices still get the others. */
+  private static CompletionStage<Optional<Encoded>> skipIfCodeFailed(String key, Throwable error) {
+    Throwable cause = Failures.cause(error);
+    if (cause instanceof FoldException
+        || cause instanceof UserCodeException
+        || cause.getCause() instanceof UserCodeException) {
       LOG.warn("{} is not sent to devices: {}", key, cause.getMessage());
       return completedFuture(Optional.empty());
     }
@@ -172,7 +188,12 @@ final class EncodedStates {
           () -> shown,
           FrameCodec.bytes(shown).length);
     }
-    String bytes = Base64.getEncoder().encodeToString(codec.encode(state));
+    String bytes;
+    try {
+      bytes = Base64.getEncoder().encodeToString(codec.encode(state));
+    } catch (Throwable e) {
+      throw UserCode.failure("the state codec of type '" + name + "'", e);
+    }
     String version = SessionToken.of(answer.version()).text();
     return new Encoded(
         new EntityState(

@@ -57,7 +57,13 @@ final class Shown {
 
     private void add(long seq, JsonNode command) {
       writes.add(seq);
-      String problem = stack.add(command);
+      String problem;
+      try {
+        problem = stack.add(command);
+      } catch (RuntimeException e) {
+        // It succeeded on an earlier state. The entity stays usable, and a gateway decides.
+        problem = "write " + seq + " cannot be shown: " + e;
+      }
       if (problem != null) {
         problems.add(problem);
       }

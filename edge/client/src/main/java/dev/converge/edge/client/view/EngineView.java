@@ -9,12 +9,15 @@ import dev.converge.edge.protocol.EntityState;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.FoldCheckpoint;
+import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.FoldOptions;
+import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.engine.sync.SyncLimits;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Fields;
 import dev.converge.pekko.Effect;
+import dev.converge.pekko.EventCodec;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.StateCodec;
@@ -71,54 +74,85 @@ public final class EngineView<C, E, S> {
 
   /** Returns a state to put commands on, one by one. */
   public Stack stack(String id, @Nullable EntityState confirmed) {
-    return new Stack(id, confirmed);
+    return UserCode.call(code("creating an entity"), () -> new Stack(id, confirmed));
   }
 
   /** A state with commands on top. Not thread-safe. */
   public final class Stack {
     private final ReplicatedEntity<C, E, S> entity;
-    private final EntityReplica<S, E> replica;
-    private HybridTimestamp time;
+    private final @Nullable EntityState confirmed;
+
+    /** The events on top of the confirmed state, to rebuild the fold after a failure. */
+    private final List<ReplicatedEvent<E>> events = new ArrayList<>();
+
+    private EntityReplica<S, E> replica;
 
     private Stack(String id, @Nullable EntityState confirmed) {
-      entity = type.type().factory().apply(id);
-      replica = replica(entity.model(), confirmed);
-      time = replica.latestTime();
+      this.entity = type.type().factory().apply(id);
+      this.confirmed = confirmed;
+      this.replica = replica(entity.model(), confirmed);
     }
 
     /** Returns the state as HTTP shows it. */
     public JsonNode value() {
-      return type.state(replica.state());
+      return UserCode.call(code("rendering a state"), () -> type.state(replica.state()));
     }
 
     /**
-     * Puts a command on top.
+     * Puts a command on top. If that throws, the state is unchanged.
      *
      * @return why it leads to nothing, or null
      * @throws dev.converge.node.json.BadInputException if it is no command of this type
+     * @throws dev.converge.engine.fold.UserCodeException if its events cannot be folded, or the
+     *     type's code threw an error
      */
     public @Nullable String add(JsonNode json) {
       if (Decision.is(json)) {
         return null; // what comes of it depends on what others wrote
       }
-      C command = command(json);
-      S state = replica.state();
-      Effect<E> effect;
-      try {
-        effect = entity.onCommand(state, command, () -> state);
-      } catch (IllegalArgumentException e) {
-        effect = Effect.refuse(String.valueOf(e.getMessage()));
-      }
+      Effect<E> effect = UserCode.call(code("a command"), () -> decide(command(json)));
       if (effect instanceof Effect.Persist<E> persist) {
-        for (E event : persist.events()) {
-          time = time.next();
-          byte[] bytes = type.type().events().encode(event);
-          ReplicatedEvent<E> made = replica.mint(event, bytes, time, entity.schemaVersion(), null);
-          replica.applied(List.of(made));
+        try {
+          events.addAll(fold(persist.events()));
+        } catch (Throwable e) {
+          UserCode.rethrowIfFatal(e);
+          replica = replica(entity.model(), confirmed);
+          replica.load(events);
+          Throwable cause = e instanceof FoldException ? e.getCause() : null;
+          throw UserCode.failure(code("folding an event"), cause == null ? e : cause);
         }
       }
       return effect instanceof Effect.Refuse<E> refuse ? refuse.reason() : null;
     }
+
+    private Effect<E> decide(C command) {
+      S state = replica.state();
+      try {
+        return entity.onCommand(state, command, () -> state);
+      } catch (IllegalArgumentException e) {
+        return Effect.refuse(String.valueOf(e.getMessage()));
+      }
+    }
+
+    /** Folds events as a node will: decoded from their bytes. */
+    private List<ReplicatedEvent<E>> fold(List<E> decided) {
+      EventCodec<E> codec = type.type().events();
+      List<ReplicatedEvent<E>> folded = new ArrayList<>(decided.size());
+      for (E event : decided) {
+        byte[] bytes = codec.encode(event);
+        HybridTimestamp time = replica.latestTime().next();
+        ReplicatedEvent<E> made =
+            replica.mint(codec.decode(bytes), bytes, time, entity.schemaVersion(), null);
+        replica.applied(List.of(made));
+        folded.add(made);
+      }
+      var unused = replica.state(); // throws if the fold failed
+      return folded;
+    }
+  }
+
+  private String code(String step) {
+    return step + " of type '" + type.type().name() + "'";
   }
 
   private C command(JsonNode json) {
