@@ -204,6 +204,21 @@ class SyncOverThreeNodesTest {
   }
 
   @Test
+  void a_repeated_write_is_refused_in_a_quiet_cluster_without_another_write() throws Exception {
+    Phone phone = new Phone("quiet", Filter.of("cart", "q"));
+    phone.write(at(0), phone.item("cart", "q", "{'command':'checkout'}", ""));
+    Frame.Changes closed = phone.changes(at(0), null, 0);
+    await(() -> phone.changes(at(0), null, 0).finalTo() >= closed.items().get(0).time());
+    // Later than any promise that is still planned.
+    long tried = System.currentTimeMillis() + 500;
+    WriteItem late =
+        Phone.tried(phone.item("cart", "q", add("tea"), closed.items().get(0).seen()), tried);
+    assertThat(phone.write(at(0), late).get(0).is()).isNotEqualTo(Is.APPLIED);
+
+    await(() -> phone.write(at(0), late).get(0).is() == Is.REFUSED);
+  }
+
+  @Test
   void a_write_made_on_a_state_that_a_gateway_lacks_waits_there() throws Exception {
     Phone phone = new Phone("ahead", Filter.of("cart", "a"));
     cutOffTheFirst();

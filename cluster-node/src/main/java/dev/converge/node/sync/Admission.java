@@ -279,7 +279,7 @@ final class Admission {
   }
 
   private Bad refused(WriteItem item, String rule, String why) {
-    return new Bad(Refusals.of(item, rule, why, node.finalTo()));
+    return new Bad(Refusals.at(node, item, rule, why, node.finalTo()));
   }
 
   private Bad tooLarge(WriteItem item) {
@@ -462,12 +462,12 @@ final class Admission {
             });
   }
 
-  private static Verdict failed(WriteItem item, Throwable cause, long finalTo) {
+  private Verdict failed(WriteItem item, Throwable cause, long finalTo) {
     String why = String.valueOf(cause.getMessage());
     if (cause instanceof CommandRefusedException
         || cause instanceof IllegalArgumentException
         || cause instanceof BadInputException) {
-      return Refusals.of(item, "command", why, finalTo);
+      return Refusals.at(node, item, "command", why, finalTo);
     }
     if (cause instanceof EntityErasedException) {
       return Verdict.refused(item.name(), "erased", why);

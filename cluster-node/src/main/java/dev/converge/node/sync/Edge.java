@@ -159,6 +159,11 @@ public final class Edge implements AutoCloseable {
     }
 
     @Override
+    public void requestFinality() {
+      replicas.requestFinality();
+    }
+
+    @Override
     public boolean isGivenUp(SessionToken rows) {
       return replicas.isGivenUp(rows.positions());
     }

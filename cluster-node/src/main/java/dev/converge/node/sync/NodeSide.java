@@ -22,6 +22,9 @@ interface NodeSide {
    */
   long finalTo();
 
+  /** Asks the cluster to move {@link #finalTo} up to the present, which an idle one does not do. */
+  default void requestFinality() {}
+
   /** Returns whether these rows came after the backup that the cluster began with, and are gone. */
   default boolean isGivenUp(SessionToken rows) {
     return false;

@@ -19,6 +19,15 @@ final class Refusals {
     return item.tried() <= finalTo;
   }
 
+  /** Works like {@link #of}, and requests the finality that a waiting write needs. */
+  static Verdict at(NodeSide node, WriteItem item, String rule, String why, long finalTo) {
+    // A time in the future cannot be promised yet; the device asks again.
+    if (!mayRefuse(item, finalTo) && item.tried() <= node.now()) {
+      node.requestFinality();
+    }
+    return of(item, rule, why, finalTo);
+  }
+
   /**
    * Returns the verdict on a write that this node would refuse.
    *

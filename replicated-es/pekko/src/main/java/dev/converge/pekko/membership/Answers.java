@@ -24,6 +24,7 @@ final class Answers {
 
   void register() {
     shell.link.onAsk(MajorityReads.TOPIC, (from, body) -> held());
+    shell.link.onAsk(FinalityRequests.TOPIC, (from, body) -> ifActive(now -> promise(now, body)));
     shell.link.onAsk(JoinForms.JOIN, this::join);
     shell.link.onAsk(
         JoinForms.EXPORT, (from, body) -> ifActive(now -> now.door().export(from, body)));
@@ -42,6 +43,11 @@ final class Answers {
         now ->
             CompletableFuture.completedFuture(
                 MajorityReads.encode(shell.self(), shell.log.held())));
+  }
+
+  private static CompletionStage<byte[]> promise(Member member, byte[] request) {
+    member.promiseWanted(FinalityRequests.decode(request));
+    return CompletableFuture.completedFuture(new byte[0]);
   }
 
   private CompletionStage<byte[]> join(ReplicaId from, byte[] body) {

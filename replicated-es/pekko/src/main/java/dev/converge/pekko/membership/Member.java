@@ -295,6 +295,12 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     }
   }
 
+  /** Schedules a promise of this time, also where the local clock is behind it. */
+  void promiseWanted(HybridTimestamp time) {
+    shell.clock.observe(time);
+    promises.wanted(time);
+  }
+
   /** Takes up the newest local promise, whatever it was made for. */
   private void promised() {
     Promise newest = shell.log.promise();

@@ -37,6 +37,7 @@ public final class Replicas implements ReplicaState {
   private final MembershipContext shell;
   private final Incarnation incarnation;
   private final MajorityReads reads;
+  private final FinalityRequests finality;
 
   /**
    * Creates a node's part in its set of replicas; {@link #start} begins.
@@ -60,6 +61,7 @@ public final class Replicas implements ReplicaState {
     this.shell = new MembershipContext(loop, blocking, log, link, clock, host, settings, random);
     this.incarnation = new Incarnation(shell, attics);
     this.reads = new MajorityReads(shell, incarnation::set);
+    this.finality = new FinalityRequests(shell, incarnation::member);
   }
 
   /**
@@ -156,6 +158,14 @@ public final class Replicas implements ReplicaState {
   @Override
   public CompletionStage<VersionVector> majorityHolds(Duration limit) {
     return reads.read(limit);
+  }
+
+  /**
+   * Asks all members to make the present time final, even if nothing is being written. The request
+   * may be lost, so repeat it while you wait; members are asked at most once a second.
+   */
+  public void requestFinality() {
+    shell.run(finality::request);
   }
 
   // What operators ask
