@@ -22,6 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
@@ -51,16 +53,18 @@ final class EntityWrites {
   /** The options for running a request's commands. */
   private record How(RunOptions options, Optional<SessionToken> session, boolean seesOnlySession) {
     /** Runs a command with either the full local context or only its author's. */
-    <C, S> CompletionStage<EntityAnswer<S>> run(
-        EntityRef<C, ?, S> ref, C command, RunOptions named) {
+    <S> CompletionStage<EntityAnswer<S>> run(
+        EntityRef<?, ?, S> ref,
+        Function<RunOptions, CompletionStage<EntityAnswer<S>>> command,
+        RunOptions named) {
       if (session.isEmpty()) {
-        return ref.run(command, named);
+        return command.apply(named);
       }
       // What the client has seen is here first; then the command sees all that is here.
       return seesOnlySession
-          ? ref.run(command, named.withSeen(session.get()))
+          ? command.apply(named.withSeen(session.get()))
           : ref.get(ReadLevel.session(session.get()), named.limit())
-              .thenCompose(Context.current().wrapFunction(seen -> ref.run(command, named)));
+              .thenCompose(Context.current().wrapFunction(seen -> command.apply(named)));
     }
   }
 
@@ -79,7 +83,17 @@ final class EntityWrites {
     JsonNode body = call.json();
     C command = command(type, "the body", body);
     RunOptions options = EntityLevels.named(how.options(), EntityLevels.request(call), body);
-    return answered(call, type, how.run(entities.get(type.type(), id), command, options));
+    EntityRef<C, E, S> ref = entities.get(type.type(), id);
+    Preconditions conditions = Preconditions.of(call);
+    if (conditions.isEmpty()) {
+      return answered(call, type, how.run(ref, given -> ref.run(command, given), options));
+    }
+    Predicate<EntityAnswer<S>> holds =
+        now ->
+            conditions.holdFor(
+                json.answer(type, now), !now.version().isEmpty() || now.parked() > 0);
+    return answered(call, type, how.run(ref, given -> ref.runIf(holds, command, given), options))
+        .thenApply(Preconditions::tagged);
   }
 
   private static <C> C command(HostedType<C, ?, ?> type, String where, JsonNode node) {
@@ -162,9 +176,10 @@ final class EntityWrites {
       JsonNode body = fields.any("body");
       fields.end();
       C command = command(type, "'body' of " + where, body);
+      EntityRef<C, E, S> ref = entities.get(type.type(), id);
       written =
           how.run(
-              entities.get(type.type(), id), command, EntityLevels.named(how.options(), key, body));
+              ref, given -> ref.run(command, given), EntityLevels.named(how.options(), key, body));
     } catch (RuntimeException e) {
       written = CompletableFuture.failedFuture(e);
     }

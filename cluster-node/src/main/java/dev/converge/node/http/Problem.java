@@ -14,6 +14,7 @@ import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.HistoryGivenUpException;
+import dev.converge.pekko.PreconditionFailedException;
 import dev.converge.pekko.RequestReusedException;
 import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.pekko.feed.FeedGoneException;
@@ -173,6 +174,9 @@ final class Problem extends RuntimeException {
     }
     if (e instanceof CommandRefusedException) {
       return new Problem(ProblemType.REFUSED, String.valueOf(e.getMessage()));
+    }
+    if (e instanceof PreconditionFailedException) {
+      return new Problem(ProblemType.PRECONDITION_FAILED, String.valueOf(e.getMessage()));
     }
     if (e instanceof RequestReusedException) {
       return new Problem(ProblemType.KEY_REUSED, String.valueOf(e.getMessage()));

@@ -33,6 +33,8 @@ enum ProblemType {
   GONE(410, "Gone"),
   /** The node has started again since the run that the request is for; see {@link NodeRun}. */
   OTHER_RUN(412, "Another run"),
+  /** {@code If-Match} or {@code If-None-Match} does not hold; see {@link Preconditions}. */
+  PRECONDITION_FAILED(412, "Precondition failed"),
   BODY_TOO_LARGE(413, "Body too large"),
   VALUE_TOO_LARGE(413, "Value too large"),
   UNSUPPORTED_MEDIA_TYPE(415, "Unsupported media type"),

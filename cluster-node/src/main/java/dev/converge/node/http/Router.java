@@ -86,9 +86,11 @@ final class Router {
    */
   record Match(Route route, Map<String, String> path) {
     Handler handler() {
-      return route.showsValues()
-          ? call -> NumbersAsText.answer(call, route.handler())
-          : route.handler();
+      Handler shown =
+          route.showsValues()
+              ? call -> NumbersAsText.answer(call, route.handler())
+              : route.handler();
+      return call -> Preconditions.guard(call, route, shown);
     }
   }
 

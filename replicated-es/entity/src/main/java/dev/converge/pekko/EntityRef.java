@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,20 @@ public interface EntityRef<C, E, S> {
    *     with {@link EntityUnavailableException} if it could not be run, or if that is not known
    */
   CompletionStage<EntityAnswer<S>> run(C command, RunOptions options);
+
+  /**
+   * Works like {@link #run(Object, RunOptions)} if the entity meets a condition. No other command
+   * or replicated event comes between the test and the command at this replica; other replicas may
+   * still accept concurrent commands. A repeated request that has counted is not tested again.
+   *
+   * @param condition must not block. Its argument has the id, state, version and parked count; the
+   *     other components are empty or false
+   * @return fails with {@link PreconditionFailedException} if the condition does not hold
+   */
+  default CompletionStage<EntityAnswer<S>> runIf(
+      Predicate<EntityAnswer<S>> condition, C command, RunOptions options) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no conditional commands");
+  }
 
   /** Returns the state as this replica sees it. */
   default CompletionStage<EntityAnswer<S>> get() {

@@ -9,6 +9,7 @@ import dev.converge.pekko.EarlierRequestMissingException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Erasure;
+import dev.converge.pekko.PreconditionFailedException;
 import dev.converge.pekko.RequestReusedException;
 import dev.converge.pekko.wire.EventRecord;
 import io.opentelemetry.api.trace.Span;
@@ -123,6 +124,7 @@ final class Batch<C, E, S> {
     } catch (TailWantedException e) {
       throw e;
     } catch (CommandRefusedException
+        | PreconditionFailedException
         | RequestReusedException
         | CommandTooLateException
         | EarlierRequestMissingException

@@ -27,6 +27,7 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.OpenConflict;
+import dev.converge.pekko.PreconditionFailedException;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.RequestReusedException;
 import dev.converge.pekko.SessionToken;
@@ -46,6 +47,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,7 +123,7 @@ final class LiveEntity<C, E, S> {
     needs.clear();
   }
 
-  /** A command's options (see {@link dev.converge.pekko.RunOptions}) and its span. */
+  /** A command's options (see {@link dev.converge.pekko.RunOptions}), span and precondition. */
   record Request(
       @Nullable OriginId name,
       @Nullable VersionVector seen,
@@ -129,11 +131,16 @@ final class LiveEntity<C, E, S> {
       List<OriginId> own,
       @Nullable Long notAfter,
       @Nullable String author,
-      @Nullable Span span) {
+      @Nullable Span span,
+      @Nullable Predicate<EntityAnswer<?>> condition) {
     static final Request PLAIN = new Request(null, null, null);
 
     Request(@Nullable OriginId name, @Nullable VersionVector seen, @Nullable Long commandHash) {
-      this(name, seen, commandHash, List.of(), null, null, null);
+      this(name, seen, commandHash, List.of(), null, null, null, null);
+    }
+
+    Request onlyIf(Predicate<EntityAnswer<?>> test) {
+      return new Request(name, seen, commandHash, own, notAfter, author, span, test);
     }
   }
 
@@ -237,6 +244,7 @@ final class LiveEntity<C, E, S> {
       requireSame(name, request.commandHash());
       return new Decided<>(replica().state(), replica().vector(), counted, List.of());
     }
+    requireCondition(request);
     CausalContext context = context(request);
     Effect<E> effect;
     try {
@@ -282,6 +290,23 @@ final class LiveEntity<C, E, S> {
       return kind.schema().decode(payload, version);
     } catch (Throwable e) {
       throw notStored("decoding", e);
+    }
+  }
+
+  private void requireCondition(Request request) {
+    Predicate<EntityAnswer<?>> condition = request.condition();
+    // Without a token: earlier commands of this batch have no log positions yet.
+    if (condition != null
+        && !condition.test(
+            new EntityAnswer<>(
+                id,
+                state(),
+                version(),
+                false,
+                SessionToken.EMPTY,
+                List.of(),
+                memory.parked().count()))) {
+      throw new PreconditionFailedException(kind.type().name(), id);
     }
   }
 

@@ -37,6 +37,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the local replica of an entity, and waits for what a level asks for. */
@@ -79,6 +80,16 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
     return write(
         options,
         (request, answer) -> new EntityMsg.Run(command, request, answer, new AtomicBoolean()));
+  }
+
+  @Override
+  public CompletionStage<EntityAnswer<S>> runIf(
+      Predicate<EntityAnswer<S>> condition, C command, RunOptions options) {
+    Predicate<EntityAnswer<?>> untyped = present -> condition.test(typed(present));
+    return write(
+        options,
+        (request, answer) ->
+            new EntityMsg.Run(command, request.onlyIf(untyped), answer, new AtomicBoolean()));
   }
 
   @Override
@@ -171,7 +182,8 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
                 options.own(),
                 options.notAfter(),
                 options.author(),
-                span);
+                span,
+                null);
     CompletableFuture<EntityAnswer<Object>> answer = new CompletableFuture<>();
     return give(message.apply(request, answer), answer, deadline);
   }

@@ -95,7 +95,7 @@ final class HistoryNode {
   /** Runs a command of an author who has seen nothing but the own earlier requests. */
   void blind(OriginId name, List<OriginId> own, Board.Command command, Random random) {
     LiveEntity.Request request =
-        new LiveEntity.Request(name, VersionVector.empty(), null, own, null, null, null);
+        new LiveEntity.Request(name, VersionVector.empty(), null, own, null, null, null, null);
     write(() -> live.run(command, request), random);
   }
 

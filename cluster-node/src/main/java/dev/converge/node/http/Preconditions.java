@@ -1,0 +1,178 @@
+package dev.converge.node.http;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.node.http.ApiTable.Operation;
+import dev.converge.node.json.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * The headers {@code If-Match} and {@code If-None-Match} of a request (RFC 9110, section 13.1).
+ * Every route evaluates them or refuses the request: a caller whose precondition was ignored would
+ * overwrite data without noticing.
+ *
+ * @param ifMatch the tags of the header, or {@code *} alone; empty if it is absent
+ * @param ifNoneMatch likewise
+ */
+record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
+  private static final String IF_MATCH = "If-Match";
+  private static final String IF_NONE_MATCH = "If-None-Match";
+  private static final String IF_UNMODIFIED_SINCE = "If-Unmodified-Since";
+  private static final List<String> ANY = List.of("*");
+  private static final Pattern TAG =
+      Pattern.compile("[\\s,]*+((?:W/)?\"[^\"\\s]*+\")\\s*+(?:,[\\s,]*+|$)");
+
+  /**
+   * Parses the headers.
+   *
+   * @throws Problem 400 if one is malformed
+   */
+  static Preconditions of(Call call) {
+    return new Preconditions(tags(call, IF_MATCH), tags(call, IF_NONE_MATCH));
+  }
+
+  private static List<String> tags(Call call, String header) {
+    Optional<String> given = call.header(header).map(String::strip);
+    if (given.isEmpty()) {
+      return List.of();
+    }
+    String value = given.get();
+    if (value.equals("*")) {
+      return ANY;
+    }
+    List<String> tags = new ArrayList<>();
+    Matcher next = TAG.matcher(value);
+    do {
+      if (!next.lookingAt()) {
+        throw Problem.badRequest(
+            "the header '" + header + "' must be * or a list of ETags in double quotes");
+      }
+      tags.add(next.group(1));
+      next.region(next.end(), value.length());
+    } while (next.regionStart() < value.length());
+    return tags;
+  }
+
+  boolean isEmpty() {
+    return ifMatch.isEmpty() && ifNoneMatch.isEmpty();
+  }
+
+  /**
+   * Returns whether both conditions hold for an entity.
+   *
+   * @param entity its JSON, which this method changes
+   * @param exists whether it has any event
+   */
+  boolean holdFor(ObjectNode entity, boolean exists) {
+    List<String> current = new ArrayList<>();
+    // An entity becomes final without a write, and that must not invalidate the caller's tag.
+    for (boolean isFinal : new boolean[] {false, true}) {
+      entity.put("final", isFinal);
+      current.add(tagOf(Json.show(entity)));
+      current.add(tagOf(Json.show(NumbersAsText.converted(entity.deepCopy()))));
+    }
+    boolean isExcluded =
+        ifNoneMatch.equals(ANY)
+            ? exists
+            : ifNoneMatch.stream().anyMatch(tag -> current.contains(tag.replaceFirst("^W/", "")));
+    return matches(ifMatch, current, exists) && !isExcluded;
+  }
+
+  /** Compares strongly: a weak tag never matches. */
+  private static boolean matches(List<String> wanted, List<String> current, boolean exists) {
+    return wanted.isEmpty()
+        || (wanted.equals(ANY) ? exists : wanted.stream().anyMatch(current::contains));
+  }
+
+  private static String tagOf(byte[] document) {
+    return Caching.tag(DocumentId.of(document)).value();
+  }
+
+  /** Adds the tag of the entity in a command's response, for the caller's next precondition. */
+  static HttpResponse tagged(HttpResponse response) {
+    return response.entity() instanceof HttpEntity.Strict body && !body.isKnownEmpty()
+        ? response.addHeader(Caching.tag(DocumentId.of(body.getData().toArray())))
+        : response;
+  }
+
+  /**
+   * Runs a route's handler under the request's preconditions. A write evaluates them itself if
+   * {@link ApiTable} lists the headers for it. {@link Caching} evaluates {@code If-None-Match} of a
+   * read.
+   *
+   * @throws Problem 400 if the route cannot evaluate them
+   */
+  static CompletionStage<HttpResponse> guard(
+      Call call, Router.Route route, Router.Handler handler) {
+    if (route.method().equals("GET")) {
+      return read(call, route, handler);
+    }
+    if (!route.method().equals("OPTIONS")) {
+      for (String header : List.of(IF_MATCH, IF_NONE_MATCH, IF_UNMODIFIED_SINCE)) {
+        if (call.header(header).isPresent()
+            && operation(route).filter(it -> it.headers().contains(header)).isEmpty()) {
+          throw unsupported(header, route);
+        }
+      }
+    }
+    return handler.handle(call);
+  }
+
+  private static CompletionStage<HttpResponse> read(
+      Call call, Router.Route route, Router.Handler handler) {
+    List<String> wanted = tags(call, IF_MATCH);
+    boolean excludesAll = call.header(IF_NONE_MATCH).filter("*"::equals).isPresent();
+    // A stream has no tag, and its handler acquires resources before it returns.
+    if ((excludesAll || !wanted.isEmpty())
+        && operation(route).filter(it -> streams(call, it)).isPresent()) {
+      throw unsupported(wanted.isEmpty() ? IF_NONE_MATCH : IF_MATCH, route);
+    }
+    CompletionStage<HttpResponse> response = handler.handle(call);
+    return wanted.isEmpty() ? response : response.thenApply(it -> requireMatch(wanted, it));
+  }
+
+  private static HttpResponse requireMatch(List<String> wanted, HttpResponse response) {
+    int status = response.status().intValue();
+    HttpResponse tagged = response.getHeader("ETag").isPresent() ? response : tagged(response);
+    List<String> current = tagged.getHeader("ETag").map(HttpHeader::value).stream().toList();
+    if ((status == 200 || status == 304) && !matches(wanted, current, true)) {
+      throw new Problem(
+          ProblemType.PRECONDITION_FAILED,
+          "the document has none of the ETags in 'If-Match'; read it without that header");
+    }
+    return response;
+  }
+
+  private static boolean streams(Call call, Operation operation) {
+    List<String> answers = operation.answers();
+    return answers.contains("101")
+        || answers.contains("200:application/x-ndjson")
+        || answers.contains("200:application/octet-stream")
+        || (answers.contains("200:text/event-stream")
+            && (answers.size() == 1 || EventStream.isWanted(call)));
+  }
+
+  private static Optional<Operation> operation(Router.Route route) {
+    return ApiTable.operations().stream()
+        .filter(it -> it.method().equals(route.method()) && it.path().equals(route.pattern()))
+        .findFirst();
+  }
+
+  private static Problem unsupported(String header, Router.Route route) {
+    return Problem.badRequest(
+        route.method()
+            + " "
+            + route.pattern()
+            + " cannot evaluate the header '"
+            + header
+            + "', so nothing was done; remove it, or use If-Match with a single command to an"
+            + " entity");
+  }
+}
