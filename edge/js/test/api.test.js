@@ -1,0 +1,77 @@
+// Programs written for a released client keep working: the package loses no entry point, export, member or type.
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+
+const CURRENT = fileURLToPath(new URL('..', import.meta.url));
+const ROOT = join(CURRENT, '../..');
+const RELEASES = join(ROOT, 'multinode-tests/src/test/resources/release');
+
+// The options and results that applications handle. The other types of `types.ts` belong to the protocol machine.
+const INPUTS = 'Command Edit Filter Model Options Query Settings'.split(' ');
+const OUTPUTS = 'Events OpenedView Status SyncResult View Write'.split(' ');
+
+/** Lists the entry points, exports and class members of a package. @param {string} folder */
+async function surface(folder) {
+  const { exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+  const names = Object.keys(exports);
+  // The handles that `EdgeClient` returns are API, although no entry point exports their classes.
+  for (const [entry, { default: file }] of [
+    ...Object.entries(exports),
+    ['handles', { default: 'client/entities.js' }],
+  ]) {
+    for (const [name, value] of Object.entries(file ? await import(pathToFileURL(join(folder, file)).href) : {})) {
+      names.push(`${entry} ${name}`);
+      for (const member of Object.getOwnPropertyNames(value)) names.push(`${entry} ${name}.${member}`);
+      for (let type = value.prototype; type && type !== Object.prototype; type = Object.getPrototypeOf(type))
+        for (const member of Object.getOwnPropertyNames(type)) names.push(`${entry} ${name}#${member}`);
+    }
+  }
+  return names;
+}
+
+/** Returns TypeScript that compiles only if the current types have all that the released ones had. */
+function typeChecks() {
+  return [
+    `import type * as Old from './package/target/types.js';`,
+    `import type * as New from ${JSON.stringify(join(CURRENT, 'client/types.js'))};`,
+    'type Fits<A extends B, B> = A;',
+    ...[...INPUTS, ...OUTPUTS].map((name) => `export type Keys${name} = Fits<keyof Old.${name}, keyof New.${name}>;`),
+    // Applications give some of the settings, so new ones break nothing.
+    ...INPUTS.map((name) => {
+      const wrap = name === 'Settings' ? 'Partial' : 'NonNullable';
+      return `export type Accepts${name} = Fits<${wrap}<Old.${name}>, ${wrap}<New.${name}>>;`;
+    }),
+  ].join('\n');
+}
+
+const releases = readdirSync(RELEASES).filter((name) => existsSync(join(RELEASES, name, 'client.tgz')));
+assert.notEqual(releases.length, 0, `no release in ${RELEASES} has a client.tgz`);
+
+for (const release of releases) {
+  const folder = mkdtempSync(join(tmpdir(), 'converge-api-'));
+  after(() => rmSync(folder, { recursive: true }));
+  execFileSync('tar', ['-xzf', join(RELEASES, release, 'client.tgz'), '-C', folder]);
+
+  test(`the client has every export and member of ${release}`, async () => {
+    const current = new Set(await surface(CURRENT));
+    const released = await surface(join(folder, 'package'));
+    assert.ok(released.includes('. EdgeClient#sync'));
+    assert.deepEqual(
+      released.filter((name) => !current.has(name)),
+      [],
+    );
+  });
+
+  test(`the client's types have every property of ${release}, and accept its options`, () => {
+    writeFileSync(join(folder, 'check.mts'), typeChecks());
+    const compilerOptions = { strict: true, noEmit: true, module: 'preserve', target: 'es2022', types: [] };
+    writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['check.mts'] }));
+    const { status, stdout } = spawnSync(join(ROOT, 'node_modules/.bin/tsc'), ['-p', folder], { encoding: 'utf8' });
+    assert.equal(status, 0, stdout);
+  });
+}
