@@ -1,52 +1,144 @@
 package dev.converge.pekko;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
-/** The one way in which user's events and states become CBOR. */
-final class Cbor {
+/** A user's events as CBOR. */
+final class Cbor<E> implements EventCodec<E> {
   static final ObjectMapper MAPPER =
       CBORMapper.builder()
           .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .annotationIntrospector(new NoBlanketIgnoring())
+          // The order of a HashSet can differ between JVMs; that of the stored bytes cannot.
+          .addModule(
+              new SimpleModule("converge-set-order")
+                  .addAbstractTypeMapping(Set.class, LinkedHashSet.class))
           .build();
 
-  private Cbor() {}
+  private static final String SKIPPED = "converge-skipped";
+
+  private final TypeGraph graph;
+  private final ObjectMapper mapper;
+  private final JavaType type;
+  private final ObjectReader reader;
+
+  private Cbor(JavaType type) {
+    this.type = type;
+    this.graph = new TypeGraph(MAPPER, type);
+    this.mapper = graph.mapper();
+    this.reader = mapper.readerFor(type).withHandler(new SkippedProperties());
+  }
 
   static <E> EventCodec<E> events(JavaType type) {
-    TypeGraph graph = new TypeGraph(MAPPER, type);
-    ObjectMapper mapper = graph.mapper();
-    String name = type.getRawClass().getSimpleName();
-    return new EventCodec<>() {
-      @Override
-      public byte[] encode(E event) {
-        try {
-          return mapper.writerFor(type).writeValueAsBytes(event);
-        } catch (IOException e) {
-          throw new WireException(
-              "cannot encode a " + name + ": " + e.getMessage() + graph.advice(), e);
-        }
-      }
+    return new Cbor<>(type);
+  }
 
-      @Override
-      public E decode(byte[] bytes) {
-        try {
-          E event = mapper.readValue(bytes, type);
-          if (event == null) {
-            throw new WireException("null is no " + name, null);
-          }
-          return event;
-        } catch (IOException e) {
-          throw new WireException("not a " + name + ": " + e.getMessage() + graph.advice(), e);
-        }
+  String fingerprint() {
+    return graph.fingerprint();
+  }
+
+  @Override
+  public byte[] encode(E event) {
+    try {
+      return mapper.writerFor(type).writeValueAsBytes(event);
+    } catch (IOException e) {
+      throw new WireException(
+          "cannot encode a " + name() + ": " + e.getMessage() + graph.advice(), e);
+    }
+  }
+
+  @Override
+  public E decode(byte[] bytes) {
+    return decode(bytes, property -> {});
+  }
+
+  @Override
+  public E decode(byte[] bytes, Consumer<String> skipped) {
+    try {
+      E event = reader.withAttribute(SKIPPED, skipped).readValue(bytes);
+      if (event == null) {
+        throw new WireException("null is no " + name(), null);
       }
-    };
+      return event;
+    } catch (IOException e) {
+      throw new WireException("not a " + name() + ": " + e.getMessage() + graph.advice(), e);
+    }
+  }
+
+  private String name() {
+    return type.getRawClass().getSimpleName();
+  }
+
+  /** Reports the unknown properties that have a value. */
+  private final class SkippedProperties extends DeserializationProblemHandler {
+    /** What each class writes, which includes getters that it cannot read back. */
+    private final Map<Class<?>, Set<String>> written = new ConcurrentHashMap<>();
+
+    @Override
+    @SuppressWarnings("unchecked") // set by decode
+    public boolean handleUnknownProperty(
+        DeserializationContext context,
+        JsonParser parser,
+        JsonDeserializer<?> deserializer,
+        Object beanOrClass,
+        String name) {
+      Class<?> bean = beanOrClass instanceof Class<?> given ? given : beanOrClass.getClass();
+      if (!parser.hasToken(JsonToken.VALUE_NULL)
+          && !written.computeIfAbsent(bean, this::namesOf).contains(name)) {
+        ((Consumer<String>) context.getAttribute(SKIPPED))
+            .accept(bean.getSimpleName() + "." + name);
+      }
+      return false;
+    }
+
+    private Set<String> namesOf(Class<?> bean) {
+      Set<String> names = new HashSet<>();
+      BeanDescription description =
+          mapper.getSerializationConfig().introspect(mapper.constructType(bean));
+      description.findProperties().forEach(property -> names.add(property.getName()));
+      JsonTypeInfo tag = description.getClassInfo().getAnnotation(JsonTypeInfo.class);
+      if (tag != null) {
+        names.add(tag.property().isEmpty() ? "@type" : tag.property());
+      }
+      return names;
+    }
+  }
+
+  /** Disregards {@code ignoreUnknown}, which would hide skipped properties from the handler. */
+  private static final class NoBlanketIgnoring extends JacksonAnnotationIntrospector {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public JsonIgnoreProperties.Value findPropertyIgnoralByName(
+        MapperConfig<?> config, Annotated annotated) {
+      return super.findPropertyIgnoralByName(config, annotated).withoutIgnoreUnknown();
+    }
   }
 }

@@ -64,7 +64,10 @@ final class CborStates<S> implements StateCodec<S> {
   private CborStates(JavaType type) {
     this.type = type;
     this.graph = new TypeGraph(MAPPER, type);
-    this.sorted = graph.mapper();
+    this.sorted =
+        graph.hasUnorderedKeys()
+            ? graph.mapper().copy().disable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+            : graph.mapper();
     this.inOrder = new TypeGraph(IN_ORDER, type).mapper();
     this.withoutAbsent = inOrder.copy();
     for (Class<?> optional :
@@ -84,11 +87,16 @@ final class CborStates<S> implements StateCodec<S> {
 
   @Override
   public byte[] encode(S state) {
-    return write(graph.declaresInsertionOrder() ? inOrder : sorted, state);
+    return graph.declaresInsertionOrder() ? write(inOrder, state) : canonical(state);
   }
 
   byte[] canonical(S state) {
-    return write(sorted, state);
+    byte[] bytes = write(sorted, state);
+    return graph.hasUnorderedKeys() ? StateTrees.withSortedKeys(bytes) : bytes;
+  }
+
+  String fingerprint() {
+    return graph.fingerprint();
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.converge.pekko;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.converge.pekko.wire.WireException;
+import java.util.function.Consumer;
 
 /**
  * Turns an entity type's events into bytes and back. Must be deterministic (equal events, equal
@@ -19,6 +20,16 @@ public interface EventCodec<E> {
    * @throws WireException if they stand for none
    */
   E decode(byte[] bytes);
+
+  /**
+   * Works like {@link #decode(byte[])}, and reports data that the event's class has no component
+   * for. Newer code wrote it and would fold it, so the node writes no checkpoint past that event.
+   *
+   * @param skipped called with the name of each property that was skipped
+   */
+  default E decode(byte[] bytes, Consumer<String> skipped) {
+    return decode(bytes);
+  }
 
   /**
    * Returns the lowest schema version that can read {@code event}. A type that only gains kinds of

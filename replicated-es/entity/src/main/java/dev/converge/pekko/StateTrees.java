@@ -43,6 +43,18 @@ final class StateTrees {
     }
   }
 
+  /** Returns an encoded tree with the properties of every object sorted by name. */
+  static byte[] withSortedKeys(byte[] bytes) {
+    try {
+      return MAPPER
+          .writer()
+          .with(JsonNodeFeature.WRITE_PROPERTIES_SORTED)
+          .writeValueAsBytes(read(bytes));
+    } catch (IOException e) {
+      throw new WireException("cannot encode a tree: " + e.getMessage(), e);
+    }
+  }
+
   /** Returns whether two trees are equal, where numbers of different types may be. */
   static boolean same(JsonNode one, JsonNode other) {
     return one.equals((a, b) -> a.equals(b) || sameNumber(a, b) ? 0 : 1, other);

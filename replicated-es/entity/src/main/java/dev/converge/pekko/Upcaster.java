@@ -2,7 +2,6 @@ package dev.converge.pekko;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.pekko.wire.WireException;
-import java.io.IOException;
 import java.util.function.UnaryOperator;
 
 /**
@@ -24,12 +23,6 @@ public interface Upcaster {
    * @param change may change the tree it is given, and returns what is to be read
    */
   static Upcaster json(UnaryOperator<JsonNode> change) {
-    return payload -> {
-      try {
-        return Cbor.MAPPER.writeValueAsBytes(change.apply(Cbor.MAPPER.readTree(payload)));
-      } catch (IOException e) {
-        throw new WireException("not a payload to upcast: " + e.getMessage(), e);
-      }
-    };
+    return payload -> StateTrees.write(change.apply(StateTrees.read(payload)));
   }
 }

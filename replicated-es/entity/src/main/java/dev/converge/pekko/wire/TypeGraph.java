@@ -19,6 +19,7 @@ import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import dev.converge.crdt.platform.BeyondApi26;
@@ -30,6 +31,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -44,8 +46,11 @@ public final class TypeGraph {
   private final Set<NamedType> subtypes = new LinkedHashSet<>();
   private final List<String> problems = new ArrayList<>();
   private final List<String> computed = new ArrayList<>();
+  private final Map<JavaType, BeanDescription> keys = new HashMap<>();
+  private final Set<String> shape = new TreeSet<>();
   private boolean needsModules;
   private boolean declaresInsertionOrder;
+  private boolean hasUnorderedKeys;
 
   /** The annotation that plain sealed types are given. No component can be called {@code @type}. */
   @JsonTypeInfo(
@@ -69,12 +74,17 @@ public final class TypeGraph {
    * such types never change.
    */
   public ObjectMapper mapper() {
-    if (subtypes.isEmpty() && !needsModules) {
+    if (subtypes.isEmpty() && !needsModules && keys.isEmpty()) {
       return base;
     }
     ObjectMapper mapper = base.copy();
     plainSealed.forEach(type -> mapper.addMixIn(type, Tagged.class));
     mapper.registerSubtypes(subtypes.toArray(new NamedType[0]));
+    if (!keys.isEmpty()) {
+      SimpleModule module = new SimpleModule("converge-keys");
+      keys.values().forEach(key -> MapKeys.addTo(module, key));
+      mapper.registerModule(module);
+    }
     if (needsModules) {
       mapper
           .registerModules(new JavaTimeModule(), new Jdk8Module())
@@ -84,6 +94,19 @@ public final class TypeGraph {
           .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
     }
     return mapper;
+  }
+
+  /** Returns whether a map has keys of a user's class without a natural order. */
+  public boolean hasUnorderedKeys() {
+    return hasUnorderedKeys;
+  }
+
+  /**
+   * Returns a short hash of the names of all components, subtypes and enum constants. It stays the
+   * same when a class is only moved or renamed.
+   */
+  public String fingerprint() {
+    return Integer.toHexString(shape.toString().hashCode());
   }
 
   /** Returns whether a component is declared as a collection that keeps its insertion order. */
@@ -139,6 +162,13 @@ public final class TypeGraph {
     needsModules |= name.startsWith("java.time.") || name.startsWith("java.util.Optional");
     declaresInsertionOrder |=
         name.startsWith("java.util.LinkedHash") || name.startsWith("java.util.Sequenced");
+    if (type.isMapLikeType()) {
+      visitKey(type.getKeyType());
+    }
+    if (type.getRawClass().isEnum()) {
+      Stream.of(type.getRawClass().getEnumConstants())
+          .forEach(one -> shape.add("=" + ((Enum<?>) one).name()));
+    }
     if (name.startsWith("java.")) {
       type.getBindings().getTypeParameters().forEach(this::visit);
     } else if (type.isArrayType()) {
@@ -155,6 +185,18 @@ public final class TypeGraph {
         visitAbstract(bean);
       } else {
         visitConcrete(bean);
+      }
+    }
+  }
+
+  private void visitKey(JavaType key) {
+    if (!key.getRawClass().getName().startsWith("java.")
+        && !key.isEnumType()
+        && !key.isContainerType()) {
+      hasUnorderedKeys |= !key.isTypeOrSubTypeOf(Comparable.class);
+      BeanDescription bean = base.getSerializationConfig().introspect(key);
+      if (MapKeys.needsForm(bean)) {
+        keys.put(key, bean);
       }
     }
   }
@@ -211,6 +253,7 @@ public final class TypeGraph {
       } else {
         subtypes.add(new NamedType(leaf, isPlain ? nameOf(leaf) : null));
       }
+      shape.add("@" + nameOf(leaf));
       visit(base.getTypeFactory().constructSpecializedType(type, leaf, true));
     }
   }
@@ -237,7 +280,9 @@ public final class TypeGraph {
             || bean.findDefaultConstructor() != null
             || bean.getConstructors().stream()
                 .anyMatch(each -> each.hasAnnotation(JsonCreator.class));
+    Set<String> components = new TreeSet<>();
     for (BeanPropertyDefinition property : bean.findProperties()) {
+      components.add(property.getName());
       hasCreator |= property.hasConstructorParameter();
       Annotated member = property.getPrimaryMember();
       if (property.couldDeserialize()) {
@@ -248,6 +293,7 @@ public final class TypeGraph {
         computed.add(name + "." + member.getName() + "()");
       }
     }
+    shape.add(components.toString());
     if (!hasCreator) {
       problems.add(
           name

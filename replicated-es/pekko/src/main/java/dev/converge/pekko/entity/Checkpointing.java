@@ -67,7 +67,7 @@ final class Checkpointing<S, E> {
     covered = memory.replica().fold().released();
     due = false;
     CheckpointForm<S, E> form = kind.form();
-    if (form == null) {
+    if (form == null || !memory.mayStoreCheckpoint()) {
       return;
     }
     EntityCheckpoint<S, E> checkpoint = memory.checkpoint();

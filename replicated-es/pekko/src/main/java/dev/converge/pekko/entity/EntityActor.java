@@ -212,6 +212,8 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
       if (cause instanceof IncompatibleDataException incompatible) {
         return incompatible;
       }
+    }
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof DamagedRowException || cause instanceof UnreadableException) {
         return new EntityDamagedException(
             cause.getMessage() + "; the entity answers again when it is repaired");

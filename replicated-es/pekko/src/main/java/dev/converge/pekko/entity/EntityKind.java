@@ -29,7 +29,7 @@ record EntityKind<C, E, S>(
         schema,
         type.states() == null
             ? null
-            : new CheckpointForm<>(schema, StoredStates.current(type.states())));
+            : new CheckpointForm<>(schema.complete(), StoredStates.current(type.states())));
   }
 
   /** Returns a reader that converts checkpoints of other code; null if the type stores none. */

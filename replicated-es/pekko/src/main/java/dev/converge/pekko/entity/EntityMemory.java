@@ -22,7 +22,9 @@ import dev.converge.pekko.wire.LoggedEvent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +51,9 @@ final class EntityMemory<S, E> {
   private final EntityReplica<S, E> replica;
   private final Parked parked = new Parked();
   private EventPositions places;
+
+  /** Of each replica, the first event that was folded without one of its properties. */
+  private Map<ReplicaId, Long> firstPartial = Map.of();
 
   private EntityMemory(
       String entity,
@@ -172,9 +177,28 @@ final class EntityMemory<S, E> {
         parked.add(read.record().dot(), read.record().time(), read.row().position());
       } else {
         events.add(event);
+        notePartial(read);
       }
     }
     return events;
+  }
+
+  private void notePartial(Schema.Read<E> read) {
+    if (read.isPartial()) {
+      Dot dot = read.record().dot();
+      firstPartial = new HashMap<>(firstPartial);
+      firstPartial.merge(dot.replica(), dot.sequence(), Math::min);
+    }
+  }
+
+  /**
+   * Returns whether a {@link #checkpoint} may be stored. One that covers a partly read event would
+   * keep its wrong effect after the code that reads all of it is deployed.
+   */
+  boolean mayStoreCheckpoint() {
+    VersionVector released = replica.fold().releasedVector();
+    return firstPartial.entrySet().stream()
+        .allMatch(first -> released.get(first.getKey()) < first.getValue());
   }
 
   private void place(List<Schema.Read<E>> fresh) {
@@ -271,6 +295,7 @@ final class EntityMemory<S, E> {
     for (Schema.Read<E> one : read) {
       Dot dot = one.record().dot();
       if (replica.vector().contains(dot) && !older.fold().vector().contains(dot)) {
+        notePartial(one);
         longer.add(dot, one.record().time(), one.row().lsn(), one.row().position());
       } else {
         longer.passed(one.row().position());

@@ -150,6 +150,9 @@ final class OldEvents<S, E> {
       }
       replica.advance(new EntityFrontier(END_OF_TIME, dots));
       stretch.memory().places().release(replica.fold().releasedVector());
+      if (!stretch.memory().mayStoreCheckpoint()) {
+        break;
+      }
       EntityCheckpoint<S, E> checkpoint = stretch.memory().checkpoint();
       byte[] bytes = encoded(checkpoint);
       stored.add(store.saveMark(key, markOf(checkpoint), bytes).toCompletableFuture());

@@ -1,14 +1,24 @@
 package dev.converge.pekko.entity;
 
+import com.fasterxml.jackson.databind.exc.InvalidFormatException;
+import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.FoldRules;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.Upcaster;
 import dev.converge.pekko.snapshot.CheckpointForm;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LoggedEvent;
 import dev.converge.pekko.wire.WireException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The versioned encoding of a type's payloads. Immutable.
@@ -16,15 +26,23 @@ import org.jspecify.annotations.Nullable;
  * @param <E> the events
  */
 final class Schema<E> implements CheckpointForm.Payloads<E> {
+  private static final Logger LOG = LoggerFactory.getLogger(Schema.class);
+
+  /** The types for which an unknown property has been logged. */
+  private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
+
   private final EntityType<?, E, ?> type;
   private final int version;
 
   /**
    * A row of the journal, read.
    *
-   * @param event null if it is of a newer schema, or newer rules of the fold, than this node knows
+   * @param event null if it is of a newer schema, or newer rules of the fold, than this node knows,
+   *     or has a subtype or enum constant that it does not know
+   * @param isPartial whether the event lacks a property that the row has
    */
-  record Read<E>(EventRecord record, @Nullable ReplicatedEvent<E> event, LoggedEvent row) {}
+  record Read<E>(
+      EventRecord record, @Nullable ReplicatedEvent<E> event, LoggedEvent row, boolean isPartial) {}
 
   /**
    * Creates the schema of a type.
@@ -57,6 +75,10 @@ final class Schema<E> implements CheckpointForm.Payloads<E> {
 
   @Override
   public E decode(byte[] bytes, int from) {
+    return decode(bytes, from, property -> {});
+  }
+
+  private E decode(byte[] bytes, int from, Consumer<String> skipped) {
     byte[] present = bytes;
     for (int step = from; step < version; step++) {
       Upcaster upcaster = type.upcasters().get(step);
@@ -64,14 +86,40 @@ final class Schema<E> implements CheckpointForm.Payloads<E> {
         present = upcaster.upcast(present);
       }
     }
-    return type.events().decode(present);
+    return type.events().decode(present, skipped);
+  }
+
+  /** Returns the payloads of checkpoints that this code could have written: it skips nothing. */
+  CheckpointForm.Payloads<E> complete() {
+    return new CheckpointForm.Payloads<>() {
+      @Override
+      public int schemaVersion() {
+        return version;
+      }
+
+      @Override
+      public byte[] encode(E payload) {
+        return Schema.this.encode(payload);
+      }
+
+      @Override
+      public E decode(byte[] bytes, int from) {
+        List<String> skipped = new ArrayList<>(0);
+        E event = Schema.this.decode(bytes, from, skipped::add);
+        if (!skipped.isEmpty()) {
+          throw new WireException("an event in it has the unknown property " + skipped, null);
+        }
+        return event;
+      }
+    };
   }
 
   /**
    * Decodes a row and verifies its hash.
    *
    * @param entity names the entity in errors
-   * @throws UnreadableException if it is not what was written
+   * @throws UnreadableException if it is not what was written; or, caused by an {@link
+   *     IncompatibleDataException}, if it is intact and this code rejects it
    */
   Read<E> read(String entity, LoggedEvent row) {
     try {
@@ -80,13 +128,57 @@ final class Schema<E> implements CheckpointForm.Payloads<E> {
         throw new WireException("event " + record.dot() + " does not match its hash", null);
       }
       if (!reads(record.schemaVersion()) || record.fields().rules() > FoldRules.NEWEST) {
-        return new Read<>(record, null, row);
+        return new Read<>(record, null, row, false);
       }
-      ReplicatedEvent<E> event = record.event(decode(record.payload(), record.schemaVersion()));
-      return new Read<>(record, event, row);
+      List<String> skipped = new ArrayList<>(0);
+      E payload = payload(entity, record, skipped::add);
+      if (!skipped.isEmpty() && WARNED.add(type.name())) {
+        LOG.warn(
+            "an event of {} has the property {}, which this code does not know. Entities of its"
+                + " type get no checkpoints past such events. If the property was removed on"
+                + " purpose, name it in @JsonIgnoreProperties",
+            EntityRuntime.shown(entity),
+            skipped.get(0));
+      }
+      return new Read<>(
+          record, payload == null ? null : record.event(payload), row, !skipped.isEmpty());
     } catch (WireException | IllegalArgumentException e) {
       throw new UnreadableException(
           row.where() + " of " + entity + " cannot be read: " + e.getMessage(), e);
     }
+  }
+
+  /** Decodes the payload of an intact row; returns null if it is of a kind that is new here. */
+  private @Nullable E payload(String entity, EventRecord record, Consumer<String> skipped) {
+    try {
+      return decode(record.payload(), record.schemaVersion(), skipped);
+    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+      // Under an older schema version it cannot be new: its class was removed or renamed.
+      if (isUnknownKind(e) && record.schemaVersion() >= version) {
+        return null;
+      }
+      String why =
+          "event "
+              + record.dot()
+              + " of "
+              + EntityRuntime.shown(entity)
+              + " is intact, but the deployed code rejects it: "
+              + e.getMessage()
+              + ". Deploy code that reads it: check new input in onCommand and not in the event's"
+              + " constructor, and convert old events with an upcaster";
+      throw new UnreadableException(why, new IncompatibleDataException(why, e));
+    }
+  }
+
+  private static boolean isUnknownKind(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if ((cause instanceof InvalidTypeIdException subtype && subtype.getTypeId() != null)
+          || (cause instanceof InvalidFormatException format
+              && format.getTargetType() != null
+              && format.getTargetType().isEnum())) {
+        return true;
+      }
+    }
+    return false;
   }
 }
