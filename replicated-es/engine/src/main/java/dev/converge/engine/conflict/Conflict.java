@@ -24,6 +24,14 @@ public interface Conflict<S, E> {
   ReplicatedEvent<E> event();
 
   /**
+   * Returns the revision of the entity type that wrote the event to judge; 1 for events from before
+   * the type declared one. A resolver that branches on it keeps its decisions on older events.
+   */
+  default int revision() {
+    return event().fields().revision();
+  }
+
+  /**
    * Returns the earlier, concurrent events that share a conflict key with it. Never empty. Looked
    * up when asked for.
    */

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * byte</td></tr>
  * <tr><td>2</td><td>a {@linkplain #commandHash hash} of the command behind it, 8 bytes</td></tr>
  * <tr><td>3</td><td>the name of {@linkplain #author who} asked for it, in UTF-8</td></tr>
+ * <tr><td>4</td><td>the {@linkplain #revision revision} of the type that wrote it, 4 bytes</td></tr>
+ * <tr><td>5</td><td>the resolver {@linkplain #settings settings} that judge it, one byte</td></tr>
  * </table>
  *
  * <p>Immutable and thread-safe.
@@ -35,6 +38,13 @@ public final class EventFields {
   private static final int RULES = 1;
   private static final int COMMAND = 2;
   private static final int AUTHOR = 3;
+  private static final int REVISION = 4;
+  private static final int SETTINGS = 5;
+
+  /** Fields that do not depend on a request. Shared like {@link #RULES_ALONE}, up to a limit. */
+  private static final Map<EventFields, EventFields> SHARED = new ConcurrentHashMap<>();
+
+  private static final int MAX_SHARED = 256;
 
   /** The fields of most events, by their rules; shared, as events stay in memory until final. */
   private static final EventFields[] RULES_ALONE = new EventFields[8];
@@ -89,10 +99,55 @@ public final class EventFields {
     TreeMap<Integer, byte[]> sorted = new TreeMap<>(values);
     if (sorted.firstKey() < 1
         || !hasLength(sorted.get(RULES), 1)
-        || !hasLength(sorted.get(COMMAND), Long.BYTES)) {
+        || !hasLength(sorted.get(COMMAND), Long.BYTES)
+        || !hasLength(sorted.get(REVISION), Integer.BYTES)
+        || !hasLength(sorted.get(SETTINGS), 1)) {
       throw new IllegalArgumentException("not the fields of an event: " + sorted.keySet());
     }
-    return new EventFields(sorted);
+    return shared(sorted);
+  }
+
+  private static EventFields shared(SortedMap<Integer, byte[]> values) {
+    EventFields fields = new EventFields(values);
+    if (values.containsKey(COMMAND) || values.containsKey(AUTHOR) || values.lastKey() > SETTINGS) {
+      return fields;
+    }
+    EventFields known =
+        SHARED.size() < MAX_SHARED ? SHARED.putIfAbsent(fields, fields) : SHARED.get(fields);
+    return known == null ? fields : known;
+  }
+
+  private EventFields with(int number, byte[] value) {
+    TreeMap<Integer, byte[]> more = new TreeMap<>(values);
+    more.put(number, value);
+    return shared(more);
+  }
+
+  /**
+   * Returns a copy that names the revision of the entity type. Revision 1 takes no field.
+   *
+   * @throws IllegalArgumentException if it is below 1
+   */
+  public EventFields withRevision(int revision) {
+    if (revision < 1) {
+      throw new IllegalArgumentException("revisions start at 1, not at " + revision);
+    }
+    return revision == revision()
+        ? this
+        : with(REVISION, ByteBuffer.allocate(Integer.BYTES).putInt(revision).array());
+  }
+
+  /**
+   * Returns a copy that names the settings of a configurable resolver.
+   *
+   * @param code 0 to 255; its meaning is up to the entity type
+   * @throws IllegalArgumentException if it is out of range
+   */
+  public EventFields withSettings(int code) {
+    if (code < 0 || code > 255) {
+      throw new IllegalArgumentException("settings have a code from 0 to 255, not " + code);
+    }
+    return with(SETTINGS, new byte[] {(byte) code});
   }
 
   /**
@@ -102,9 +157,7 @@ public final class EventFields {
    * @throws IllegalArgumentException if it is longer, or none
    */
   public EventFields by(String name) {
-    TreeMap<Integer, byte[]> more = new TreeMap<>(values);
-    more.put(AUTHOR, checkAuthor(name).getBytes(StandardCharsets.UTF_8));
-    return new EventFields(more);
+    return with(AUTHOR, checkAuthor(name).getBytes(StandardCharsets.UTF_8));
   }
 
   /** Validates and returns an author name; throws like {@link #by}. */
@@ -152,6 +205,18 @@ public final class EventFields {
   public @Nullable String author() {
     byte[] value = values.get(AUTHOR);
     return value == null ? null : new String(value, StandardCharsets.UTF_8);
+  }
+
+  /** Returns the revision of the entity type that wrote the event; 1 if it names none. */
+  public int revision() {
+    byte[] value = values.get(REVISION);
+    return value == null ? 1 : ByteBuffer.wrap(value).getInt();
+  }
+
+  /** Returns the code of the resolver settings that judge the event; null if it names none. */
+  public @Nullable Integer settings() {
+    byte[] value = values.get(SETTINGS);
+    return value == null ? null : Byte.toUnsignedInt(value[0]);
   }
 
   /** Returns whether there are no fields. */

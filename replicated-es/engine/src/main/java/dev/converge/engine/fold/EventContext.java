@@ -72,6 +72,14 @@ public final class EventContext {
     return event.schemaVersion();
   }
 
+  /**
+   * Returns the revision of the entity type that wrote the event; 1 for events from before the type
+   * declared one. A handler that branches on it keeps the effect of older events.
+   */
+  public int revision() {
+    return event.fields().revision();
+  }
+
   /** Returns the name of the request behind the event, the same for all events of a request. */
   public Optional<OriginId> originId() {
     return Optional.ofNullable(event.originId()).map(OriginId::request);

@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
 public final class TestReplica<S, E, C> {
   private static final int ALL = Integer.MAX_VALUE;
   private static final int MAY_WAIT = 10_000;
-  private static final EventFields FIELDS = EventFields.of(FoldRules.NEWEST, null);
 
   private final String name;
   private final EntityModel<S, E> model;
@@ -51,6 +50,7 @@ public final class TestReplica<S, E, C> {
   private EntityReplica<S, E> replica;
   private HybridLogicalClock clock = HybridLogicalClock.START;
   private long ahead;
+  private EventFields fields = EventFields.of(FoldRules.NEWEST, null);
 
   TestReplica(
       String name, EntityModel<S, E> model, CommandHandler<S, E, C> commands, LongSupplier time) {
@@ -68,6 +68,12 @@ public final class TestReplica<S, E, C> {
         MAY_WAIT,
         SyncLimits.events(ALL),
         new FoldOptions("the entity at " + name, true));
+  }
+
+  /** Writes the following events as a node with this revision of the type does. */
+  public TestReplica<S, E, C> revision(int revision) {
+    fields = fields.withRevision(revision);
+    return this;
   }
 
   public String name() {
@@ -137,7 +143,7 @@ public final class TestReplica<S, E, C> {
               clock.last(),
               1,
               request == null ? null : request.event(events.size() + 1, payloads.size(), first),
-              FIELDS,
+              fields,
               context);
       context = context.with(event.dot());
       events.add(event);

@@ -22,6 +22,7 @@ import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.wire.ConfiguredEntity;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -45,11 +46,13 @@ import java.util.TreeSet;
  * the decision stands over it, field by field.
  */
 public final class Document
-    extends ReplicatedEntity<Document.Command, DocumentEvent, Document.State> {
+    extends ReplicatedEntity<Document.Command, DocumentEvent, Document.State>
+    implements ConfiguredEntity {
   /** The largest document, in characters, that a command may produce. */
   static final int MAX_CHARACTERS = 1 << 20;
 
   private final DocumentPolicy policy;
+  private final DocumentPolicy first;
 
   /** A client's command. */
   public sealed interface Command {
@@ -127,7 +130,18 @@ public final class Document
 
   /** Creates a document under these rules. */
   public Document(DocumentPolicy policy) {
+    this(policy, policy);
+  }
+
+  /** Creates a document whose events without settings of their own are judged by {@code first}. */
+  Document(DocumentPolicy policy, DocumentPolicy first) {
     this.policy = policy;
+    this.first = first;
+  }
+
+  @Override
+  public int settings() {
+    return policy.code();
   }
 
   @Override
@@ -322,6 +336,6 @@ public final class Document
 
   @Override
   public ConflictResolver<State, DocumentEvent> conflicts() {
-    return new DocumentRules(policy);
+    return new DocumentRules(first);
   }
 }

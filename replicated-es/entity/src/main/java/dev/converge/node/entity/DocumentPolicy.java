@@ -19,6 +19,35 @@ public record DocumentPolicy(
     this(resolver, onDeleteUpdate, onCreateCreate, SealedFields.NONE);
   }
 
+  /**
+   * Returns the conflict settings as one byte, for events. It is stored, so constants of the three
+   * enums keep their order.
+   */
+  @SuppressWarnings("EnumOrdinal") // a test pins every code
+  int code() {
+    return resolver.ordinal() | (onDeleteUpdate.ordinal() << 4) | (onCreateCreate.ordinal() << 6);
+  }
+
+  /**
+   * Returns the conflict settings that have this code.
+   *
+   * @throws IllegalArgumentException if this version does not know them
+   */
+  static DocumentPolicy of(int code) {
+    return new DocumentPolicy(
+        constant(Resolver.values(), code & 15),
+        constant(OnDeleteUpdate.values(), (code >> 4) & 3),
+        constant(OnCreateCreate.values(), (code >> 6) & 3));
+  }
+
+  private static <T> T constant(T[] all, int ordinal) {
+    if (ordinal >= all.length) {
+      throw new IllegalArgumentException(
+          "the event names document settings of a newer version; upgrade this node");
+    }
+    return all[ordinal];
+  }
+
   /** The policy for concurrent writes to one document. */
   public enum Resolver {
     /** The last writer's version of the whole document stands. */

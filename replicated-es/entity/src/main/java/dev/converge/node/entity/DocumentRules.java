@@ -27,8 +27,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resolver for concurrent writes to one document, by the type's policy: first deletes against
- * updates, then creations against each other, then writes by the resolver.
+ * The resolver for concurrent writes to one document, by the policy that each event names: first
+ * deletes against updates, then creations against each other, then writes by the resolver. Nothing
+ * here depends on the present configuration, so a change to it leaves final decisions as they are.
  */
 final class DocumentRules implements ConflictResolver<Document.State, DocumentEvent> {
   private static final Set<String> WHOLE = Set.of("document");
@@ -37,10 +38,11 @@ final class DocumentRules implements ConflictResolver<Document.State, DocumentEv
   private static final String CREATE = "create";
   static final String FIELD = "field ";
 
-  private final DocumentPolicy policy;
+  /** The policy of events that name none. */
+  private final DocumentPolicy first;
 
-  DocumentRules(DocumentPolicy policy) {
-    this.policy = policy;
+  DocumentRules(DocumentPolicy first) {
+    this.first = first;
   }
 
   @Override
@@ -73,7 +75,11 @@ final class DocumentRules implements ConflictResolver<Document.State, DocumentEv
     if (write.creates()) {
       kinds.add(CREATE);
     }
-    if (policy.resolver() == Resolver.FIELD_MERGE || policy.resolver() == Resolver.LAST_EDIT_WINS) {
+    // Any later event may have a resolver that compares fields. Whole versions are the exception:
+    // indexing their fields would burden last-writer-wins, which never looks at them.
+    if (!(write instanceof Written)
+        || first.resolver() == Resolver.FIELD_MERGE
+        || first.resolver() == Resolver.LAST_EDIT_WINS) {
       fields(write).forEach(field -> kinds.add(FIELD + field));
     }
     return kinds;
@@ -86,15 +92,10 @@ final class DocumentRules implements ConflictResolver<Document.State, DocumentEv
         : Optional.empty();
   }
 
-  /** Only a merge of two creations and {@link LastEditWins} look at what is there. */
-  @Override
-  public boolean readsState() {
-    return policy.onCreateCreate() == OnCreateCreate.MERGE
-        || policy.resolver() == Resolver.LAST_EDIT_WINS;
-  }
-
   @Override
   public Decision<DocumentEvent> decide(Conflict<Document.State, DocumentEvent> conflict) {
+    Integer named = conflict.event().fields().settings();
+    DocumentPolicy policy = named == null ? first : DocumentPolicy.of(named);
     if (policy.resolver() == Resolver.MANUAL) {
       return Decision.escalateAndHold(
           "written without having seen "
@@ -103,23 +104,27 @@ final class DocumentRules implements ConflictResolver<Document.State, DocumentEv
     }
     DocumentEvent payload = conflict.event().payload();
     DocumentEvent change = payload instanceof Dated dated ? dated.change() : payload;
-    if (policy.resolver() == Resolver.LAST_EDIT_WINS && !isSecondCreation(change, conflict)) {
+    if (policy.resolver() == Resolver.LAST_EDIT_WINS
+        && !isSecondCreation(policy, change, conflict)) {
       return new LastEditWins(conflict).decide();
     }
     return change instanceof Update write
-        ? decideWrite(write, conflict)
-        : decideDelete(conflict.among().ofKind(WRITE).latest());
+        ? decideWrite(policy, write, conflict)
+        : decideDelete(policy, conflict.among().ofKind(WRITE).latest());
   }
 
-  private boolean isSecondCreation(
-      DocumentEvent change, Conflict<Document.State, DocumentEvent> conflict) {
+  private static boolean isSecondCreation(
+      DocumentPolicy policy,
+      DocumentEvent change,
+      Conflict<Document.State, DocumentEvent> conflict) {
     return policy.onCreateCreate() == OnCreateCreate.FIRST_WINS
         && change instanceof Update update
         && update.creates()
         && !conflict.among().ofKind(CREATE).isEmpty();
   }
 
-  private Decision<DocumentEvent> decideDelete(Optional<Rival<DocumentEvent>> update) {
+  private static Decision<DocumentEvent> decideDelete(
+      DocumentPolicy policy, Optional<Rival<DocumentEvent>> update) {
     if (!update.isPresent()) {
       return Decision.apply("deleted more than once");
     }
@@ -128,8 +133,8 @@ final class DocumentRules implements ConflictResolver<Document.State, DocumentEv
         : Decision.apply("delete-wins over " + update.get().dot());
   }
 
-  private Decision<DocumentEvent> decideWrite(
-      Update write, Conflict<Document.State, DocumentEvent> conflict) {
+  private static Decision<DocumentEvent> decideWrite(
+      DocumentPolicy policy, Update write, Conflict<Document.State, DocumentEvent> conflict) {
     Optional<Rival<DocumentEvent>> delete = conflict.among().ofKind(DELETE).latest();
     if (delete.isPresent() && policy.onDeleteUpdate() == OnDeleteUpdate.DELETE_WINS) {
       return Decision.discard("delete-wins: deleted at the same time by " + delete.get().dot());

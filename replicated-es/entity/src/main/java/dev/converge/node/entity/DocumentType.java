@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** A document type under a policy of its own: see {@link Document}. */
 public final class DocumentType
@@ -30,12 +31,23 @@ public final class DocumentType
 
   /** Creates the type of that name under these rules. */
   public DocumentType(String name, DocumentPolicy policy) {
+    this(name, policy, () -> policy, policy.resolver() == Resolver.MANUAL);
+  }
+
+  /**
+   * Creates a type whose settings may have changed.
+   *
+   * @param first the settings for events that name none
+   * @param escalates whether any of its events may have the resolver {@code manual}
+   */
+  DocumentType(
+      String name, DocumentPolicy policy, Supplier<DocumentPolicy> first, boolean escalates) {
     EntityType<Document.Command, DocumentEvent, Document.State> plain =
-        new EntityType<>(name, new Events(), id -> new Document(policy));
+        new EntityType<>(name, new Events(), id -> new Document(policy, first.get()));
     EntityType<Document.Command, DocumentEvent, Document.State> stored =
         plain.withStates(new States(name));
     this.sealed = policy.sealed();
-    this.type = policy.resolver() == Resolver.MANUAL ? stored.withEscalation() : stored;
+    this.type = escalates ? stored.withEscalation() : stored;
   }
 
   /** CBOR. Edits and times are of version 2, so that nodes that do not know them park them. */

@@ -72,6 +72,18 @@ class EventRecordCodecTest {
   }
 
   @Test
+  void a_revision_and_settings_have_their_golden_bytes() {
+    EventFields fields = EventFields.of(2, null);
+    byte[] named = EventRecordCodec.encode(with(fields.withRevision(3).withSettings(1)));
+    assertThat(HexFormat.of().formatHex(named)).endsWith("86014102" + "044400000003" + "054101");
+    EventFields read = EventRecordCodec.decode(named).fields();
+    assertThat(read.revision()).isEqualTo(3);
+    assertThat(read.settings()).isEqualTo(1);
+    assertThat(fields.withRevision(1)).as("the first revision takes no field").isEqualTo(fields);
+    assertThat(fields.settings()).isNull();
+  }
+
+  @Test
   void the_name_of_who_asked_costs_its_length_and_three_bytes() {
     EventFields fields = EventFields.of(2, null);
     byte[] nobodys = EventRecordCodec.encode(with(fields));

@@ -6,6 +6,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Decision;
 import dev.converge.edge.protocol.EntityState;
+import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.FoldCheckpoint;
@@ -137,12 +138,20 @@ public final class EngineView<C, E, S> {
     /** Folds events as a node will: decoded from their bytes. */
     private List<ReplicatedEvent<E>> fold(List<E> decided) {
       EventCodec<E> codec = type.type().events();
+      EventFields fields = EventFields.NONE.withRevision(type.type().revision());
       List<ReplicatedEvent<E>> folded = new ArrayList<>(decided.size());
       for (E event : decided) {
         byte[] bytes = codec.encode(event);
         HybridTimestamp time = replica.latestTime().next();
         ReplicatedEvent<E> made =
-            replica.mint(codec.decode(bytes), bytes, time, entity.schemaVersion(), null);
+            replica.mint(
+                codec.decode(bytes),
+                bytes,
+                time,
+                entity.schemaVersion(),
+                null,
+                fields,
+                replica.context());
         replica.applied(List.of(made));
         folded.add(made);
       }
