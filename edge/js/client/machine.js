@@ -1,7 +1,7 @@
 /** @import { Contents, Effect, Filter, Frame, Identity, Moment, Phase, Session, Settings, Write } from './types.js' */
 import { takeState } from './download.js';
 import { Ledger } from './ledger.js';
-import { hasFailed, isDone, lacksVerdict, runOf } from './queue.js';
+import { hasFailed, isDone, keyOf, lacksVerdict, runOf } from './queue.js';
 import { BATCH_TIME, expire, sendBatch, takeVerdicts, UNSENT } from './upload.js';
 
 /** @type {Settings} */
@@ -94,9 +94,11 @@ export class Machine {
   settle(seq, isRetry) {
     const write = this.ledger.queue.get(seq);
     if (!write || !hasFailed(write)) return;
+    // With its old context a write from beyond the offline horizon would be held again.
+    const { seen } = (write.rule === 'stale-context' && this.ledger.states.get(keyOf(write))) || write;
     this.ledger.update(
       write,
-      isRetry ? { ...UNSENT, name: write.status === 'refused' ? this.self.nextName() : write.name } : null,
+      isRetry ? { ...UNSENT, seen, name: write.status === 'refused' ? this.self.nextName() : write.name } : null,
     );
     if (isRetry) this.ledger.need(write);
     this.session?.verified.delete(write);

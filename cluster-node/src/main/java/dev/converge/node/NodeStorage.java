@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import com.typesafe.config.Config;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.NodeConfig;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A translation of the node's configuration into database and replication settings. */
 final class NodeStorage {
+  private static final String OFFLINE_HORIZON = "converge.entities.offline-horizon";
   private static final long CHECKPOINT_EVENTS = 1_000;
   private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(10);
 
@@ -126,10 +128,15 @@ final class NodeStorage {
     return config.database().durability() == DatabaseConfig.Durability.POWER;
   }
 
-  static Replication.Settings settings(NodeConfig config) {
+  static Replication.Settings settings(NodeConfig config, Config raw) {
+    Duration horizon =
+        raw.hasPath(OFFLINE_HORIZON)
+            ? raw.getDuration(OFFLINE_HORIZON)
+            : ReplicasSettings.DEFAULT.floorLag();
     return new Replication.Settings(
         LinkSettings.DEFAULT,
         ReplicasSettings.DEFAULT
+            .withOfflineHorizon(horizon)
             .promisingEvery(config.entities().promiseInterval())
             .flushed(isFlushed(config))
             .onBoot(BootId.read())

@@ -149,7 +149,7 @@ final class NodeWiring {
             connections.channel(ENTITIES, transport),
             addresses(config).keySet(),
             clock,
-            NodeStorage.settings(config));
+            NodeStorage.settings(config, raw));
     parts.add("replication", replication::close);
     WriteTraces traces =
         new WriteTraces(telemetry.api(), config.name(), config.tracing().showsIds());

@@ -93,7 +93,7 @@ public final class NodeBackup {
     byte[] cursor = {};
     VersionVector held;
     do {
-      ExportPage page = journal.backupPage(cursor, PAGE_BYTES);
+      ExportPage page = journal.exportPage(cursor, PAGE_BYTES);
       writer.journal(page.body());
       cursor = page.cursor();
       held = page.held();

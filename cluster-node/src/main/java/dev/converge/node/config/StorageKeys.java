@@ -48,6 +48,11 @@ final class StorageKeys {
             Duration.ZERO,
             Duration.ofDays(36_500),
             "must be a duration such as 7d; 0s for none");
+    section.duration(
+        "offline-horizon",
+        Duration.ofHours(1),
+        Duration.ofDays(3_650),
+        "must be a duration from 1h to 3650d");
     Optional<Path> archive =
         section.has("archive") ? Optional.of(section.folder("archive")) : Optional.empty();
     Path plugins = section.folder("plugins");

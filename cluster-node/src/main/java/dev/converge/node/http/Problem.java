@@ -16,6 +16,7 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.HistoryGivenUpException;
 import dev.converge.pekko.PreconditionFailedException;
 import dev.converge.pekko.RequestReusedException;
+import dev.converge.pekko.StaleContextException;
 import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.pekko.feed.FeedGoneException;
 import dev.converge.pekko.membership.MembershipException;
@@ -171,6 +172,9 @@ final class Problem extends RuntimeException {
       Problem problem = badRequest(String.valueOf(e.getMessage()));
       String field = bad.field();
       return field == null ? problem : problem.with("field", TextNode.valueOf(field));
+    }
+    if (e instanceof StaleContextException) {
+      return new Problem(ProblemType.STALE_CONTEXT, String.valueOf(e.getMessage()));
     }
     if (e instanceof CommandRefusedException) {
       return new Problem(ProblemType.REFUSED, String.valueOf(e.getMessage()));

@@ -26,6 +26,8 @@ enum ProblemType {
   CONFLICT(409, "Conflict"),
   /** A request has come again that is done; what was answered then is not kept. */
   DONE_ALREADY(409, "Done already"),
+  /** The context of a command lacks changes from before the offline horizon. */
+  STALE_CONTEXT(409, "Context beyond the offline horizon"),
   ERASED(410, "Erased"),
   /**
    * A feed cursor's events have left the journal, or the history that a client saw was abandoned.

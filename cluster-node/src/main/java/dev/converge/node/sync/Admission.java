@@ -39,6 +39,7 @@ import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.RequestReusedException;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.StaleContextException;
 import dev.converge.pekko.WriteLevel;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
@@ -464,6 +465,9 @@ final class Admission {
 
   private Verdict failed(WriteItem item, Throwable cause, long finalTo) {
     String why = String.valueOf(cause.getMessage());
+    if (cause instanceof StaleContextException) {
+      return Refusals.at(node, item, Verdict.STALE_CONTEXT, why, finalTo);
+    }
     if (cause instanceof CommandRefusedException
         || cause instanceof IllegalArgumentException
         || cause instanceof BadInputException) {

@@ -1,7 +1,7 @@
 package dev.converge.pekko;
 
 /** The entity's rules refuse the command; nothing was written. Sending it again changes nothing. */
-public final class CommandRefusedException extends RuntimeException {
+public class CommandRefusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /** Creates a refusal with its reason, in words for whoever sent the command. */

@@ -65,6 +65,24 @@ public abstract class ReplicatedEntity<C, E, S> {
   }
 
   /**
+   * Returns whether the outcome of a command can depend on what its author had seen. Return false
+   * only if there are no conflict keys and {@link #onEvent} ignores the event's dependencies, as in
+   * a counter. Commands are then accepted however long their author was offline, and the journal is
+   * compacted without waiting for the offline horizon.
+   */
+  public boolean usesContext() {
+    return true;
+  }
+
+  /**
+   * Works like {@link #usesContext()} for one command, and defaults to it. A command that does not
+   * use its context is accepted however long its author was offline.
+   */
+  public boolean usesContext(C command) {
+    return usesContext();
+  }
+
+  /**
    * Returns the version of the events' form that this code writes and reads, from 1. Raise it when
    * older code could not read what this code writes: it then parks such events until it is
    * upgraded. Older versions are brought to this one by the type's {@linkplain

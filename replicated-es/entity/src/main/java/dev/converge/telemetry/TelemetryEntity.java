@@ -52,6 +52,17 @@ final class TelemetryEntity
     }
   }
 
+  /** A removal names its tags in the event, so no event is judged by its context. */
+  @Override
+  public boolean usesContext() {
+    return false;
+  }
+
+  @Override
+  public boolean usesContext(TelemetryCommand command) {
+    return command instanceof TelemetryCommand.Remove;
+  }
+
   private static Effect<TelemetryEvent> append(TelemetrySummary summary, Segment segment) {
     List<Reading> readings = segment.readings();
     if (summary.covers(readings)) {

@@ -66,7 +66,10 @@ public final class EdgeQueue {
     loop.take(new Input.Drop(number));
   }
 
-  /** Sends a write that waits for a decision once more, as it is. */
+  /**
+   * Sends a write that waits for a decision once more. One that was held with the rule {@code
+   * stale-context} then counts as made from the state that the device has now.
+   */
   public void again(long number) {
     left(number);
     loop.take(new Input.Again(number));

@@ -26,6 +26,12 @@ public record Verdict(
   /** The rule of a {@link Is#WAIT} after which the gateway may still commit the write. */
   public static final String UNDECIDED = "undecided";
 
+  /**
+   * The rule of a {@link Is#REFUSED} write that was made from a state beyond the offline horizon.
+   * The application may send it again, as made from the present state.
+   */
+  public static final String STALE_CONTEXT = "stale-context";
+
   /** Kinds of verdicts. */
   public enum Is {
     /** An event has come of it, and is stored at the gateway. */

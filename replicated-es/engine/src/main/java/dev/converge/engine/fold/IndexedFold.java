@@ -222,6 +222,18 @@ public final class IndexedFold<S, E> {
   }
 
   /**
+   * Keeps only the numbers of the released, numbered requests up to a time, without waiting for the
+   * floor. Costs O(numbered requests that are remembered in full) when the time has changed.
+   *
+   * @param time no event that this fold lacks repeats a request that counted at or before it
+   */
+  public void settleRequests(HybridTimestamp time) {
+    if (origins.hasNumbered()) {
+      origins.settleUpTo(time, resolutions::openSides);
+    }
+  }
+
+  /**
    * Returns the part of {@code wanted} covered by all given contexts and by those of the chosen
    * entries.
    */

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,8 @@ final class OriginIndex<S, E> {
 
   /** The vector seen by all when requests were last settled. */
   private @Nullable VersionVector settledTo;
+
+  private HybridTimestamp settledUntil = HybridTimestamp.ZERO;
 
   /**
    * Creates an empty index.
@@ -308,6 +311,18 @@ final class OriginIndex<S, E> {
       return;
     }
     settledTo = seen;
+    settle((dot, time) -> seen.contains(dot), asked);
+  }
+
+  /** Works like {@link #settle(VersionVector, Supplier)} for the requests up to a time. */
+  void settleUpTo(HybridTimestamp until, Supplier<Set<Dot>> asked) {
+    if (!until.equals(settledUntil)) {
+      settledUntil = until;
+      settle((dot, time) -> time.compareTo(until) <= 0, asked);
+    }
+  }
+
+  private void settle(BiPredicate<Dot, HybridTimestamp> isUnrepeatable, Supplier<Set<Dot>> asked) {
     Set<Dot> open = asked.get();
     List<CountedRequest> leaving = new ArrayList<>();
     for (int left = numbered.size(); left > 0; left--) {
@@ -319,7 +334,8 @@ final class OriginIndex<S, E> {
       }
       List<Dot> events = uses.released.events();
       if (uses.entries.isEmpty()
-          && events.stream().allMatch(dot -> seen.contains(dot) && !open.contains(dot))) {
+          && events.stream()
+              .allMatch(dot -> isUnrepeatable.test(dot, one.time()) && !open.contains(dot))) {
         events.forEach(dot -> leaving.add(new CountedRequest(request, dot, one.time())));
         byRequest.remove(request);
       } else {

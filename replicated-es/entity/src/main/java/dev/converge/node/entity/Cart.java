@@ -1,11 +1,14 @@
 package dev.converge.node.entity;
 
+import static dev.converge.crdt.platform.Backports.listOf;
+
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.entity.CartEvent.Added;
 import dev.converge.node.entity.CartEvent.CheckedOut;
 import dev.converge.node.entity.CartEvent.Decided;
+import dev.converge.node.entity.CartEvent.PartRemoved;
 import dev.converge.node.entity.CartEvent.QuantitySet;
 import dev.converge.node.entity.CartEvent.Removed;
 import dev.converge.pekko.Choice;
@@ -13,15 +16,21 @@ import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.StaleCommands;
 import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * A shopping cart that survives being used at two nodes at once.
@@ -39,7 +48,8 @@ import java.util.TreeSet;
  *   <li>give a command in place of both, which may change a cart that is checked out.
  * </ul>
  */
-public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.State> {
+public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.State>
+    implements StaleCommands<CartEvent, CartEvent, Cart.State> {
   /** The most distinct items in a cart. */
   static final int MAX_ITEMS = 10_000;
 
@@ -125,6 +135,39 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
     return Effect.persist(command);
   }
 
+  @Override
+  public Collection<Dot> namedEvents(State state) {
+    List<Dot> dots = new ArrayList<>();
+    state.items().values().forEach(contributions -> dots.addAll(contributions.keySet()));
+    return dots;
+  }
+
+  /**
+   * Additions and removals merge at any age. A checkout, or a quantity that would replace unseen
+   * contributions, is left to the application.
+   */
+  @Override
+  public Optional<Effect<CartEvent>> onStaleCommand(
+      State state, CartEvent command, Predicate<Dot> seen) {
+    if (state.checkedOut() || command instanceof Added) {
+      return Optional.of(onCommand(state, command));
+    }
+    if (command instanceof CheckedOut) {
+      return Optional.empty();
+    }
+    String item = command.item().get();
+    Set<Dot> all = new TreeSet<>(state.items().getOrDefault(item, Map.of()).keySet());
+    List<String> observed = listOf(all.stream().filter(seen).map(Dot::toString));
+    if (observed.size() == all.size()) {
+      return Optional.of(onCommand(state, command));
+    }
+    if (!(command instanceof Removed)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        observed.isEmpty() ? Effect.none() : Effect.persist(new PartRemoved(item, observed)));
+  }
+
   private static void requireRoom(State state, String item) {
     if (state.items().size() >= MAX_ITEMS && !state.items().containsKey(item)) {
       throw new IllegalArgumentException("a cart has at most " + MAX_ITEMS + " different items");
@@ -182,6 +225,8 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
       contributions.put(context.dot(), new Contribution(added.quantity(), false));
     } else if (event instanceof Removed) {
       contributions.keySet().removeIf(context.dependencies()::contains);
+    } else if (event instanceof PartRemoved part) {
+      part.additions().forEach(dot -> contributions.remove(Dot.parse(dot)));
     } else if (event instanceof QuantitySet set) {
       set(contributions, set.quantity(), context);
     }

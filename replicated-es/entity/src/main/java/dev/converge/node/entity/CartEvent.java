@@ -3,6 +3,7 @@ package dev.converge.node.entity;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.converge.crdt.clock.Dot;
 import java.math.BigInteger;
 import java.util.Collections;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 @JsonSubTypes({
   @JsonSubTypes.Type(value = CartEvent.Added.class, name = "added"),
   @JsonSubTypes.Type(value = CartEvent.Removed.class, name = "removed"),
+  @JsonSubTypes.Type(value = CartEvent.PartRemoved.class, name = "partRemoved"),
   @JsonSubTypes.Type(value = CartEvent.QuantitySet.class, name = "quantitySet"),
   @JsonSubTypes.Type(value = CartEvent.CheckedOut.class, name = "checkedOut"),
   @JsonSubTypes.Type(value = CartEvent.Decided.class, name = "decided")
@@ -54,6 +56,33 @@ public sealed interface CartEvent {
    * @param what the item
    */
   record Removed(@JsonProperty("item") String what) implements CartEvent {
+    @Override
+    public Optional<String> item() {
+      return Optional.of(what);
+    }
+
+    @Override
+    public String described() {
+      return "the removal of " + what;
+    }
+  }
+
+  /**
+   * Some additions of an item were removed, by an author who was offline beyond the horizon and had
+   * not seen the others.
+   *
+   * @param what the item
+   * @param additions the dots of the removed additions, as strings
+   */
+  record PartRemoved(
+      @JsonProperty("item") String what, @JsonProperty("additions") List<String> additions)
+      implements CartEvent {
+    /** Checks the dots, and copies the list. */
+    public PartRemoved {
+      additions = List.copyOf(additions);
+      additions.forEach(Dot::parse);
+    }
+
     @Override
     public Optional<String> item() {
       return Optional.of(what);

@@ -9,6 +9,7 @@ import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EventCodec;
 import java.math.BigInteger;
 import java.util.Collections;
 import java.util.List;
@@ -19,9 +20,34 @@ import java.util.TreeMap;
 /** {@code cart}: see {@link Cart}. */
 public final class CartType implements HostedType<CartEvent, CartEvent, Cart.State> {
   private static final EntityType<CartEvent, CartEvent, Cart.State> TYPE =
-      EntityType.<CartEvent, CartEvent, Cart.State>of("cart", CartEvent.class, id -> new Cart())
+      new EntityType<CartEvent, CartEvent, Cart.State>("cart", new Events(), id -> new Cart())
           .withStates(new States())
           .withEscalation();
+
+  /** CBOR. A partial removal is of version 2, so that nodes that do not know it park it. */
+  private static final class Events implements EventCodec<CartEvent> {
+    private final EventCodec<CartEvent> cbor = EventCodec.cbor(CartEvent.class);
+
+    @Override
+    public byte[] encode(CartEvent event) {
+      return cbor.encode(event);
+    }
+
+    @Override
+    public CartEvent decode(byte[] bytes) {
+      return cbor.decode(bytes);
+    }
+
+    @Override
+    public int versionOf(CartEvent event) {
+      return event instanceof CartEvent.PartRemoved ? 2 : 1;
+    }
+
+    @Override
+    public int newestVersion() {
+      return 2;
+    }
+  }
 
   /** {@code {"checkouts":[DOT,...],"items":{ITEM:[[DOT,QUANTITY,IS_SET],...]}}}. */
   static final class States extends JsonStates<Cart.State> {

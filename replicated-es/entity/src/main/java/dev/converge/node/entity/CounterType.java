@@ -75,6 +75,11 @@ public final class CounterType
     public boolean commutes() {
       return true;
     }
+
+    @Override
+    public boolean usesContext() {
+      return false;
+    }
   }
 
   @Override

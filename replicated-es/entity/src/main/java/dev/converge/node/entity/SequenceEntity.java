@@ -67,6 +67,12 @@ final class SequenceEntity<S extends Crdt<S>, C>
     return Effect.persist(delta);
   }
 
+  /** A delta names elements by id; only positions depend on what the author saw. */
+  @Override
+  public boolean usesContext(SequenceCommand command) {
+    return command instanceof SequenceCommand.Splice;
+  }
+
   /** Turns positions into ids. */
   SequenceDelta delta(SequenceCommand command, CommandAuthor<S> author) {
     if (!(command instanceof SequenceCommand.Splice splice)) {

@@ -110,6 +110,11 @@ public final class Value extends ReplicatedEntity<ValueOperation, ValueOperation
         : Effect.persist(operation);
   }
 
+  @Override
+  public boolean usesContext(ValueOperation operation) {
+    return !operation.type().equals("pncounter") && !operation.type().equals("gset");
+  }
+
   private static long characters(JsonNode key, JsonNode value) {
     return (long) key.asText().length() + (value.isNull() ? 0 : value.toString().length());
   }

@@ -8,8 +8,11 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.EventCodec;
 import java.math.BigInteger;
 import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +41,39 @@ class CartTest {
     assertThat(a.state()).isEqualTo(b.state());
     assertThat(a.decisions()).isEqualTo(b.decisions());
     assertThat(a.state().quantities().toString()).isEqualTo(new TreeMap<>(quantities).toString());
+  }
+
+  @Test
+  void beyond_the_horizon_a_removal_names_what_its_author_saw_and_nothing_else_overwrites() {
+    a.run(1, add("tea", 2));
+    Set<Dot> seen = Set.copyOf(new Cart().namedEvents(a.state()));
+    a.run(2, add("tea", 5));
+    Cart cart = new Cart();
+    CartEvent part = new CartEvent.PartRemoved("tea", seen.stream().map(Dot::toString).toList());
+
+    assertThat(cart.onStaleCommand(a.state(), remove("tea"), seen::contains))
+        .hasValue(Effect.persist(part));
+    assertThat(cart.onStaleCommand(a.state(), remove("tea"), dot -> false)).hasValue(Effect.none());
+    assertThat(cart.onStaleCommand(a.state(), set("tea", 1), dot -> true))
+        .hasValue(Effect.persist(set("tea", 1)));
+    assertThat(cart.onStaleCommand(a.state(), set("tea", 1), seen::contains)).isEmpty();
+    assertThat(cart.onStaleCommand(a.state(), new CartEvent.CheckedOut(), dot -> true)).isEmpty();
+    a.run(3, part);
+    meetAndExpect(Map.of("tea", 5));
+  }
+
+  @Test
+  void a_partial_removal_has_stable_bytes_and_a_version_that_older_nodes_park() {
+    EventCodec<CartEvent> codec = new CartType().type().events();
+    CartEvent part = new CartEvent.PartRemoved("tea", List.of("a:1"));
+    byte[] stored =
+        HexFormat.of()
+            .parseHex(
+                "bf656576656e746b7061727452656d6f766564646974656d63746561696164646974696f6e738163613a31ff");
+    assertThat(codec.encode(part)).isEqualTo(stored);
+    assertThat(codec.decode(stored)).isEqualTo(part);
+    assertThat(codec.versionOf(part)).isEqualTo(2);
+    assertThat(codec.versionOf(remove("tea"))).isEqualTo(1);
   }
 
   @Test

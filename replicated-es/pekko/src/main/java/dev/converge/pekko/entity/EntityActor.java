@@ -566,12 +566,20 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
       present.memory().takeWithoutTail(heldRows);
       heldRows = List.of();
     } else if (!slot.backlog.isEmpty()) {
-      slot.backlog
-          .remove(0)
-          .answer()
-          .completeExceptionally(
-              new EntityUnavailableException(
-                  "what the client had seen is too long ago; read again, then decide", why));
+      EntityMsg.Work first = slot.backlog.get(0);
+      if (first instanceof EntityMsg.Write write && write.request().seen() != null) {
+        present.tailIsGone(write.request());
+      } else {
+        slot.backlog.remove(0);
+        first
+            .answer()
+            .completeExceptionally(
+                new EntityUnavailableException(
+                    "the journal no longer has the events of "
+                        + EntityRuntime.shown(key)
+                        + " that this write is concurrent with",
+                    why));
+      }
     }
   }
 

@@ -21,10 +21,12 @@ import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +52,11 @@ final class EntityMemory<S, E> {
   private final Schema<E> schema;
   private final EntityReplica<S, E> replica;
   private final Parked parked = new Parked();
+  private final NamedOffsets offsets = new NamedOffsets();
   private EventPositions places;
+
+  /** Returns the events that a state names; null unless the entity decides stale commands. */
+  private @Nullable Function<S, Collection<Dot>> named;
 
   /** Of each replica, the first event that was folded without one of its properties. */
   private Map<ReplicaId, Long> firstPartial = Map.of();
@@ -73,6 +79,17 @@ final class EntityMemory<S, E> {
             new FoldOptions(entity, false),
             start.fold());
     this.places = new EventPositions(start.fold().vector(), start.covered(), start.position());
+    offsets.addAll(start.offsets());
+  }
+
+  /** Makes the entity keep the LSNs of the events that its state names, also in checkpoints. */
+  void keepOffsets(Function<S, Collection<Dot>> namedByState) {
+    named = namedByState;
+  }
+
+  /** Returns the LSN of an event that is in memory or named by the state; 0 if it is not known. */
+  long lsnOf(Dot event) {
+    return Math.max(places.lsnOf(event), offsets.of(event));
   }
 
   /** Returns the checkpoint before any event. */
@@ -302,6 +319,7 @@ final class EntityMemory<S, E> {
       }
     }
     places = longer;
+    offsets.addAll(older.offsets());
   }
 
   /**
@@ -317,7 +335,16 @@ final class EntityMemory<S, E> {
     replica.advance(
         new EntityFrontier(
             finalTime, places.stableUpTo(stable), places.dotsUpTo(frontier.floor())));
-    places.release(replica.fold().releasedVector());
+    if (parked.isEmpty()) {
+      replica.fold().settleRequests(frontier.unrepeatable());
+    }
+    VersionVector released = replica.fold().releasedVector();
+    Function<S, Collection<Dot>> namedByState = named;
+    if (namedByState != null) {
+      offsets.addAll(places.leaving(released));
+      offsets.pruneIfLarge(() -> namedByState.apply(replica.checkpoint().state()));
+    }
+    places.release(released);
   }
 
   private VersionVector capped(VersionVector stable, long ownHold) {
@@ -339,7 +366,12 @@ final class EntityMemory<S, E> {
     if (!parked.isEmpty()) {
       position = Math.min(position, Math.max(0, parked.firstPosition() - 1));
     }
-    return new EntityCheckpoint<>(replica.checkpoint(), places.covered(), position);
+    FoldCheckpoint<S, E> fold = replica.checkpoint();
+    return new EntityCheckpoint<>(
+        fold,
+        places.covered(),
+        position,
+        named == null ? Map.of() : offsets.prune(named.apply(fold.state())));
   }
 
   EntityReplica<S, E> replica() {

@@ -6,6 +6,8 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,15 +134,21 @@ final class EventPositions {
     return dots;
   }
 
-  /** Returns exactly the events at or below these LSNs; null if that needs a journal read. */
-  @Nullable VersionVector exactlyUpTo(VersionVector lsns) {
+  /** Returns the LSN of an event in memory; 0 if it is not known. */
+  long lsnOf(Dot event) {
+    OriginPositions line = find(event.replica());
+    return line == null ? 0 : line.lsn(event.sequence());
+  }
+
+  /** Returns the LSNs of the events that {@link #release} would drop. */
+  Map<Dot, Long> leaving(VersionVector released) {
+    Map<Dot, Long> lsns = new HashMap<>();
     for (OriginPositions line : lines) {
-      long lsn = lsns.get(line.origin);
-      if (lsn > 0 && lsn < line.releasedLsn()) {
-        return null;
+      for (long sequence = line.released() + 1; sequence <= released.get(line.origin); sequence++) {
+        lsns.put(new Dot(line.origin, sequence), line.lsn(sequence));
       }
     }
-    return dotsUpTo(lsns);
+    return lsns;
   }
 
   /** Converts dots to {origin → LSN}, omitting unknown positions. */

@@ -22,7 +22,6 @@ import dev.converge.pekko.Choice;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.CommandTooLateException;
-import dev.converge.pekko.EarlierRequestMissingException;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityUnavailableException;
@@ -31,6 +30,8 @@ import dev.converge.pekko.PreconditionFailedException;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.RequestReusedException;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.StaleCommands;
+import dev.converge.pekko.StaleContextException;
 import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.ReplicaState;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
@@ -83,6 +84,9 @@ final class LiveEntity<C, E, S> {
 
   private boolean isSpoiled;
 
+  /** The last request for which the journal did not reach back far enough. */
+  private @Nullable Request lacksTail;
+
   LiveEntity(
       EntityKind<C, E, S> kind,
       String id,
@@ -97,6 +101,10 @@ final class LiveEntity<C, E, S> {
     this.clock = clock;
     this.level = level;
     clock.observe(replica().latestTime());
+    StaleCommands<C, E, S> handler = staleCommands();
+    if (handler != null) {
+      memory.keepOffsets(handler::namedEvents);
+    }
   }
 
   private EntityReplica<S, E> replica() {
@@ -123,7 +131,10 @@ final class LiveEntity<C, E, S> {
     needs.clear();
   }
 
-  /** A command's options (see {@link dev.converge.pekko.RunOptions}), span and precondition. */
+  /**
+   * A command's options (see {@link dev.converge.pekko.RunOptions}), span and precondition, and
+   * this replica's floor.
+   */
   record Request(
       @Nullable OriginId name,
       @Nullable VersionVector seen,
@@ -132,15 +143,16 @@ final class LiveEntity<C, E, S> {
       @Nullable Long notAfter,
       @Nullable String author,
       @Nullable Span span,
-      @Nullable Predicate<EntityAnswer<?>> condition) {
+      @Nullable Predicate<EntityAnswer<?>> condition,
+      VersionVector floor) {
     static final Request PLAIN = new Request(null, null, null);
 
     Request(@Nullable OriginId name, @Nullable VersionVector seen, @Nullable Long commandHash) {
-      this(name, seen, commandHash, List.of(), null, null, null, null);
+      this(name, seen, commandHash, List.of(), null, null, null, null, VersionVector.empty());
     }
 
     Request onlyIf(Predicate<EntityAnswer<?>> test) {
-      return new Request(name, seen, commandHash, own, notAfter, author, span, test);
+      return new Request(name, seen, commandHash, own, notAfter, author, span, test, floor);
     }
   }
 
@@ -148,16 +160,18 @@ final class LiveEntity<C, E, S> {
    * Decides a command, and takes its events in.
    *
    * @throws CommandRefusedException if the entity refuses
+   * @throws StaleContextException if its context lacks events below the floor
    * @throws UserCodeException if its events cannot be encoded, decoded or folded
    * @throws TailWantedException if its context needs what has left memory; nothing is done then
    */
   Decided<S> run(C command, Request request) {
-    return perform(request, (state, author) -> entity.onCommand(state, command, author));
+    return perform(command, request, (state, author) -> entity.onCommand(state, command, author));
   }
 
   /** Works like {@link #run}, for a person's decision on a conflict. */
   Decided<S> decide(Dot conflict, Choice<C> choice, Request request) {
     return perform(
+        null,
         request,
         (state, author) -> {
           OpenConflict<E> open =
@@ -230,7 +244,9 @@ final class LiveEntity<C, E, S> {
     return kind.schema().decode(former.payload(), former.schemaVersion());
   }
 
-  private Decided<S> perform(Request request, BiFunction<S, CommandAuthor<S>, Effect<E>> decide) {
+  /** Decides a command, or with null a decision on a conflict. */
+  private Decided<S> perform(
+      @Nullable C command, Request request, BiFunction<S, CommandAuthor<S>, Effect<E>> decide) {
     if (memory.parked().hasOf(replica().self())) {
       throw new EntityUnavailableException(
           "this node wrote events of "
@@ -245,10 +261,19 @@ final class LiveEntity<C, E, S> {
       return new Decided<>(replica().state(), replica().vector(), counted, List.of());
     }
     requireCondition(request);
-    CausalContext context = context(request);
+    AuthorView author =
+        request.seen() == null ? null : new AuthorView(memory, request.seen(), request.own());
+    boolean usesContext = author != null && (command == null || entity.usesContext(command));
+    boolean isStale = author != null && usesContext && isStale(author, request);
+    // Null is everything here. A command that ignores its context need not load old events for it.
+    CausalContext context =
+        author == null || isStale || !author.coversReleased() ? null : author.context();
     Effect<E> effect;
     try {
-      effect = decide.apply(replica().state(), () -> stateSeenBy(context, request.seen()));
+      effect =
+          author != null && isStale
+              ? decideStale(command, author)
+              : decide.apply(replica().state(), () -> stateSeenBy(context));
     } catch (IllegalArgumentException e) {
       throw new CommandRefusedException(String.valueOf(e.getMessage()));
     }
@@ -324,27 +349,40 @@ final class LiveEntity<C, E, S> {
         : events.stream().map(mapping).toList();
   }
 
-  /** Returns the causal context of a request's author; null means everything held here. */
-  private @Nullable CausalContext context(Request request) {
-    VersionVector seen = request.seen();
-    if (seen == null) {
-      return null;
-    }
-    VersionVector dots = memory.places().exactlyUpTo(seen);
-    if (dots == null) {
-      throw new TailWantedException(new TailWanted(null, seen));
-    }
-    CausalContext context = CausalContext.of(dots.meet(replica().vector()));
-    for (OriginId earlier : request.own()) {
-      List<Dot> events = replica().fold().events(earlier);
-      if (events.isEmpty()) {
-        throw new EarlierRequestMissingException(earlier);
+  /** Returns whether the author has missed events that a write can no longer be concurrent with. */
+  private boolean isStale(AuthorView author, Request request) {
+    try {
+      return author.isStale(request.floor());
+    } catch (TailWantedException e) {
+      if (request == lacksTail) {
+        return true;
       }
-      for (Dot event : events) {
-        context = context.with(event);
-      }
+      throw e;
     }
-    return context.vector().equals(replica().vector()) ? null : context;
+  }
+
+  /** Records that the journal no longer has the events that a request's author has missed. */
+  void tailIsGone(Request request) {
+    lacksTail = request;
+  }
+
+  @SuppressWarnings("unchecked") // an entity implements it with its own type arguments
+  private @Nullable StaleCommands<C, E, S> staleCommands() {
+    return entity instanceof StaleCommands<?, ?, ?> ? (StaleCommands<C, E, S>) entity : null;
+  }
+
+  private Effect<E> decideStale(@Nullable C command, AuthorView author) {
+    StaleCommands<C, E, S> handler = staleCommands();
+    if (command == null || handler == null) {
+      throw stale();
+    }
+    return handler
+        .onStaleCommand(state(), command, event -> author.saw(event).orElseThrow(this::stale))
+        .orElseThrow(this::stale);
+  }
+
+  private StaleContextException stale() {
+    return new StaleContextException(kind.type().name(), id);
   }
 
   /** Returns the event fields for a request; none until all replicas can read them. */
@@ -356,15 +394,12 @@ final class LiveEntity<C, E, S> {
     return request.author() == null ? fields : fields.by(request.author());
   }
 
-  private S stateSeenBy(@Nullable CausalContext context, @Nullable VersionVector seen) {
+  private S stateSeenBy(@Nullable CausalContext context) {
     if (context == null) {
       return replica().state();
     }
     if (context.isEmpty()) {
       return kind.model().emptyState();
-    }
-    if (!context.vector().covers(replica().fold().releasedVector())) {
-      throw new TailWantedException(new TailWanted(null, seen));
     }
     return replica().fold().stateSeenBy(context);
   }

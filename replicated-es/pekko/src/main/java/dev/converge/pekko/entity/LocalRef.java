@@ -133,14 +133,7 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
         (seen == null
                 ? write(options, null, span, deadline, message)
                 : here(seen, "what the client has seen", deadline)
-                    .thenCompose(
-                        here ->
-                            write(
-                                options,
-                                seen.merge(hosting.parts().replicas().ownFloor()),
-                                span,
-                                deadline,
-                                message)))
+                    .thenCompose(here -> write(options, seen, span, deadline, message)))
             .thenApply(this::requireStanding);
     return options.level() instanceof WriteLevel.Local
         ? written
@@ -183,7 +176,8 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
                 options.notAfter(),
                 options.author(),
                 span,
-                null);
+                null,
+                hosting.parts().replicas().ownFloor());
     CompletableFuture<EntityAnswer<Object>> answer = new CompletableFuture<>();
     return give(message.apply(request, answer), answer, deadline);
   }

@@ -246,15 +246,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   /** {@inheritDoc} Entity by entity. A damaged row ends it, and is to be repaired first. */
   @Override
   public ExportPage exportPage(byte[] cursor, int maxBytes) {
-    return transfer.exportPage(cursor, maxBytes, false);
-  }
-
-  /**
-   * Exports a page for a backup, adding each entity's oldest checkpoint so that the fold can start
-   * at more points in time.
-   */
-  public ExportPage backupPage(byte[] cursor, int maxBytes) {
-    return transfer.exportPage(cursor, maxBytes, true);
+    return transfer.exportPage(cursor, maxBytes);
   }
 
   @Override

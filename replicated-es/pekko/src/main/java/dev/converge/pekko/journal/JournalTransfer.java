@@ -43,14 +43,14 @@ final class JournalTransfer {
     this.erased = erased;
   }
 
-  ReplicaLog.ExportPage exportPage(byte[] cursor, int maxBytes, boolean withOldest) {
+  ReplicaLog.ExportPage exportPage(byte[] cursor, int maxBytes) {
     if (cursor.length > 0 && !isExporting()) {
       throw new IllegalArgumentException(
           "the cursor is too old: what comes next may have left the journal; begin anew");
     }
     exportedAt = System.nanoTime() | 1;
     return connections.read(
-        "all that is stored", () -> export.page(cursor, commits.head(), maxBytes, withOldest));
+        "all that is stored", () -> export.page(cursor, commits.head(), maxBytes));
   }
 
   /** Returns whether a replica is reading an export, so that nothing may be deleted. */

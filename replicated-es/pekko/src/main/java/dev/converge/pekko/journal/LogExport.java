@@ -18,8 +18,8 @@ import java.util.Map;
 
 /**
  * Reads all that a journal has stored, page by page, for a replica that joins: entity by entity,
- * its newest checkpoint and then its rows in their order. What is committed after the first page is
- * left out; the joiner gets that as any replica does.
+ * its oldest and its newest checkpoint and then its rows in their order. What is committed after
+ * the first page is left out; the joiner gets that as any replica does.
  *
  * <p>Keeps nothing between pages: the cursor has where it stands, and where the first page found
  * the end. Thread-safe; blocks on the database.
@@ -71,11 +71,9 @@ final class LogExport {
    * See {@link ReplicaLog#exportPage}.
    *
    * @param head where the logs end now
-   * @param withOldest whether an entity's oldest checkpoint is wanted beside its newest
    * @throws DamagedRowException if a row cannot be read: it has to be repaired first
    */
-  ReplicaLog.ExportPage page(byte[] cursor, LogHead head, int maxBytes, boolean withOldest)
-      throws SQLException {
+  ReplicaLog.ExportPage page(byte[] cursor, LogHead head, int maxBytes) throws SQLException {
     ExportCodec page = new ExportCodec();
     boolean first = cursor.length == 0;
     Cursor at =
@@ -88,7 +86,7 @@ final class LogExport {
       }
     }
     while (true) {
-      at = entity(page, at, maxBytes, withOldest);
+      at = entity(page, at, maxBytes);
       if (page.size() >= maxBytes) {
         return new ReplicaLog.ExportPage(page.bytes(), at.bytes(), VersionVector.empty());
       }
@@ -101,13 +99,12 @@ final class LogExport {
   }
 
   /** Exports as much of one entity as fits in the page. */
-  private Cursor entity(ExportCodec page, Cursor start, int maxBytes, boolean withOldest)
-      throws SQLException {
+  private Cursor entity(ExportCodec page, Cursor start, int maxBytes) throws SQLException {
     String key = start.key();
     long last = start.position();
     if (last < 0) {
       last = 0;
-      for (StoredCheckpoint checkpoint : checkpoints(key, start.end(), withOldest)) {
+      for (StoredCheckpoint checkpoint : checkpoints(key, start.end())) {
         page.checkpoint(key, checkpoint.position(), checkpoint.bytes());
       }
     }
@@ -132,15 +129,13 @@ final class LogExport {
     return new Cursor(start.end(), start.held(), key, last);
   }
 
-  private List<StoredCheckpoint> checkpoints(String key, long end, boolean withOldest)
-      throws SQLException {
+  /** The oldest serves writes with an old context, and a restore to an earlier time. */
+  private List<StoredCheckpoint> checkpoints(String key, long end) throws SQLException {
     List<StoredCheckpoint> all = new ArrayList<>(snapshots.checkpoints(key));
     all.removeIf(checkpoint -> checkpoint.position() >= end);
     if (all.isEmpty() || reader.isErased(key)) {
       return List.of();
     }
-    return withOldest && all.size() > 1
-        ? List.of(all.get(all.size() - 1), all.get(0))
-        : all.subList(0, 1);
+    return all.size() > 1 ? List.of(all.get(all.size() - 1), all.get(0)) : all.subList(0, 1);
   }
 }

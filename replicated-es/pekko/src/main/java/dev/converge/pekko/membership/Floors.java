@@ -4,15 +4,13 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.wire.LogEntry;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import dev.converge.pekko.wire.WireException;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises the own floor from time to time, some way behind what every replica has.
+ * Raises this replica's floor to what every replica has held for the whole offline horizon.
  *
  * <p>A floor binds the events behind it in the own log, also those that were minted before and
  * commit after it. So it is told to the entities first, at a time t; then t is promised, which
@@ -21,26 +19,31 @@ import org.slf4j.LoggerFactory;
 final class Floors {
   private static final Logger LOG = LoggerFactory.getLogger(Floors.class);
 
-  private record Sample(long millis, VersionVector stable) {}
+  /** The name of the stored {@link StableHistory}. */
+  static final String STATE = "stable-history";
 
   private final MembershipContext shell;
-  private final Supplier<VersionVector> stable;
-  private final Deque<Sample> samples = new ArrayDeque<>();
+  private final Marks marks;
+  private final StableHistory history;
   private VersionVector announced;
-  private VersionVector events = VersionVector.empty();
+  private VersionVector events;
   private volatile VersionVector own;
   private boolean busy;
-  private long tickedMillis;
 
-  /**
-   * @param announced what was announced before
-   * @param stable what every replica has
-   */
-  Floors(MembershipContext shell, VersionVector announced, Supplier<VersionVector> stable) {
+  /** Blocks shortly on the database. */
+  Floors(MembershipContext shell, Marks marks) {
     this.shell = shell;
-    this.announced = announced;
-    this.own = announced;
-    this.stable = stable;
+    this.marks = marks;
+    this.announced = marks.floors().getOrDefault(shell.self(), VersionVector.empty());
+    this.own = marks.floorOf(shell.self());
+    // Events from before this start need a floor too, even if no new one is ever written.
+    this.events = shell.log.held();
+    this.history = new StableHistory(shell.settings.floorLag());
+    try {
+      shell.log.state(STATE).ifPresent(history::load);
+    } catch (WireException e) {
+      LOG.warn("compaction pauses for one offline horizon: {}", e.getMessage());
+    }
   }
 
   /** Returns the positions that local events count as seen. Thread-safe. */
@@ -63,22 +66,18 @@ final class Floors {
     return false;
   }
 
-  /**
-   * Advances the floor once per interval of the node's clock; call it while writes are accepted.
-   */
-  void tick() {
-    long now = shell.clock.wallMillis().getAsLong();
-    if (Math.abs(now - tickedMillis) < shell.settings.floorInterval().toMillis()) {
-      return;
+  /** Advances the floor; call it once per interval while writes are accepted. */
+  void tick(VersionVector stable) {
+    // Samples are dated by the hybrid clock, which a system clock that is set back cannot lower.
+    if (history.add(shell.clock.now().millis(), stable)) {
+      shell.then(
+          shell.log.putState(STATE, history.encode()),
+          stored -> {},
+          error -> LOG.debug("the stable history is stored with the next sample", error));
     }
-    tickedMillis = now;
-    samples.add(new Sample(now, stable.get()));
-    VersionVector old = VersionVector.empty();
-    while (!samples.isEmpty()
-        && now - samples.element().millis() >= shell.settings.floorLag().toMillis()) {
-      old = samples.remove().stable();
-    }
-    VersionVector next = own.merge(old);
+    VersionVector next =
+        own.merge(marks.floorOf(shell.self()))
+            .merge(history.beyondHorizon(shell.clock.wallMillis().getAsLong()));
     if (!busy && isNews(next)) {
       own = next;
       announce(next);

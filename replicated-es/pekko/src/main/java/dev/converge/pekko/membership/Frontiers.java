@@ -1,5 +1,6 @@
 package dev.converge.pekko.membership;
 
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
@@ -26,6 +27,7 @@ final class Frontiers {
 
   private final MemberFrontiers members;
   private final StableFrontier floors = new StableFrontier();
+  private final RepeatWindow repeats = new RepeatWindow();
   private final Map<ReplicaId, Long> cutOffs = new HashMap<>();
 
   /** Restores the frontiers from the stored state. */
@@ -49,7 +51,8 @@ final class Frontiers {
   void joined(JoinRecord record) {
     try {
       members.joined(record);
-      floors.join(record.joiner(), record.holds());
+      // No floor passes the sponsor's before the record is known, and the joiner starts from that.
+      floors.join(record.joiner(), floors.vector());
     } catch (IllegalArgumentException e) {
       LOG.error("{} joined too late, what is final may change: {}", record.joiner(), e.toString());
     }
@@ -109,6 +112,11 @@ final class Frontiers {
   }
 
   Frontier now() {
-    return new Frontier(members.finalTime(), members.stable(), floors.vector());
+    return new Frontier(members.finalTime(), members.stable(), floors.vector(), repeats.closed());
+  }
+
+  /** Advances the {@link RepeatWindow}; call it periodically with the rows that were received. */
+  void tick(HybridTimestamp now, VersionVector held) {
+    repeats.advance(now, members.finalTime(), held, members.stable());
   }
 }

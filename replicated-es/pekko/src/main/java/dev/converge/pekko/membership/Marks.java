@@ -2,6 +2,7 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.Admission;
 import dev.converge.engine.membership.JoinRecord;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.wire.LogEntry;
@@ -73,11 +74,17 @@ final class Marks {
     return floors;
   }
 
-  /** Returns the positions that all future events of a replica count as seen. */
+  /**
+   * Returns the positions that all future events of a replica count as seen. A replica that has
+   * joined follows its sponsor for the rows that it began with, as it cannot know their age.
+   */
   VersionVector floorOf(ReplicaId replica) {
     VersionVector floor = floors.getOrDefault(replica, VersionVector.empty());
     JoinRecord join = recordOf(replica);
-    return join == null ? floor : floor.merge(join.holds());
+    Admission admission = join == null ? null : join.change().admission();
+    return join == null || admission == null
+        ? floor
+        : floor.merge(join.holds().meet(floorOf(admission.sponsor())));
   }
 
   /** Returns the place in this node's journal up to which rows are in here. */

@@ -67,6 +67,7 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
   private Promise promised;
   private boolean accepts;
   private boolean over;
+  private long agedMillis;
 
   /** Null if the database is known to have all that it had. */
   private final @Nullable OldCopy oldCopy;
@@ -115,7 +116,7 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
             replica -> marks.recordOf(replica) != null || stored.first().contains(replica));
     this.door = new Admissions(shell, epochs, proposals, marks, peers::isAlive);
     this.promises = new Promises(shell, this::promised);
-    this.floors = new Floors(shell, marks.floorOf(shell.self()), () -> frontiers.now().stable());
+    this.floors = new Floors(shell, marks);
     this.carryBack = new LostEventRecovery(shell, attics, epochs::membership);
     this.base = new BaseFetch(shell, epochs);
     this.markRows = new MembershipRecords(shell, marks, epochs, frontiers);
@@ -143,8 +144,8 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     if (accepts) {
       proposals.tick();
       door.sponsor();
-      floors.tick();
     }
+    ageIfDue();
     promised();
     if (isStuck()) {
       LOG.warn(
@@ -155,6 +156,16 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
       return;
     }
     carryBack.settle(frontiers.now().stable());
+  }
+
+  /** Advances what depends on the age of events, once per interval of the node's clock. */
+  private void ageIfDue() {
+    long now = shell.clock.wallMillis().getAsLong();
+    if (accepts && Math.abs(now - agedMillis) >= shell.settings.floorInterval().toMillis()) {
+      agedMillis = now;
+      floors.tick(frontiers.now().stable());
+      frontiers.tick(shell.clock.now(), applied);
+    }
   }
 
   /**
@@ -268,6 +279,8 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
   // What is stored, and what others say
 
   void stored(List<LogRow> rows) {
+    // Before these rows count: after a pause, what was stable until then is dated at once.
+    ageIfDue();
     HybridTimestamp newest = HybridTimestamp.ZERO;
     boolean marked = false;
     for (LogRow row : rows) {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param retryInterval how often what was not answered is asked again
  * @param patience how long an own proposal may take before it makes room for others
  * @param floorInterval how often a floor is announced, if anything changed
- * @param floorLag for how long what every replica has is kept above the floor: as long as clients
- *     may be away
+ * @param floorLag the offline horizon: how long an event that every replica has stays above the
+ *     floor
  * @param pageBytes how much of a snapshot is sent at once to a replica that joins
  * @param bootId names the machine's present boot, see {@link BootId}; null if it is not known
  * @param flushed whether what was acknowledged survives a loss of power
@@ -69,7 +69,7 @@ public record ReplicasSettings(
           Duration.ofMillis(250),
           Duration.ofSeconds(5),
           Duration.ofMinutes(5),
-          Duration.ofHours(1),
+          Duration.ofDays(30),
           512 * 1024,
           null,
           false,
@@ -93,6 +93,22 @@ public record ReplicasSettings(
         isFlushed,
         hostAndPort,
         holds);
+  }
+
+  /** Returns a copy with another offline horizon. */
+  public ReplicasSettings withOfflineHorizon(Duration horizon) {
+    return new ReplicasSettings(
+        grace,
+        promiseInterval,
+        retryInterval,
+        patience,
+        floorInterval,
+        horizon,
+        pageBytes,
+        bootId,
+        flushed,
+        address,
+        holdsLevel);
   }
 
   /** Returns a copy with another interval between promises. */

@@ -18,8 +18,18 @@ public interface ReplicaState {
    * @param finalTime events at or before it are final
    * @param stable {origin → LSN} that every member has
    * @param floor {origin → LSN} that every event to come counts as seen
+   * @param unrepeatable no event to come repeats the request of an event at or before this time
    */
-  record Frontier(HybridTimestamp finalTime, VersionVector stable, VersionVector floor) {
+  record Frontier(
+      HybridTimestamp finalTime,
+      VersionVector stable,
+      VersionVector floor,
+      HybridTimestamp unrepeatable) {
+    /** Creates a frontier at which any request may still be repeated. */
+    public Frontier(HybridTimestamp finalTime, VersionVector stable, VersionVector floor) {
+      this(finalTime, stable, floor, HybridTimestamp.ZERO);
+    }
+
     /** Nothing is known. */
     public static final Frontier NONE =
         new Frontier(HybridTimestamp.ZERO, VersionVector.empty(), VersionVector.empty());

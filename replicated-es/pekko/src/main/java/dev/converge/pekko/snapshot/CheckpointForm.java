@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -38,8 +39,10 @@ import java.util.TreeSet;
  * {@linkplain NumberedRequests numbered requests}, it is 3, and these follow: {@code [events,
  * ranges]}. Of a range there are its author, its first number, how many it has more than one, and
  * its hour; the first two and the hour less those of the range before (the number: less its last,
- * or 0 if the author is another). Payloads are in the form of the schema version that wrote the
- * checkpoint; envelopes keep their own version and hash. Thread-safe; O(bytes).
+ * or 0 if the author is another). The {@linkplain EntityCheckpoint#offsets offsets} may follow in
+ * any version, {@code [dot, LSN]} each; older readers ignore them. Payloads are in the form of the
+ * schema version that wrote the checkpoint; envelopes keep their own version and hash. Thread-safe;
+ * O(bytes).
  *
  * @param <S> the states
  * @param <E> the events
@@ -88,7 +91,8 @@ public final class CheckpointForm<S, E> {
     body.add(Parts.list(fold.kept(), this::judged));
     body.add(Parts.list(fold.requests(), CheckpointForm::request));
     body.add(Parts.list(fold.conflicts(), this::conflict));
-    boolean isNumbered = form(fold) == CheckpointHeader.WITH_NUMBERS;
+    boolean hasOffsets = !checkpoint.offsets().isEmpty();
+    boolean isNumbered = hasOffsets || form(fold) == CheckpointHeader.WITH_NUMBERS;
     if (isNumbered || !fold.repeated().isEmpty()) {
       body.add(
           Parts.list(
@@ -98,7 +102,21 @@ public final class CheckpointForm<S, E> {
     if (isNumbered) {
       body.add(numbered(fold.numbered()));
     }
+    if (hasOffsets) {
+      body.add(
+          Parts.list(
+              new TreeMap<>(checkpoint.offsets()).entrySet(),
+              one -> Parts.array().add(Parts.of(one.getKey())).add(one.getValue())));
+    }
     return CheckpointHeader.seal(body);
+  }
+
+  private static Map<Dot, Long> offsets(JsonNode body) {
+    Map<Dot, Long> offsets = new HashMap<>();
+    for (JsonNode one : body.path(16)) {
+      offsets.put(Parts.dot(Parts.part(one, 0)), Parts.number(one, 1));
+    }
+    return offsets;
   }
 
   private static int form(FoldCheckpoint<?, ?> fold) {
@@ -150,7 +168,7 @@ public final class CheckpointForm<S, E> {
               Parts.list(body, 13, reader::conflict),
               body.has(14) ? Parts.list(body, 14, CheckpointForm::repeated) : List.of(),
               body.has(15) ? numbered(Parts.part(body, 15)) : NumberedRequests.NONE);
-      return new EntityCheckpoint<>(fold, header.covered(), header.position());
+      return new EntityCheckpoint<>(fold, header.covered(), header.position(), offsets(body));
     } catch (IllegalArgumentException | ArithmeticException e) {
       throw new WireException("not a checkpoint: " + e.getMessage(), e);
     }

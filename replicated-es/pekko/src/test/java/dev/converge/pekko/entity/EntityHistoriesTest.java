@@ -110,6 +110,7 @@ class EntityHistoriesTest {
         node.receive(other, random);
       } else if (what == 12) {
         node.promise();
+        noteStable(nodes);
       } else if (what < 16) {
         node.advance(nodes);
       } else if (what == 16) {
@@ -141,16 +142,24 @@ class EntityHistoriesTest {
       marks += node.log.marks.size();
     }
     if (seed % 4 == 0) {
-      muchLater(nodes, wall, random);
+      muchLater(nodes, wall, random, seed % 8 == 0);
     }
   }
 
-  /** A device sends its writes; and again everywhere, when all of them are below the floor. */
-  private void muchLater(List<HistoryNode> nodes, AtomicLong wall, Random random) {
+  /**
+   * A device sends its writes; and again everywhere, when all of them are below the floor or just
+   * long stable.
+   */
+  private void muchLater(
+      List<HistoryNode> nodes, AtomicLong wall, Random random, boolean isBelowFloor) {
     nodes.forEach(node -> node.level = 2);
     nodes.forEach(node -> node.writesOfDevice(new Board.Command("a", List.of("once")), random));
     spread(nodes, random);
-    raiseFloors(nodes);
+    if (isBelowFloor) {
+      raiseFloors(nodes);
+    } else {
+      noteStable(nodes);
+    }
     wall.addAndGet(1_000);
     for (HistoryNode node : nodes) {
       node.run(new Board.Command("a", List.of("later")), null, random);
@@ -161,6 +170,7 @@ class EntityHistoriesTest {
       nodes.forEach(other -> node.receive(other, random));
       node.advance(nodes);
       node.checkpoint();
+      assertThat(node.numbersAlone()).isPositive();
       numbersAlone += (int) node.numbersAlone();
       if (random.nextBoolean()) {
         node.restart(random);
@@ -180,14 +190,22 @@ class EntityHistoriesTest {
   /** What all have is below the floor of what they write from now on. */
   private static void raiseFloors(List<HistoryNode> nodes) {
     VersionVector floor = stable(nodes).merge(nodes.get(0).floor);
+    for (HistoryNode one : nodes) {
+      one.floor = floor;
+      one.announced.put(floor, ends(nodes));
+    }
+  }
+
+  private static void noteStable(List<HistoryNode> nodes) {
+    nodes.forEach(one -> one.stableBefore.putIfAbsent(stable(nodes), ends(nodes)));
+  }
+
+  private static VersionVector ends(List<HistoryNode> nodes) {
     VersionVector ends = VersionVector.empty();
     for (HistoryNode one : nodes) {
       ends = ends.with(one.self, one.log.held().get(one.self));
     }
-    for (HistoryNode one : nodes) {
-      one.floor = floor;
-      one.announced.put(floor, ends);
-    }
+    return ends;
   }
 
   private static VersionVector stable(List<HistoryNode> nodes) {

@@ -42,7 +42,7 @@ class EventPositionsTest {
     assertThat(places.dotsUpTo(vector(25, 4))).isEqualTo(vector(2, 0));
     assertThat(places.dotsUpTo(vector(30, 7))).isEqualTo(vector(3, 2));
     assertThat(places.lsnsOf(vector(2, 1))).isEqualTo(vector(20, 5));
-    assertThat(places.exactlyUpTo(vector(0, 5))).isEqualTo(vector(0, 1));
+    assertThat(places.dotsUpTo(vector(0, 5))).isEqualTo(vector(0, 1));
   }
 
   @Test
@@ -54,8 +54,8 @@ class EventPositionsTest {
     assertThat(places.dotsUpTo(vector(20, 6))).isEqualTo(vector(2, 1));
     assertThat(places.dotsUpTo(vector(15, 6))).isEqualTo(vector(0, 1));
     assertThat(places.stableUpTo(vector(15, 0))).isEqualTo(vector(2, 1));
-    assertThat(places.exactlyUpTo(vector(15, 6))).as("the journal must be asked").isNull();
-    assertThat(places.exactlyUpTo(vector(0, 6))).isEqualTo(vector(0, 1));
+    assertThat(vector(15, 6).covers(places.covered())).as("the journal must be asked").isFalse();
+    assertThat(places.dotsUpTo(vector(0, 6))).isEqualTo(vector(0, 1));
   }
 
   @Test

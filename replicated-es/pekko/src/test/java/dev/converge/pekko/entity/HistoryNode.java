@@ -59,6 +59,9 @@ final class HistoryNode {
   /** Floors that all have announced, each with the ends of the logs at that moment. */
   final Map<VersionVector, VersionVector> announced = new HashMap<>();
 
+  /** What was stable at some moments, each with the ends of the logs then. No floor follows it. */
+  final Map<VersionVector, VersionVector> stableBefore = new HashMap<>();
+
   private final Board entity = new Board();
   private final EntityKind<Board.Command, Board.Event, Board.State> kind =
       EntityKind.of(Board.TYPE, entity);
@@ -95,7 +98,8 @@ final class HistoryNode {
   /** Runs a command of an author who has seen nothing but the own earlier requests. */
   void blind(OriginId name, List<OriginId> own, Board.Command command, Random random) {
     LiveEntity.Request request =
-        new LiveEntity.Request(name, VersionVector.empty(), null, own, null, null, null, null);
+        new LiveEntity.Request(
+            name, VersionVector.empty(), null, own, null, null, null, null, VersionVector.empty());
     write(() -> live.run(command, request), random);
   }
 
@@ -205,6 +209,21 @@ final class HistoryNode {
     promises.put(self, new Promise(log.held().get(self), clock.promisable()));
   }
 
+  /** Returns the time up to which all events were stable before the logs that have come since. */
+  private HybridTimestamp unrepeatable(HybridTimestamp finalTime) {
+    VersionVector old = VersionVector.empty();
+    for (Map.Entry<VersionVector, VersionVector> one : stableBefore.entrySet()) {
+      old = log.held().covers(one.getValue()) ? old.merge(one.getKey()) : old;
+    }
+    long time = finalTime.packed();
+    for (LogRow row : log.rows) {
+      if (row.lsn() > old.get(row.origin())) {
+        time = Math.min(time, ((LogEntry.Event) row.entry()).record().time().packed() - 1);
+      }
+    }
+    return HybridTimestamp.ofPacked(time);
+  }
+
   void advance(List<HistoryNode> all) {
     HybridTimestamp time = new HybridTimestamp(HybridTimestamp.MAX_MILLIS, 0);
     VersionVector stable = log.held();
@@ -221,7 +240,7 @@ final class HistoryNode {
     for (Map.Entry<VersionVector, VersionVector> one : announced.entrySet()) {
       counted = log.held().covers(one.getValue()) ? counted.merge(one.getKey()) : counted;
     }
-    live.advance(new Frontier(time, stable, counted), Long.MAX_VALUE);
+    live.advance(new Frontier(time, stable, counted, unrepeatable(time)), Long.MAX_VALUE);
     assertThat(live.memory().replica().fold().cameTooLate()).isEmpty();
   }
 

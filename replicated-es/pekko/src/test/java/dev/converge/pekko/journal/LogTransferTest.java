@@ -58,7 +58,7 @@ class LogTransferTest {
   }
 
   @Test
-  void theJoinerHasTheSameLogsEntitiesRecordsAndNewestCheckpoints() {
+  void theJoinerHasTheSameLogsEntitiesRecordsAndOldestAndNewestCheckpoints() {
     for (int maxBytes : new int[] {1, 1_000, 1 << 20}) {
       try (JournalDatabase from = open("a" + maxBytes);
           JournalDatabase to = open("j" + maxBytes)) {
@@ -77,7 +77,7 @@ class LogTransferTest {
               .isEqualTo(texts(from.entityRows(key, 0, 1_000)));
         }
         assertThat(texts(to.marks(0, 10))).isEqualTo(texts(from.marks(0, 10))).hasSize(1);
-        assertThat(to.checkpoints("note|x")).singleElement().extracting("position").isEqualTo(20L);
+        assertThat(to.checkpoints("note|x")).extracting("position").containsExactly(20L, 10L);
       }
       try (JournalDatabase again = open("j" + maxBytes)) {
         assertThat(again.held().get(B)).isEqualTo(400);

@@ -130,7 +130,9 @@ class FormsTest {
     assertThat(read.position()).isEqualTo(9);
     assertThat(read.recordOf(C)).isEqualTo(RECORD);
     assertThat(read.floorOf(B)).isEqualTo(HELD);
-    assertThat(read.floorOf(C)).isEqualTo(RECORD.holds());
+    assertThat(read.floorOf(C)).as("as the sponsor's").isEqualTo(VersionVector.empty());
+    read.take(new LogRow(A, 2, VersionVector.empty(), new LogEntry.Floor(HELD.with(A, 1_000)), 10));
+    assertThat(read.floorOf(C)).as("but no more than it began with").isEqualTo(RECORD.holds());
   }
 
   @Test

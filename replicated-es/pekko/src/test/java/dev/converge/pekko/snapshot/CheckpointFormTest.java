@@ -23,6 +23,7 @@ import dev.converge.engine.sync.SyncLimits;
 import dev.converge.pekko.StateCodec;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** What stands in a checkpoint, byte for byte, and how much that is. */
@@ -119,6 +120,15 @@ class CheckpointFormTest {
         checkpoint(List.of(), phone),
         "900301010c83616e05090983616e05091b0000006ddd00000183616e05098361"
             + "6e05094103808080808283616e05098c24010604000300210b030001");
+  }
+
+  @Test
+  void offsets_follow_what_released_versions_read_without_a_new_format_version() {
+    EntityCheckpoint<Long, Long> plain = checkpoint(List.of(), NumberedRequests.NONE);
+    isWrittenAs(
+        new EntityCheckpoint<>(plain.fold(), EVENTS, 12, Map.of(new Dot(NODE, 2), 7L)),
+        "910101010c83616e05090983616e05091b0000006ddd00000183616e05098361"
+            + "6e0509410380808080828080818283616e050207");
   }
 
   @Test

@@ -179,6 +179,13 @@ public record Queued(
     return copy(other, Status.PENDING, false, null, 0, lastTry, tries, 0, null, null);
   }
 
+  /** Returns this write as made from another confirmed state. */
+  Queued madeFrom(SessionToken state) {
+    return new Queued(
+        seq, name, entity, state, schema, size, at, steady, status, isIn, place, tried, lastTry,
+        tries, notBefore, rule, why, conflict, handling);
+  }
+
   Queued in(boolean isContained) {
     return isContained == isIn
         ? this

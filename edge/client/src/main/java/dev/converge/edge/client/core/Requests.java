@@ -1,6 +1,7 @@
 package dev.converge.edge.client.core;
 
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
 import java.util.Objects;
 import java.util.Set;
@@ -80,13 +81,20 @@ final class Requests {
       Queued write = turn.queue.get(again.seq());
       if (write != null && write.status().isLeft()) {
         want(turn, write.entity());
-        turn.put(
-            write.status() == Status.REFUSED
-                ? write.renamed(new WriteName(turn.self.run(), turn.nextNumber++))
-                : write.again());
+        turn.put(write.status() == Status.REFUSED ? retried(turn, write) : write.again());
         soon(turn);
       }
     }
+  }
+
+  private static Queued retried(Turn turn, Queued refused) {
+    Known known = turn.entities.get(refused.entity());
+    // With its old context a write from beyond the offline horizon would be held again.
+    Queued write =
+        known != null && Verdict.STALE_CONTEXT.equals(refused.rule())
+            ? refused.madeFrom(known.seen())
+            : refused;
+    return write.renamed(new WriteName(turn.self.run(), turn.nextNumber++));
   }
 
   private static void want(Turn turn, EntityName name) {

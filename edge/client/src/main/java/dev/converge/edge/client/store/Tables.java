@@ -80,15 +80,15 @@ final class Tables {
           + " place, tried, last, tries, rule, why, conflict, priority, coalesces, needs"
           + " FROM pending ORDER BY seq";
   static final String PENDING =
-      "run, n, status, inside, place, tried, last, tries, rule, why, conflict,"
-          + " seq, type, id, seen, version, at, steady, priority, coalesces, needs, command";
+      "run, n, status, inside, place, tried, last, tries, rule, why, conflict, seen,"
+          + " seq, type, id, version, at, steady, priority, coalesces, needs, command";
   static final String INSERT_PENDING =
       "INSERT OR REPLACE INTO pending ("
           + PENDING
           + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)";
   static final String UPDATE_PENDING =
       "UPDATE pending SET run = ?, n = ?, status = ?, inside = ?, place = ?, tried = ?, last = ?,"
-          + " tries = ?, rule = ?, why = ?, conflict = ? WHERE seq = ?";
+          + " tries = ?, rule = ?, why = ?, conflict = ?, seen = ? WHERE seq = ?";
   static final String DELETE_PENDING = "DELETE FROM pending WHERE seq = ?";
 
   private Tables() {}
@@ -181,6 +181,7 @@ final class Tables {
       write.rule(),
       ContentColumn.WHY.encrypt(cipher, write.why(), write.seq()),
       write.conflict(),
+      write.seen().text(),
       write.seq()
     };
   }
@@ -190,7 +191,6 @@ final class Tables {
     return new Object[] {
       write.entity().type(),
       write.entity().id(),
-      write.seen().text(),
       write.schema(),
       write.at(),
       write.steady(),

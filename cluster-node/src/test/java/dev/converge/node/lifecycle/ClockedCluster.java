@@ -1,0 +1,369 @@
+package dev.converge.node.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.edge.client.EdgeClient;
+import dev.converge.edge.client.EdgeConfig;
+import dev.converge.node.ConvergeNode;
+import dev.converge.node.NodeBuilder;
+import dev.converge.node.OfflineRestore;
+import dev.converge.node.backup.BackupContents;
+import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.DatabaseConfig;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
+import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.config.NodeConfig.OnCreateCreate;
+import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
+import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.SessionToken;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
+
+/** Real nodes with the default settings on a {@link TestClock}, used through HTTP. */
+public final class ClockedCluster implements AutoCloseable {
+  private static final Duration LIMIT = Duration.ofSeconds(Long.getLong("tests.await", 90));
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static final int TIME_STEPS = 4;
+
+  private final Path folder;
+  private final TestClock clock;
+  private final Supplier<DatabaseConfig> databases;
+  private final List<Peer> peers = new ArrayList<>();
+  private final Map<Integer, Storage> storage = new ConcurrentSkipListMap<>();
+  private final Map<Integer, ConvergeNode> running = new ConcurrentSkipListMap<>();
+  private final AtomicInteger names = new AtomicInteger();
+  private SessionToken acknowledged = SessionToken.EMPTY;
+
+  private record Storage(Path folder, DatabaseConfig database) {}
+
+  /** What an operator deploys: the resolver for offers, and custom types. */
+  public record Deployment(Resolver offers, UnaryOperator<NodeBuilder> types) {
+    public static final Deployment BUILT_IN = new Deployment(Resolver.FIELD_MERGE, node -> node);
+  }
+
+  /** An HTTP response and its context token. */
+  public record Response(int status, JsonNode body, String context) {
+    public Response expect(int expected) {
+      assertThat(status).as("%s", body).isEqualTo(expected);
+      return this;
+    }
+  }
+
+  /** Reserves ports for {@code size} nodes; {@code databases} creates an empty database. */
+  public ClockedCluster(
+      Path folder, int size, TestClock clock, Supplier<DatabaseConfig> databases) {
+    this.folder = folder;
+    this.clock = clock;
+    this.databases = databases;
+    int port = FreePorts.row(2 * size, new Random());
+    for (int i = 0; i < size; i++) {
+      peers.add(
+          new Peer(
+              "node-" + (i + 1),
+              new Endpoint("127.0.0.1", port + 2 * i),
+              new Endpoint("127.0.0.1", port + 2 * i + 1)));
+    }
+  }
+
+  public static ConditionFactory await(String what) {
+    return Awaitility.await(what)
+        .atMost(LIMIT)
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(25));
+  }
+
+  public static ObjectNode json(String template, Object... values) {
+    String text = template.replace('\'', '"').formatted(values);
+    return (ObjectNode) Json.read(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private NodeConfig config(int node, Deployment deployment) {
+    Storage own =
+        storage.computeIfAbsent(
+            node, n -> new Storage(folder.resolve("data-" + names.addAndGet(1)), databases.get()));
+    Map<String, DocumentTypeConfig> documents = new TreeMap<>();
+    Map.of("note", Resolver.FIELD_MERGE, "contract", Resolver.MANUAL, "offer", deployment.offers())
+        .forEach(
+            (type, resolver) ->
+                documents.put(
+                    type,
+                    new DocumentTypeConfig(
+                        resolver, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE)));
+    Peer self = peers.get(node);
+    return NodeConfig.builder(self.name())
+        .dataDir(own.folder())
+        .database(own.database())
+        .http(self.http())
+        .remote(self.remote())
+        .peers(peers)
+        .faultsEnabled(true)
+        .documents(documents)
+        .build();
+  }
+
+  /** Starts nodes side by side, and waits until they are members with all acknowledged writes. */
+  public void start(Deployment deployment, int... nodes) {
+    List<CompletableFuture<Void>> starts = new ArrayList<>();
+    for (int node : nodes) {
+      NodeBuilder builder = ConvergeNode.builder(config(node, deployment)).clock(clock::wallMillis);
+      starts.add(inThread(() -> running.put(node, started(deployment.types().apply(builder)))));
+    }
+    starts.forEach(CompletableFuture::join);
+    for (int node : nodes) {
+      await(name(node) + " is a member")
+          .untilAsserted(
+              () -> {
+                JsonNode replicas = get(node, "/v1/replicas").body();
+                assertThat(replicas.path("phase").asText()).as("%s", replicas).isEqualTo("active");
+                assertThat(replicas.path("refusesWrites").isNull()).as("%s", replicas).isTrue();
+              });
+    }
+    replicate();
+  }
+
+  private static ConvergeNode started(NodeBuilder builder) {
+    try {
+      return builder.start();
+    } catch (StartupException e) {
+      throw new AssertionError(e.getMessage(), e);
+    }
+  }
+
+  private static CompletableFuture<Void> inThread(Runnable task) {
+    return CompletableFuture.runAsync(task, work -> new Thread(work, "lifecycle").start());
+  }
+
+  public void stop(int node) {
+    Objects.requireNonNull(running.remove(node)).stop();
+  }
+
+  /** Loses a stopped node's disk. */
+  public void wipe(int node) {
+    storage.remove(node);
+  }
+
+  /** Follows the manual: back up, lose every disk, restore at the first node, join the others. */
+  public void backUpAndRestore(int from, Deployment deployment) throws Exception {
+    Path file = folder.resolve("cluster-" + names.addAndGet(1) + ".backup");
+    Files.createDirectories(folder);
+    HttpRequest backup = HttpRequest.newBuilder(uri(from, "/v1/backup?complete=true")).build();
+    assertThat(HTTP.send(backup, BodyHandlers.ofFile(file)).statusCode()).isEqualTo(200);
+    close();
+    storage.clear();
+    OfflineRestore.run(config(0, deployment), file, BackupContents.check(file), null);
+    for (int node = 0; node < peers.size(); node++) {
+      start(deployment, node);
+    }
+  }
+
+  public List<Integer> running() {
+    return List.copyOf(running.keySet());
+  }
+
+  public ConvergeNode node(int node) {
+    return Objects.requireNonNull(running.get(node));
+  }
+
+  public String name(int node) {
+    return peers.get(node).name();
+  }
+
+  public Path dataFolder(int node) {
+    return Objects.requireNonNull(storage.get(node)).folder();
+  }
+
+  public URI uri(int node, String path) {
+    return URI.create("http://" + peers.get(node).http() + path);
+  }
+
+  /** Opens a Java device on its folder, with one node as its gateway. */
+  public EdgeClient device(String name, int gateway) {
+    return EdgeClient.open(
+        EdgeConfig.in(folder.resolve(name).toFile())
+            .device(name)
+            .documents("note")
+            .documents("contract")
+            .documents("offer")
+            .platform(clock)
+            .gateway(uri(gateway, "").toString()));
+  }
+
+  public Response get(int node, String path) {
+    return send(HttpRequest.newBuilder(uri(node, path)));
+  }
+
+  /** Reads an entity, such as {@code cart/c1}, once the node has every acknowledged write. */
+  public Response read(int node, String entity) {
+    return send(
+        withContext(
+            HttpRequest.newBuilder(uri(node, "/v1/entities/" + entity + "?read=session")),
+            acknowledged.text()));
+  }
+
+  /** Runs a command on what the node has. */
+  public Response write(int node, String entity, JsonNode command) {
+    return post(node, "/v1/entities/" + entity, command, "");
+  }
+
+  /** Runs a command as made from the state that {@code context} names. */
+  public Response write(int node, String entity, JsonNode command, String context) {
+    return post(node, "/v1/entities/" + entity + "?seen=context", command, context);
+  }
+
+  /** Runs many commands on one entity, in one request. */
+  public void writeAll(int node, String entity, List<? extends JsonNode> commands) {
+    String[] name = entity.split("/", 2);
+    ObjectNode batch = Json.object();
+    commands.forEach(
+        it -> batch.withArray("commands").addObject().put("id", name[1]).set("body", it));
+    JsonNode results = post(node, "/v1/entities/" + name[0], batch, "").expect(200).body();
+    assertThat(results.path("results"))
+        .hasSize(commands.size())
+        .allSatisfy(it -> assertThat(it.has("state")).as("%s", it).isTrue());
+  }
+
+  public Response post(int node, String path, JsonNode body, String context) {
+    // The millisecond keeps the total order of events equal to the order of the test's calls.
+    clock.advance(Duration.ofMillis(1));
+    Response response =
+        send(
+            withContext(HttpRequest.newBuilder(uri(node, path)), context)
+                .header("Content-Type", "application/json")
+                .POST(BodyPublishers.ofByteArray(Json.write(body))));
+    acknowledge(response.context());
+    return response;
+  }
+
+  private static HttpRequest.Builder withContext(HttpRequest.Builder request, String context) {
+    return context.isEmpty() ? request : request.header("Converge-Context", context);
+  }
+
+  private static Response send(HttpRequest.Builder request) {
+    try {
+      HttpResponse<byte[]> response =
+          HTTP.send(request.timeout(LIMIT).build(), BodyHandlers.ofByteArray());
+      return new Response(
+          response.statusCode(),
+          response.body().length == 0 ? Json.object() : Json.read(response.body()),
+          response.headers().firstValue("Converge-Context").orElse(""));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Adds a token to what {@link #read} and {@link #replicate} wait for. */
+  public void acknowledge(@Nullable String token) {
+    if (token != null && !token.isEmpty()) {
+      acknowledged = acknowledged.merge(SessionToken.parse(token));
+    }
+  }
+
+  /** Waits until every running node has every acknowledged write. */
+  public void replicate() {
+    for (int node : running()) {
+      await(name(node) + " has all writes")
+          .untilAsserted(() -> read(node, "counter/unrelated").expect(200));
+    }
+  }
+
+  /** Works like {@link #replicate} and, unless a node is down, waits until the writes are final. */
+  public void settle() {
+    String path = "counter/unrelated";
+    write(running().get(0), path, json("{'command':'increment'}")).expect(200);
+    replicate();
+    for (int node : running.size() == peers.size() ? running() : List.<Integer>of()) {
+      await("finality at " + name(node))
+          .untilAsserted(
+              () -> assertThat(read(node, path).body().path("final").asBoolean()).isTrue());
+    }
+  }
+
+  /** Waits until a node's live entities have released all their events from memory. */
+  public void awaitRelease(int node) {
+    await("release of events at " + name(node))
+        .until(() -> node(node).entities().status().notSettled() == 0);
+  }
+
+  /** Lets time pass in a few steps, with an unrelated write in each. */
+  public void pass(Duration time) {
+    int steps = time.compareTo(Duration.ofHours(1)) < 0 ? 1 : TIME_STEPS;
+    for (int i = 0; i < steps; i++) {
+      clock.advance(time.dividedBy(steps));
+      settle();
+    }
+  }
+
+  /** Skips the time for which a refusal waits, in case another gateway has taken the write. */
+  public void passBatchDeadline() {
+    clock.advance(Duration.ofSeconds(16));
+  }
+
+  /** Lets hours pass until every node has compacted the beginning of an entity's history. */
+  public void awaitCompaction(String entity) {
+    for (int node : running()) {
+      await("compaction of " + entity + " at " + name(node))
+          .pollInterval(Duration.ofMillis(100))
+          .until(
+              () -> {
+                boolean isCompacted = isCompacted(node, entity);
+                if (!isCompacted) {
+                  pass(Duration.ofMinutes(10));
+                }
+                return isCompacted;
+              });
+    }
+  }
+
+  /** Asks the journal through an export, since the history may be served from memory. */
+  public boolean isCompacted(int node, String entity) {
+    JsonNode version = read(node, entity).expect(200).body().path("version");
+    HttpRequest export =
+        HttpRequest.newBuilder(uri(node, "/v1/entities/" + entity + "/export")).build();
+    HttpResponse<String> response = HTTP.sendAsync(export, BodyHandlers.ofString()).join();
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    long rows = response.body().lines().filter(line -> line.contains("\"dot\"")).count();
+    return rows < version.valueStream().mapToLong(JsonNode::asLong).sum();
+  }
+
+  @Override
+  public void close() {
+    running().stream()
+        .map(node -> inThread(() -> stop(node)))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+}

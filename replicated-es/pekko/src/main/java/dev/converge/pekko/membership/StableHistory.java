@@ -1,0 +1,80 @@
+package dev.converge.pekko.membership;
+
+import dev.converge.crdt.clock.VersionVector;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * What every replica held at which time, as far back as the offline horizon. It is stored, because
+ * a node that restarts more often than the horizon would otherwise never raise its floor.
+ * Single-threaded.
+ */
+final class StableHistory {
+  private static final int FORMAT = 1;
+
+  /** Limits the number of samples; with a horizon of 30 days there is one for each hour. */
+  private static final int SAMPLES = 720;
+
+  private record Sample(long millis, VersionVector stable) {}
+
+  private final long horizonMillis;
+  private final Deque<Sample> samples = new ArrayDeque<>();
+
+  StableHistory(Duration horizon) {
+    this.horizonMillis = horizon.toMillis();
+  }
+
+  /**
+   * Records what is stable at a time. A sample may replace its predecessor, which only delays the
+   * floor.
+   *
+   * @return whether the history has changed
+   */
+  boolean add(long millis, VersionVector stable) {
+    Sample last = samples.peekLast();
+    VersionVector before = last == null ? VersionVector.empty() : last.stable();
+    if (before.covers(stable)) {
+      return false;
+    }
+    long spacing = Math.max(1, horizonMillis / SAMPLES);
+    if (last != null && last.millis() / spacing == millis / spacing) {
+      samples.removeLast();
+    }
+    samples.addLast(new Sample(millis, before.merge(stable)));
+    return true;
+  }
+
+  /** Returns what has been stable for the whole horizon, and drops the samples before that. */
+  VersionVector beyondHorizon(long now) {
+    Sample newest = null;
+    while (!samples.isEmpty() && now - samples.getFirst().millis() >= horizonMillis) {
+      newest = samples.removeFirst();
+    }
+    if (newest == null) {
+      return VersionVector.empty();
+    }
+    // It stays until a newer one is due, in case the node stops before it announces the floor.
+    samples.addFirst(newest);
+    return newest.stable();
+  }
+
+  byte[] encode() {
+    return FormWriter.write(
+        FORMAT, out -> out.list(samples, (o, one) -> o.number(one.millis()).vector(one.stable())));
+  }
+
+  /**
+   * Adds the samples that {@link #encode} wrote.
+   *
+   * @throws dev.converge.pekko.wire.WireException if the bytes are damaged
+   */
+  void load(byte[] bytes) {
+    samples.addAll(
+        FormReader.read(
+            "the history of the stable frontier",
+            FORMAT,
+            bytes,
+            in -> in.list(one -> new Sample(one.number(), one.vector()))));
+  }
+}
