@@ -158,6 +158,19 @@ groups:
         annotations:
           summary: "{{ $value }} entities at {{ $labels.instance }} answer 503"
           runbook: docs/operations.md#damage-one-entity-answers-503-entity-damaged-at-this-node
+      - alert: ConvergeEntitiesIncompatible
+        expr: converge_entities_incompatible > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The code at {{ $labels.instance }} cannot rebuild {{ $value }} entities"
+          runbook: docs/changing-types.md#an-entity-responds-with-503
+      - alert: ConvergeTypesDiffer
+        expr: converge_types_differing > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "Compaction at {{ $labels.instance }} waits for the nodes' entity types to agree"
+          runbook: docs/changing-types.md#deploying
       - alert: ConvergeEntitiesParked
         expr: converge_entities_parked > 0
         for: 1h

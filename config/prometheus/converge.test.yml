@@ -190,6 +190,22 @@ tests:
         exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
   - interval: 1m
     input_series:
+      - { series: 'converge_entities_incompatible{instance="bad"}', values: '1x30' }
+      - { series: 'converge_entities_incompatible{instance="good"}', values: '0x30' }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ConvergeEntitiesIncompatible",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
+      - { series: 'converge_types_differing{instance="bad"}', values: '1x90' }
+      - { series: 'converge_types_differing{instance="good"}', values: '1x50 0x40' }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ConvergeTypesDiffer",alertstate="firing"})
+        eval_time: 88m
+        exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
       - { series: 'converge_entities_parked{instance="bad"}', values: '1x90' }
       - { series: 'converge_entities_parked{instance="good"}', values: '1x50 0x40' }
     promql_expr_test:

@@ -46,9 +46,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -163,6 +165,7 @@ final class NodeWiring {
             types,
             NodeStorage.entities(config.entities()));
     parts.add("entities", () -> StartedParts.await(entities.stop()));
+    config.documents().forEach((type, rules) -> entities.declareSettings(type, describe(rules)));
     replication.start(entities.side());
     CompletableFuture<Throwable> addressesEnded = new CompletableFuture<>();
     AddressExchange addresses =
@@ -345,7 +348,17 @@ final class NodeWiring {
                     replication.link().status(),
                     replication.link().reports(),
                     Optional.ofNullable(replicas),
-                    config.tls().map(files -> NodeTls.of(files).state())));
+                    config.tls().map(files -> NodeTls.of(files).state()),
+                    entities.types()));
+  }
+
+  private static String describe(NodeConfig.DocumentTypeConfig rules) {
+    return "resolver %s, on-delete-update %s, on-create-create %s"
+            .formatted(rules.resolver(), rules.onDeleteUpdate(), rules.onCreateCreate())
+            .toLowerCase(Locale.ROOT)
+            .replace('_', '-')
+        + ", sealed "
+        + new TreeSet<>(rules.sealed());
   }
 
   private static Map<String, String> addresses(NodeConfig config) {

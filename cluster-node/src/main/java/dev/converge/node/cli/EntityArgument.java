@@ -17,7 +17,7 @@ final class EntityArgument {
     return "/v1/entities/" + encoded(type) + "/" + encoded(id) + "/" + action;
   }
 
-  private static String encoded(String segment) {
+  static String encoded(String segment) {
     return URLEncoder.encode(segment, StandardCharsets.UTF_8).replace("+", "%20");
   }
 }

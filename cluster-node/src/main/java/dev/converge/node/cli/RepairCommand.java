@@ -1,63 +1,140 @@
 package dev.converge.node.cli;
 
+import static dev.converge.node.cli.EntityArgument.encoded;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.cli.NodeClient.Answer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Has nodes read all rows of an entity, and get the damaged ones from others. */
+/** Has nodes replace the damaged rows of entities, and fold their states again. */
 @Command(
     name = "repair",
     description =
-        "Check all rows of an entity's journal at each node, and get those that are damaged from"
-            + " the other nodes. Where nobody has a row, nothing is changed, and it is said what"
-            + " would be lost. Exit code 1 if the entity is not whole at one of the nodes.",
+        "At each node, replace an entity's damaged rows with copies from other nodes, and fold its"
+            + " state again. If no node has a row, nothing is changed and the row is listed. Exit"
+            + " code 1 if an entity could not be repaired at one of the nodes.",
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 final class RepairCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Mixin private EntityArgument entity = new EntityArgument();
+  @Parameters(index = "0", paramLabel = "TYPE", description = "The entity's type, such as cart.")
+  private String type = "";
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "ID",
+      showDefaultValue = Visibility.NEVER,
+      description = "The entity's id. Default: every entity of the type.")
+  private @Nullable String id;
+
+  @Option(
+      names = "--from",
+      paramLabel = "NODE",
+      showDefaultValue = Visibility.NEVER,
+      description =
+          "Make each node adopt the state of this node, such as node-1. For compacted entities that"
+              + " differ between nodes.")
+  private @Nullable String from;
 
   @Mixin private Addresses addresses = new Addresses();
 
   @Override
   public Integer call() throws CommandFailedException {
     NodeClient client = addresses.client(Duration.ofMinutes(1));
-    String path = entity.path("repair");
     PrintWriter out = spec.commandLine().getOut();
     boolean whole = true;
     for (URI node : addresses.all()) {
       try {
-        Answer answer = client.post(node, path, JsonNodeFactory.instance.objectNode());
-        whole &= answer.isSuccess();
-        print(out, node, answer);
+        whole &= id == null ? repairAll(client, node, out) : repairOne(client, node, id, out);
       } catch (IOException e) {
         whole = false;
         out.println(node + " " + e.getMessage());
       }
+      out.flush();
     }
-    out.flush();
     return whole ? 0 : 1;
   }
 
-  private static void print(PrintWriter out, URI node, Answer answer) {
+  private Answer repair(NodeClient client, URI node, String entity) throws IOException {
+    ObjectNode body = JsonNodeFactory.instance.objectNode();
+    if (from != null) {
+      body.put("from", from);
+    }
+    return client.post(node, entities() + "/" + encoded(entity) + "/repair", body);
+  }
+
+  private String entities() {
+    return "/v1/entities/" + encoded(type);
+  }
+
+  private boolean repairOne(NodeClient client, URI node, String entity, PrintWriter out)
+      throws IOException {
+    Answer answer = repair(client, node, entity);
+    print(out, node.toString(), answer);
+    return answer.isSuccess();
+  }
+
+  /** Prints only the entities that changed or failed; a failure does not stop the others. */
+  private boolean repairAll(NodeClient client, URI node, PrintWriter out) throws IOException {
+    long checked = 0;
+    long repaired = 0;
+    long failed = 0;
+    for (String query = ""; query != null; ) {
+      Answer page = client.get(node, entities() + query);
+      if (!page.isSuccess()) {
+        out.println(node + " " + page.detail());
+        return false;
+      }
+      for (JsonNode entity : page.body().path("ids")) {
+        Answer answer = repair(client, node, entity.asText());
+        checked++;
+        if (!answer.isSuccess() || !answer.body().path("repaired").isEmpty()) {
+          failed += answer.isSuccess() ? 0 : 1;
+          repaired += answer.isSuccess() ? 1 : 0;
+          print(out, node + " " + entity.asText() + ":", answer);
+          out.flush();
+        }
+      }
+      JsonNode next = page.body().path("next");
+      query = next.isTextual() ? "?after=" + encoded(next.asText()) : null;
+    }
+    out.println(
+        node
+            + " "
+            + checked
+            + " entities checked, "
+            + repaired
+            + " repaired, "
+            + failed
+            + " failed");
+    return failed == 0;
+  }
+
+  private static void print(PrintWriter out, String where, Answer answer) {
     JsonNode body = answer.body();
     if (!answer.isSuccess()) {
-      out.println(node + " " + answer.detail());
+      out.println(where + " " + answer.detail());
       body.path("lost").forEach(row -> out.println("  would be lost: " + row.asText()));
       return;
     }
     out.println(
-        node
+        where
             + " "
             + body.path("checked").asLong()
             + " rows checked, "

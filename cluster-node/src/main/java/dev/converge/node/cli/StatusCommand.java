@@ -1,9 +1,13 @@
 package dev.converge.node.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.PrintWriter;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -13,7 +17,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "status",
     description =
-        "Show the nodes, what each sees of the others, and how far the replicas are."
+        "Show the nodes, what each sees of the others, how far the replicas are, and where their"
+            + " entity types differ."
             + " Exit code 1 if a node is missing.",
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
@@ -26,7 +31,10 @@ final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    List<NodeView> views = new NodeViews(addresses.client(LIMIT)).ask(addresses.all());
+    NodeClient client = addresses.client(LIMIT);
+    List<CompletableFuture<JsonNode>> statuses =
+        addresses.all().stream().map(node -> status(client, node)).toList();
+    List<NodeView> views = new NodeViews(client).ask(addresses.all());
     PrintWriter out = spec.commandLine().getOut();
     StatusTable.lines(views).forEach(out::println);
     List<String> replicas = ReplicasTable.lines(views);
@@ -34,7 +42,19 @@ final class StatusCommand implements Callable<Integer> {
       out.println();
       replicas.forEach(out::println);
     }
+    List<String> types = TypesTable.lines(statuses.stream().map(CompletableFuture::join).toList());
+    if (!types.isEmpty()) {
+      out.println();
+      types.forEach(out::println);
+    }
     out.flush();
     return views.stream().allMatch(NodeView::isWell) ? 0 : 1;
+  }
+
+  /** A node that does not respond is already shown in the first table. */
+  private static CompletableFuture<JsonNode> status(NodeClient client, URI node) {
+    return client
+        .getAsync(node, "/v1/status")
+        .handle((answer, error) -> error == null ? answer.body() : MissingNode.getInstance());
   }
 }

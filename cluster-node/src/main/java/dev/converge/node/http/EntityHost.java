@@ -9,6 +9,7 @@ import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.RunOptions;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The routes' view of a node's entities: in a node, {@link Entities}. */
@@ -23,7 +24,8 @@ interface EntityHost {
   /** Returns the entities with a conflict that awaits a human decision, sorted. */
   List<EntityKey> conflicted();
 
-  CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id);
+  /** Repairs an entity, with the state of the node {@code from} if that is given. */
+  CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id, Optional<String> from);
 
   CompletionStage<Erasure> erase(
       EntityType<?, ?, ?> type, String id, String reason, RunOptions options);
@@ -54,8 +56,9 @@ interface EntityHost {
       }
 
       @Override
-      public CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id) {
-        return entities.repair(type, id);
+      public CompletionStage<RepairReport> repair(
+          EntityType<?, ?, ?> type, String id, Optional<String> from) {
+        return entities.repair(type, id, from.orElse(entities.self().name()));
       }
 
       @Override

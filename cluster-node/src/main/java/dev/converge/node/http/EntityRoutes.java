@@ -142,10 +142,13 @@ final class EntityRoutes {
 
   private CompletionStage<HttpResponse> repair(Call call, HostedType<?, ?, ?> type) {
     call.onlyQuery();
+    Optional<String> from = Optional.empty();
     if (call.body().length > 0) {
-      call.fields().end();
+      Fields fields = call.fields();
+      from = fields.has("from") ? Optional.of(fields.nonEmptyText("from")) : from;
+      fields.end();
     }
-    return entities.repair(type.type(), call.key("id")).thenApply(EntityRoutes::repaired);
+    return entities.repair(type.type(), call.key("id"), from).thenApply(EntityRoutes::repaired);
   }
 
   private static HttpResponse repaired(RepairReport report) {

@@ -8,6 +8,7 @@ import dev.converge.node.security.access.Scopes;
 import dev.converge.pekko.EntitiesStatus;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.ReplicaNames;
+import dev.converge.pekko.TypesStatus;
 import dev.converge.pekko.peer.LinkReport;
 import dev.converge.pekko.peer.PeerStatus;
 import java.util.Locale;
@@ -76,6 +77,17 @@ final class StatusRoutes {
     }
     state.replicas().ifPresent(set -> node.set("replicas", ReplicaRoutes.shown(set, names)));
     state.tls().ifPresent(tls -> node.put("certificateExpires", tls.expires().toString()));
+    ArrayNode differences = node.putArray("typeDifferences");
+    if (scopes.isAll()) { // They name every type.
+      for (TypesStatus.Difference one : state.types().differences()) {
+        differences
+            .addObject()
+            .put("type", one.type())
+            .put("node", one.node())
+            .put("here", one.here())
+            .put("there", one.there());
+      }
+    }
     return node.set("alarms", alarms(state, scopes));
   }
 
@@ -83,6 +95,7 @@ final class StatusRoutes {
     ArrayNode alarms = Json.array();
     EntitiesStatus entities = state.entities();
     addEntities(alarms, "damaged", entities.damaged(), scopes);
+    addEntities(alarms, "incompatible", state.types().incompatible(), scopes);
     addEntities(alarms, "differing", entities.differing(), scopes);
     addEntities(alarms, "too-late", entities.cameTooLate(), scopes);
     addEntities(alarms, "parked", entities.parked(), scopes);

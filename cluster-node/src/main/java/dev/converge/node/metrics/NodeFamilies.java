@@ -88,6 +88,14 @@ final class NodeFamilies {
         "Entities that do not answer until they are repaired.",
         entities.damaged().size());
     gauge(
+        "converge_entities_incompatible",
+        "Entities that the deployed code cannot rebuild from their stored data.",
+        state.types().incompatible().size());
+    gauge(
+        "converge_types_differing",
+        "Entity types that a member defines differently, and members whose types are unknown.",
+        state.types().differences().size());
+    gauge(
         "converge_entities_parked",
         "Entities in memory with events of a newer schema than this node knows.",
         entities.parked().size());

@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.cluster.ClusterView;
 import dev.converge.node.security.NodeTls;
 import dev.converge.pekko.EntitiesStatus;
+import dev.converge.pekko.TypesStatus;
 import dev.converge.pekko.membership.ReplicasStatus;
 import dev.converge.pekko.peer.LinkReport;
 import dev.converge.pekko.peer.PeerStatus;
@@ -26,6 +27,7 @@ import java.util.Optional;
  * @param reports what does not mend itself between nodes
  * @param replicas the set of replicas; empty if it could not be told in time
  * @param tls the node's certificate; empty if it has none
+ * @param types how the entity types fit the peers' and the stored data
  */
 public record NodeState(
     ReplicaId self,
@@ -38,7 +40,8 @@ public record NodeState(
     Map<String, PeerStatus> peers,
     List<LinkReport> reports,
     Optional<ReplicasStatus> replicas,
-    Optional<NodeTls.State> tls) {
+    Optional<NodeTls.State> tls,
+    TypesStatus types) {
   public NodeState {
     peers = Map.copyOf(peers);
     reports = List.copyOf(reports);

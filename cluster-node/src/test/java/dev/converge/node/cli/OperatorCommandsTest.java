@@ -161,6 +161,20 @@ class OperatorCommandsTest {
   }
 
   @Test
+  void aRepairOfATypeGoesThroughAllPagesAndPastAFailure() {
+    one.answers.put("GET /v1/entities/cart", "{\"ids\":[\"a\",\"b\"],\"next\":\"b\"}");
+    one.answers.put("GET /v1/entities/cart?after=b", "{\"ids\":[\"c\"],\"next\":null}");
+    one.answers.put("POST /v1/entities/cart/b/repair", "{\"checked\":1,\"repaired\":[]}");
+    one.answers.put("POST /v1/entities/cart/c/repair", "{\"checked\":1,\"repaired\":[\"it\"]}");
+    assertThat(run("repair", "cart", "--url", one.url())).isEqualTo(1);
+    assertThat(out.toString().lines())
+        .endsWith(
+            one.url() + " c: 1 rows checked, 1 repaired",
+            "  repaired: it",
+            one.url() + " 3 entities checked, 1 repaired, 1 failed");
+  }
+
+  @Test
   void aRepairThatWouldLoseSomethingSaysWhat() {
     one.status = 409;
     one.answers.put(

@@ -73,8 +73,10 @@ final class FakeEntities implements EntityHost {
   }
 
   @Override
-  public CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id) {
-    return answer("repair " + type.name() + " " + id, repair);
+  public CompletionStage<RepairReport> repair(
+      EntityType<?, ?, ?> type, String id, Optional<String> from) {
+    return answer(
+        "repair " + type.name() + " " + id + from.map(" from "::concat).orElse(""), repair);
   }
 
   @Override

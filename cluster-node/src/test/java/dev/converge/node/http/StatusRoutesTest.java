@@ -12,6 +12,7 @@ import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.pekko.EntitiesStatus;
 import dev.converge.pekko.ReplicaNames;
+import dev.converge.pekko.TypesStatus;
 import dev.converge.pekko.peer.LinkReport;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +46,10 @@ class StatusRoutesTest {
           Map.of(),
           List.of(new LinkReport(LinkReport.Kind.DAMAGED, "b", SELF, 1, "hash")),
           Optional.empty(),
-          Optional.empty());
+          Optional.empty(),
+          new TypesStatus(
+              List.of(new TypesStatus.Difference("cart", "b", "revision 2", "revision 1")),
+              Map.of("cart/old", "no migration")));
 
   @Test
   void alarmsNameTheirEntitiesAsFarAsTheTokenIsForThem() throws Exception {
@@ -61,7 +65,9 @@ class StatusRoutesTest {
       new Described(requests.call("GET", OpenApi.PATH, "").body())
           .check("GET", "/v1/status", 200, status);
       assertThat(status.findValuesAsText("kind"))
-          .containsExactly("damaged", "differing", "too-late", "parked", "hook", "link-damaged");
+          .containsExactly(
+              "damaged", "incompatible", "differing", "too-late", "parked", "hook", "link-damaged");
+      assertThat(status.at("/typeDifferences/0/there").asText()).isEqualTo("revision 1");
 
       requests.who =
           new Principal(

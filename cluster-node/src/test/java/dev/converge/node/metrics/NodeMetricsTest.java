@@ -9,6 +9,7 @@ import dev.converge.node.cluster.ClusterView;
 import dev.converge.node.cluster.ClusterView.MemberView;
 import dev.converge.node.security.NodeTls;
 import dev.converge.pekko.EntitiesStatus;
+import dev.converge.pekko.TypesStatus;
 import dev.converge.pekko.membership.ReplicasStatus;
 import dev.converge.pekko.peer.LinkReport;
 import dev.converge.pekko.peer.PeerStatus;
@@ -82,7 +83,8 @@ class NodeMetricsTest {
                 List.of(),
                 List.of("retire node-3"),
                 List.of())),
-        Optional.of(new NodeTls.State(Path.of("node.crt"), Instant.ofEpochSecond(99), 3)));
+        Optional.of(new NodeTls.State(Path.of("node.crt"), Instant.ofEpochSecond(99), 3)),
+        TypesStatus.NONE);
   }
 
   private PrometheusText scrape() {

@@ -59,6 +59,18 @@ public final class StoredStates {
         : codec.encode(state);
   }
 
+  /** Describes the components of a type's events and state, to compare them between nodes. */
+  public static String fingerprints(EntityType<?, ?, ?> type) {
+    String events = type.events() instanceof Cbor<?> cbor ? ", events " + cbor.fingerprint() : "";
+    StateCodec<?> states = type.states();
+    if (states == null) {
+      return events + ", no checkpoints";
+    }
+    return RevisedStates.plain(states) instanceof CborStates<?> cbor
+        ? events + ", state " + cbor.fingerprint()
+        : events;
+  }
+
   static WireException newer(int stored, int running) {
     return new WireException(
         "it is of revision "

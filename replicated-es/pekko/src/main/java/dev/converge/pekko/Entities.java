@@ -269,13 +269,50 @@ public final class Entities {
   /**
    * Reads all rows of an entity's journal and gets those that are damaged from peers. If nobody has
    * one of them, nothing is changed, and the report says what would be lost. Afterwards the entity
-   * answers again.
+   * answers again. It is folded again from its first event or, if it was compacted, from its oldest
+   * checkpoint.
    *
    * @return fails with {@link EntityUnavailableException} if the journal cannot be reached
    */
   public CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id) {
+    return repair(type, id, self().name());
+  }
+
+  /**
+   * Works like {@link #repair(EntityType, String)}, but replaces the entity's checkpoints by one
+   * that {@code node} folds from its own history. Call it at every node, also at {@code node}
+   * itself: all then have the same state, even if they compacted at different places. No event is
+   * removed.
+   *
+   * @return fails with {@link EntityUnavailableException}, and keeps the checkpoints, if that node
+   *     is down or runs other code
+   */
+  public CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id, String node) {
     requireHosted(type);
-    return care.repair(type, id);
+    return care.repair(type, id, node);
+  }
+
+  /** Returns how this node's types fit those of its peers, and its stored data. From memory. */
+  public TypesStatus types() {
+    return care.types();
+  }
+
+  /**
+   * Declares the configuration that a type's behavior depends on. Nodes compare it along with the
+   * type's revision; see {@link #types}.
+   */
+  public void declareSettings(String type, String settings) {
+    care.setSettings(type, settings);
+  }
+
+  /** See {@link EntityMaintenance#exchangeTypes}. */
+  CompletionStage<Void> exchangeTypes() {
+    return care.exchangeTypes();
+  }
+
+  /** See {@link EntityMaintenance#compareBatch}. */
+  CompletionStage<Void> compareBatch() {
+    return care.compareBatch();
   }
 
   /**

@@ -21,7 +21,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +55,7 @@ public final class Housekeeping implements AutoCloseable {
   private String last = "";
 
   private long steppedMillis;
+  private CompletableFuture<Void> batch = CompletableFuture.completedFuture(null);
 
   private Housekeeping(
       Replication replication,
@@ -116,10 +119,29 @@ public final class Housekeeping implements AutoCloseable {
   private void step() {
     try {
       eraseFromArchive();
-      compact();
+      if (typesExchanged()) {
+        compact();
+      }
       entities.compareNext();
+      if (batch.isDone()) {
+        batch = entities.compareBatch().toCompletableFuture();
+      }
     } catch (JournalException | UncheckedIOException e) {
       LOG.warn("housekeeping goes on later: {}", e.getMessage());
+    }
+  }
+
+  /** Asks the members for their types, right before compaction relies on them. */
+  private boolean typesExchanged() {
+    try {
+      entities.exchangeTypes().toCompletableFuture().get(STEP.toMillis(), TimeUnit.MILLISECONDS);
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.warn("compaction waits, because the members' types are unknown: {}", e.toString());
+      return false;
     }
   }
 

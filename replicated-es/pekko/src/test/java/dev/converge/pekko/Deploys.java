@@ -94,6 +94,7 @@ final class Deploys {
 
   /** Compacts as if the retention period had passed; returns the number of removed rows. */
   static long compact(Node node) {
+    join(node.entities.exchangeTypes());
     VersionVector all = node.database.held();
     HybridTimestamp end = new HybridTimestamp(HybridTimestamp.MAX_MILLIS, 0);
     return node.database

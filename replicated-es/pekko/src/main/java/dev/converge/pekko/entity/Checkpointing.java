@@ -67,7 +67,7 @@ final class Checkpointing<S, E> {
     covered = memory.replica().fold().released();
     due = false;
     CheckpointForm<S, E> form = kind.form();
-    if (form == null || !memory.mayStoreCheckpoint()) {
+    if (form == null || !memory.mayStoreCheckpoint() || host.isRefolding(key)) {
       return;
     }
     EntityCheckpoint<S, E> checkpoint = memory.checkpoint();

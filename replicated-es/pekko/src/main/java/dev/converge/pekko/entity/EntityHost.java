@@ -27,6 +27,9 @@ interface EntityHost {
   /** Returns the checkpoint store. */
   CheckpointStore checkpoints();
 
+  /** Returns whether an entity's checkpoints are being replaced, so that it must write none. */
+  boolean isRefolding(String key);
+
   /** Returns the spans of writes. */
   WriteTraces traces();
 

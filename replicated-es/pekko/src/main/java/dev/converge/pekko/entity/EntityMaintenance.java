@@ -8,6 +8,7 @@ import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.StateHash;
 import dev.converge.pekko.StoredStates;
+import dev.converge.pekko.TypesStatus;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.StoredCheckpoint;
 import dev.converge.pekko.peer.Keys;
@@ -15,6 +16,8 @@ import dev.converge.pekko.replication.PeerRequests;
 import dev.converge.pekko.wire.WireException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,8 +37,17 @@ public final class EntityMaintenance {
   private static final String TOPIC = "state-hash";
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
+  /** Every compared entity is loaded at every node, and stays in memory until it is idle. */
+  private static final int BATCH = 200;
+
+  private static final int RECHECKS = 50;
+  private static final int AT_ONCE = 8;
+
   private final EntityRuntime hosting;
   private final Repair repair;
+  private final StateRepair states;
+  private final TypeExchange exchange;
+  private final ChangedTypes changed;
 
   /** Guarded by itself. */
   private final StateComparison comparison = new StateComparison();
@@ -44,12 +56,53 @@ public final class EntityMaintenance {
   public EntityMaintenance(EntityRuntime hosting) {
     this.hosting = hosting;
     this.repair = new Repair(hosting);
+    this.states = new StateRepair(hosting);
+    this.exchange = new TypeExchange(hosting.parts(), hosting.types().values());
+    this.changed = new ChangedTypes(hosting.parts(), hosting.types(), exchange);
     hosting.parts().peers().handle(TOPIC, this::answer);
   }
 
-  /** Repairs an entity's journal with peers' copies. */
-  public CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id) {
-    return repair.repair(type, id);
+  /**
+   * Repairs an entity's journal with peers' copies, and then folds it again.
+   *
+   * @param source the node whose state is adopted, which may be this one
+   */
+  public CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id, String source) {
+    return repair
+        .repair(type, id)
+        .thenCompose(
+            rows ->
+                rows.isWhole()
+                    ? states
+                        .refold(type, type.key(id), source)
+                        .thenApply(isChanged -> isChanged ? withState(rows, source) : rows)
+                    : CompletableFuture.completedFuture(rows));
+  }
+
+  private static RepairReport withState(RepairReport rows, String source) {
+    List<String> repaired = new ArrayList<>(rows.repaired());
+    repaired.add("the state, folded again from the history of " + source);
+    return new RepairReport(rows.type(), rows.id(), rows.checked(), repaired, rows.lost());
+  }
+
+  /** See {@link TypeExchange#setSettings}. */
+  public void setSettings(String type, String settings) {
+    exchange.setSettings(type, settings);
+  }
+
+  /** See {@link TypeExchange#refresh}. */
+  public CompletionStage<Void> exchangeTypes() {
+    return exchange.refresh();
+  }
+
+  /** Returns how the node's types fit its peers' and its data. */
+  public TypesStatus types() {
+    Map<String, String> incompatible = new TreeMap<>();
+    hosting
+        .directory()
+        .incompatible
+        .forEach((key, why) -> incompatible.put(EntityRuntime.shown(key), why));
+    return new TypesStatus(exchange.differences(), incompatible);
   }
 
   /**
@@ -60,6 +113,7 @@ public final class EntityMaintenance {
     EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(key));
     return type != null
         && !type.keepsHistory()
+        && exchange.isAgreed(type.name())
         && EntityStorage.of(type, key, hosting.parts()).usable(checkpoint) != null;
   }
 
@@ -132,16 +186,41 @@ public final class EntityMaintenance {
     } catch (JournalException e) {
       return CompletableFuture.failedFuture(e);
     }
-    EntityType<?, ?, ?> type = key == null ? null : hosting.types().get(Keys.typeOf(key));
-    if (key == null || type == null) {
-      return CompletableFuture.completedFuture(Optional.ofNullable(key));
+    return key == null
+        ? CompletableFuture.completedFuture(Optional.empty())
+        : compare(key).thenApply(done -> Optional.of(key));
+  }
+
+  /**
+   * Compares a batch of the entities that are likely to differ: those of a type that has changed,
+   * and those that differed last time. Blocks on the database.
+   */
+  public CompletionStage<Void> compareBatch() {
+    List<String> keys = new ArrayList<>(changed.next(BATCH));
+    synchronized (comparison) {
+      for (String shown : comparison.toRecheck(RECHECKS)) {
+        int slash = shown.indexOf('/');
+        keys.add(Keys.key(shown.substring(0, slash), shown.substring(slash + 1)));
+      }
     }
-    if (hosting.isErased(key)) {
-      return CompletableFuture.completedFuture(Optional.of(key));
+    CompletableFuture<?>[] lanes = new CompletableFuture<?>[AT_ONCE];
+    Arrays.fill(lanes, CompletableFuture.completedFuture(null));
+    for (int i = 0; i < keys.size(); i++) {
+      String key = keys.get(i);
+      // An entity that fails reports that itself, and must not stop the others.
+      lanes[i % AT_ONCE] =
+          lanes[i % AT_ONCE].thenCompose(before -> compare(key)).exceptionally(error -> null);
+    }
+    return CompletableFuture.allOf(lanes);
+  }
+
+  private CompletionStage<Void> compare(String key) {
+    EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(key));
+    if (type == null || hosting.isErased(key)) {
+      return CompletableFuture.completedFuture(null);
     }
     return stateHash(type, Keys.idOf(key))
-        .thenCompose(own -> compareWithPeers(key, own.orElse(null)))
-        .thenApply(done -> Optional.of(key));
+        .thenCompose(own -> compareWithPeers(key, own.orElse(null)));
   }
 
   private CompletionStage<Void> compareWithPeers(String key, @Nullable StateHash own) {
@@ -180,7 +259,7 @@ public final class EntityMaintenance {
       if (outcome == StateComparison.Outcome.DIFFERENT) {
         LOG.error(
             "the states of {} differ at equal versions: here {}, at {} {}. Compare code and"
-                + " configuration of both nodes, and replay its history",
+                + " configuration of both nodes, then run 'converge repair'",
             EntityRuntime.shown(key),
             own,
             peer,

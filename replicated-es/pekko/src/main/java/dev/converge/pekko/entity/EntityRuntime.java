@@ -378,6 +378,11 @@ public final class EntityRuntime implements EntityHost {
   }
 
   @Override
+  public boolean isRefolding(String key) {
+    return directory.refolding.contains(key);
+  }
+
+  @Override
   public WriteTraces traces() {
     return parts.traces();
   }

@@ -75,7 +75,15 @@ final class EntityStorage<S, E> {
         }
       }
     }
-    Tail<S, E> earliest = earliest(all);
+    return load(self, earliest(all));
+  }
+
+  /** Loads the entity from its {@linkplain #earliest earliest start}. */
+  EntityMemory<S, E> load(Tail<S, E> earliest) {
+    return load(log.self(), earliest);
+  }
+
+  private EntityMemory<S, E> load(ReplicaId self, Tail<S, E> earliest) {
     try {
       return load(self, earliest.start(), earliest.rows(), false);
     } catch (TailNeededException e) {
@@ -235,7 +243,8 @@ final class EntityStorage<S, E> {
     }
   }
 
-  private List<LoggedEvent> rows(long after) {
+  /** Returns all rows after a position. */
+  List<LoggedEvent> rows(long after) {
     List<LoggedEvent> rows = new ArrayList<>();
     long position = after;
     while (true) {

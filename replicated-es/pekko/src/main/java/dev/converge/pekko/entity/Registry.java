@@ -55,6 +55,10 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   private final LinkedHashMap<String, EntityHandle> live = new LinkedHashMap<>(16, 0.75f, true);
 
   private final List<CompletableFuture<Done>> stopping = new ArrayList<>();
+
+  /** The repairs that wait for their entity to leave memory. */
+  private final List<Repaired> repairs = new ArrayList<>();
+
   private int leaving;
 
   /** A message to the registry. */
@@ -82,7 +86,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   public record Sweep(Supplier<Frontier> frontier) implements Msg {}
 
   /**
-   * An entity's journal is whole again.
+   * An entity's stored data was repaired: it leaves memory, so that it is loaded again.
    *
    * @param key type and id
    * @param done completed when it can be asked
@@ -108,6 +112,9 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
     /** The entities that the deployed code cannot rebuild, with the reason. */
     final Map<String, String> incompatible = new ConcurrentHashMap<>();
+
+    /** The entities whose checkpoints are being replaced, and which therefore write none. */
+    final Set<String> refolding = ConcurrentHashMap.newKeySet();
 
     final InFlightCounts underway = new InFlightCounts();
 
@@ -306,6 +313,12 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
                   "the entity stopped before it answered; the node's log says why", null);
       slot.asked.forEach(answer -> answer.completeExceptionally(why));
     }
+    for (Repaired repaired : List.copyOf(repairs)) {
+      if (repaired.key().equals(slot.key)) {
+        repairs.remove(repaired);
+        endRepair(repaired);
+      }
+    }
     // After its slot is gone: who commits a row from now on sees that nobody takes it.
     if (!goesOn || slot.inbox.hasRows()) {
       unseen.accept(slot.key);
@@ -345,10 +358,22 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   }
 
   private Behavior<Msg> onRepaired(Repaired repaired) {
+    EntityHandle slot = live.get(repaired.key());
+    if (slot == null) {
+      endRepair(repaired);
+      return this;
+    }
+    repairs.add(repaired);
+    if (!slot.leaving) {
+      leave(slot);
+    }
+    return this;
+  }
+
+  private void endRepair(Repaired repaired) {
     directory.damaged.remove(repaired.key());
     directory.incompatible.remove(repaired.key());
     repaired.done().complete(Done.getInstance());
-    return this;
   }
 
   private Behavior<Msg> onStopAll(StopAll stop) {

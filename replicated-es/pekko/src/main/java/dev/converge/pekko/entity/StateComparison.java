@@ -17,8 +17,9 @@ final class StateComparison {
   /** The most differences kept. */
   private static final int MAX_DIFFERING = 1_000;
 
-  private final Map<String, String> differing = new TreeMap<>();
+  private final TreeMap<String, String> differing = new TreeMap<>();
   private String last = "";
+  private String rechecked = "";
 
   /** The result of a comparison. */
   enum Outcome {
@@ -72,6 +73,21 @@ final class StateComparison {
       return Outcome.EQUAL;
     }
     return Outcome.NOT_COMPARABLE;
+  }
+
+  /**
+   * Returns some of the entities that differ, in turn, so that an alarm ends soon after a repair.
+   *
+   * @return as they are shown
+   */
+  List<String> toRecheck(int limit) {
+    List<String> names =
+        differing.tailMap(rechecked, false).keySet().stream().limit(limit).toList();
+    rechecked = names.size() < limit ? "" : names.get(limit - 1);
+    return names.stream()
+        .map(name -> name.substring(0, name.lastIndexOf(" at ")))
+        .distinct()
+        .toList();
   }
 
   /** Returns the entities that differ at peers, with the evidence. */

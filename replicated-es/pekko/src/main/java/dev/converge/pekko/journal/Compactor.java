@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -107,6 +108,18 @@ final class Compactor {
         withoutBase,
         damaged,
         ids.size() < maxEntities ? Optional.empty() : Optional.of(ids.get(ids.size() - 1)));
+  }
+
+  /** See {@link JournalDatabase#replaceCheckpoints}. */
+  synchronized void replaceCheckpoints(String id, Supplier<Optional<Snapshot>> replacement) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    commits.submit(new Job.Replace(id, replacement.get(), done));
+    try {
+      done.join();
+    } catch (CompletionException e) {
+      throw new JournalException(
+          "cannot replace the checkpoints of " + id + ": " + e.getCause(), e.getCause());
+    }
   }
 
   private List<String> withCheckpoint(String afterId, int limit) throws SQLException {

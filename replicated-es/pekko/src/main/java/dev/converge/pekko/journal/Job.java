@@ -8,6 +8,7 @@ import dev.converge.pekko.journal.row.Snapshot;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
@@ -21,6 +22,7 @@ sealed interface Job
         Job.Put,
         Job.Save,
         Job.Mark,
+        Job.Replace,
         Job.Prune {
   /** Describes the job for error messages. */
   String what();
@@ -193,6 +195,41 @@ sealed interface Job
     public Runnable plan(Batch batch) {
       if (!batch.isErased(persistenceId)) {
         batch.also(connection -> MarkSql.save(connection, persistenceId, mark, content));
+      }
+      return () -> done.complete(null);
+    }
+  }
+
+  /** Replaces all checkpoints and marks of an entity; of an erased one nothing is stored. */
+  record Replace(String persistenceId, Optional<Snapshot> checkpoint, CompletableFuture<Void> done)
+      implements Job {
+    @Override
+    public String what() {
+      return "the checkpoints of " + persistenceId;
+    }
+
+    @Override
+    public boolean isForced() {
+      return true;
+    }
+
+    @Override
+    public long bytes() {
+      return checkpoint.map(one -> one.payload().length).orElse(16);
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // the one value that Void has
+    public Runnable plan(Batch batch) {
+      if (!batch.isErased(persistenceId)) {
+        batch.also(
+            connection -> {
+              SnapshotSql.deleteCheckpoints(connection, persistenceId);
+              MarkSql.erase(connection, persistenceId);
+              if (checkpoint.isPresent()) {
+                SnapshotSql.save(connection, checkpoint.get());
+              }
+            });
       }
       return () -> done.complete(null);
     }

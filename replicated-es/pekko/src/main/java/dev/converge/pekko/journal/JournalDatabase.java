@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -304,6 +305,23 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     return isErased(persistenceId)
         ? List.of()
         : read("the checkpoints of " + persistenceId, () -> snapshots.withDamaged(persistenceId));
+  }
+
+  /**
+   * Replaces all checkpoints and history marks of an entity by at most one checkpoint, atomically.
+   * Compaction waits meanwhile, so the rows that {@code replacement} relies on stay.
+   *
+   * @param replacement must cover every compacted event; if it throws, nothing is changed
+   */
+  public void replaceCheckpoints(
+      String persistenceId, Supplier<Optional<StoredCheckpoint>> replacement) {
+    long now = wallMillis.getAsLong();
+    compactor.replaceCheckpoints(
+        persistenceId,
+        () ->
+            replacement
+                .get()
+                .map(one -> Snapshot.checkpoint(persistenceId, one.position(), now, one.bytes())));
   }
 
   /** Returns the replicas of whose logs compaction has removed rows. */

@@ -100,6 +100,12 @@ final class SnapshotSql {
     }
   }
 
+  static void deleteCheckpoints(Connection connection, String persistenceId) throws SQLException {
+    for (long position : checkpoints(connection, persistenceId)) {
+      delete(connection, persistenceId, position);
+    }
+  }
+
   private static void delete(Connection connection, String persistenceId, long position)
       throws SQLException {
     LogInserts.run(

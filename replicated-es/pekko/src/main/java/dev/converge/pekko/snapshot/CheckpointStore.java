@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Storage for checkpoints, beside the journal so that both are lost or saved together.
@@ -32,6 +33,11 @@ public interface CheckpointStore {
    * the database.
    */
   List<StoredCheckpoint> checkpoints(String persistenceId);
+
+  /** See {@link JournalDatabase#replaceCheckpoints}. Blocks. */
+  default void replaceAll(String persistenceId, Supplier<Optional<StoredCheckpoint>> replacement) {
+    throw new UnsupportedOperationException("this checkpoint store cannot replace checkpoints");
+  }
 
   /** Returns the replicas of whose logs compaction has removed rows. May block on the database. */
   default Set<ReplicaId> compactedLogs() {
@@ -58,6 +64,12 @@ public interface CheckpointStore {
       @Override
       public List<StoredCheckpoint> checkpoints(String persistenceId) {
         return database.checkpointsWithDamaged(persistenceId);
+      }
+
+      @Override
+      public void replaceAll(
+          String persistenceId, Supplier<Optional<StoredCheckpoint>> replacement) {
+        database.replaceCheckpoints(persistenceId, replacement);
       }
 
       @Override
