@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
     name = "repair",
     description =
         "At each node, replace an entity's damaged rows with copies from other nodes, and fold its"
-            + " state again. If no node has a row, nothing is changed and the row is listed. Exit"
+            + " state again. If no node has a row, nothing is changed, and the"
+            + " output shows what would be lost. Exit"
             + " code 1 if an entity could not be repaired at one of the nodes.",
     mixinStandardHelpOptions = true,
     showDefaultValues = true)

@@ -83,8 +83,8 @@ class CommandLineTest {
     assertThat(run("restore")).isEqualTo(2);
     assertThat(err.toString()).contains("--url must be given once");
     assertThat(run("erase", "cart", "c")).as("without a reason").isEqualTo(2);
-    assertThat(run("repair", "cart")).isEqualTo(2);
-    assertThat(err.toString()).contains("ID");
+    assertThat(run("repair")).isEqualTo(2);
+    assertThat(err.toString()).contains("TYPE");
     assertThat(run("repair", "cart", "c", "d")).isEqualTo(2);
     for (String command : List.of("retire", "restore", "repair")) {
       assertThat(run(command, "--help")).isZero();

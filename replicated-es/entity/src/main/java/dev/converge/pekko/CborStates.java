@@ -178,6 +178,17 @@ final class CborStates<S> implements StateCodec<S> {
     return state;
   }
 
+  /** Compares two states but for the components that {@code stored}, the bytes of one, lacks. */
+  boolean differsInStoredComponents(byte[] stored, S read, S other) {
+    JsonNode one = StateTrees.read(canonical(read));
+    JsonNode two = StateTrees.read(canonical(other));
+    Set<String> added = StateTrees.paths(one);
+    added.removeAll(StateTrees.paths(StateTrees.read(stored)));
+    StateTrees.remove(one, "", added);
+    StateTrees.remove(two, "", added);
+    return !StateTrees.same(one, two);
+  }
+
   /** Passes an encoded state through migrations. */
   byte[] migrated(byte[] bytes, List<UnaryOperator<ObjectNode>> steps) {
     JsonNode stored = StateTrees.read(bytes);

@@ -94,6 +94,17 @@ final class StateTrees {
     }
   }
 
+  /** Removes the properties with these {@linkplain #paths paths} below {@code path}. */
+  static void remove(JsonNode node, String path, Set<String> paths) {
+    if (node instanceof ObjectNode object) {
+      String prefix = path.isEmpty() ? "" : path + ".";
+      object.properties().removeIf(property -> paths.contains(prefix + property.getKey()));
+      object.properties().forEach(one -> remove(one.getValue(), prefix + one.getKey(), paths));
+    } else {
+      node.forEach(element -> remove(element, path + "[]", paths));
+    }
+  }
+
   /**
    * Gives {@code stored} the components that it lacks and {@code empty} has, also in nested
    * records. It follows the object and not just its tree, because an entry that a map of the empty

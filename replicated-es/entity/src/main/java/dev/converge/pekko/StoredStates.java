@@ -1,6 +1,7 @@
 package dev.converge.pekko;
 
 import dev.converge.pekko.wire.WireException;
+import java.util.Arrays;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
@@ -69,6 +70,22 @@ public final class StoredStates {
     return RevisedStates.plain(states) instanceof CborStates<?> cbor
         ? events + ", state " + cbor.fingerprint()
         : events;
+  }
+
+  /**
+   * Returns whether a stored state of the present revision has a value that {@code state} does not.
+   * Components that only {@code state} has do not count, nor does a state that cannot be read.
+   */
+  static <S> boolean contradicts(StateCodec<S> codec, byte[] stored, S state) {
+    try {
+      // With the state in the place of the empty one, new components cannot differ.
+      S read = converting(codec, () -> state).decode(stored);
+      return !Arrays.equals(canonical(codec, read), canonical(codec, state))
+          && (!(RevisedStates.plain(codec) instanceof CborStates<S> cbor)
+              || cbor.differsInStoredComponents(stored, read, state));
+    } catch (WireException unreadable) {
+      return false;
+    }
   }
 
   static WireException newer(int stored, int running) {
