@@ -29,6 +29,7 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.StateCodec;
+import dev.converge.pekko.StoredStates;
 import dev.converge.pekko.snapshot.CheckpointForm;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.util.ArrayList;
@@ -92,7 +93,7 @@ final class EntityReplay<C, E, S> {
     StateCodec<S> states = type.type().states();
     start =
         journal.size() < all && end.has("checkpoint") && states != null
-            ? new CheckpointForm<>(decoder, states)
+            ? new CheckpointForm<>(decoder, StoredStates.converting(states, entity::emptyState))
                 .decode(Base64.getDecoder().decode(end.get("checkpoint").asText()))
                 .fold()
             : FoldCheckpoint.empty(entity.model());

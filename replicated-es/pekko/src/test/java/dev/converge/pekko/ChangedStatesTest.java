@@ -155,6 +155,24 @@ class ChangedStatesTest {
     assertThat(compact(node)).isZero();
   }
 
+  @Test
+  void a_type_whose_code_fails_does_not_stop_compaction() {
+    var failing =
+        new EntityType<Paid, Paid, Balance>(
+                "ledger",
+                FIRST.events(),
+                id -> {
+                  throw new NoClassDefFoundError("com/example/Missing");
+                })
+            .withStates(Balance.class);
+    var other = balance("other", 1);
+    node = deploy(cluster, node, failing, other);
+    pay(node, other, 10);
+    checkpoint(cluster, node, other, 10);
+
+    assertThat(compact(node)).isEqualTo(10);
+  }
+
   private void damageCheckpoints() {
     for (StoredCheckpoint stored : node.database.checkpoints(FIRST.key(ID))) {
       stored.bytes()[40] ^= 1;

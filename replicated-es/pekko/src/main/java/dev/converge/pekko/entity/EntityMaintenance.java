@@ -2,6 +2,7 @@ package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.crdt.platform.Sha256;
+import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.EntitiesStatus;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.RepairReport;
@@ -111,10 +112,16 @@ public final class EntityMaintenance {
    */
   public boolean mayCompactTo(String key, StoredCheckpoint checkpoint) {
     EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(key));
-    return type != null
-        && !type.keepsHistory()
-        && exchange.isAgreed(type.name())
-        && EntityStorage.of(type, key, hosting.parts()).usable(checkpoint) != null;
+    if (type == null || type.keepsHistory() || !exchange.isAgreed(type.name())) {
+      return false;
+    }
+    try {
+      return EntityStorage.of(type, key, hosting.parts()).usable(checkpoint) != null;
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
+      LOG.warn("{} is not compacted, because its type's code threw {}", key, e.toString());
+      return false;
+    }
   }
 
   /** Returns the status of this node's entities. */

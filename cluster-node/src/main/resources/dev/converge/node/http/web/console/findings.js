@@ -12,6 +12,7 @@ const CERTIFICATE_WARNING_MILLIS = 7 * 86_400_000;
 /** @type {Record<string, [what: string, manual: string]>} */
 const ALARMS = {
   damaged: ['is damaged', 'operations.html#damage-one-entity-answers-503-entity-damaged-at-this-node'],
+  incompatible: ['cannot be rebuilt by the deployed code', 'changing-types.html#an-entity-responds-with-503'],
   differing: ['has the same events as a peer, but another state', 'operations.html#nodes-differ'],
   'too-late': ['got events behind final ones', 'operations.html#nodes-differ'],
   parked: ['has events that are too new', 'operations.html#upgrading'],
