@@ -16,6 +16,7 @@ import dev.converge.pekko.Deploys.Paid;
 import dev.converge.pekko.TestCluster.Node;
 import dev.converge.pekko.TypesStatus.Difference;
 import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.snapshot.CheckpointHeader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -114,6 +115,10 @@ class DifferingNodesTest {
     assertThat(one.entities.status().differing()).containsOnlyKeys("ledger/a at n2");
 
     repairFrom("n1", 37);
+    assertThat(two.database.checkpoints(FIXED.key(ID)))
+        .extracting(stored -> CheckpointHeader.read(stored.bytes()))
+        .as("the adopted checkpoint drops no rival above the floor")
+        .anyMatch(header -> header.size() == 22 && header.dropped().get(two.database.self()) == 0);
 
     join(one.entities.compareBatch());
     assertThat(one.entities.status().differing()).isEmpty();
