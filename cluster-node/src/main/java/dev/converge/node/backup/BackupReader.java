@@ -1,5 +1,7 @@
 package dev.converge.node.backup;
 
+import java.util.Base64;
+import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.DecodingException;
@@ -36,6 +38,7 @@ public final class BackupReader implements AutoCloseable {
   private final BackupHeader header;
   private long position;
   private @Nullable BackupEnd end;
+  private Optional<byte[]> hookProgress = Optional.empty();
 
   /** A part of a backup, whole as it was written. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -99,6 +102,11 @@ public final class BackupReader implements AutoCloseable {
 
   public BackupHeader header() {
     return header;
+  }
+
+  /** Returns the exact progress of hooks, after the end; empty if the backup has only marks. */
+  Optional<byte[]> hookProgress() {
+    return hookProgress;
   }
 
   /** Returns the end, once {@link #next} has found it. */
@@ -186,6 +194,7 @@ public final class BackupReader implements AutoCloseable {
       throw new BackupException("it is damaged: it goes on behind its end at byte " + start);
     }
     end = BackupEnd.of(last);
+    hookProgress = Optional.ofNullable(last.path("hookProgress").textValue()).map(Base64.getDecoder()::decode);
     return null;
   }
 

@@ -1,5 +1,7 @@
 package dev.converge.node.backup;
 
+import java.util.Base64;
+import java.util.Optional;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.platform.Sha256;
@@ -101,8 +103,14 @@ final class BackupWriter {
     }
   }
 
-  void end(BackupEnd end) throws IOException {
+  /**
+   * Ends the backup.
+   *
+   * @param hookProgress see {@link dev.converge.pekko.entity.HookMarks#exact}
+   */
+  void end(BackupEnd end, Optional<byte[]> hookProgress) throws IOException {
     ObjectNode last = end.json();
+    hookProgress.ifPresent(bytes -> last.put("hookProgress", Base64.getEncoder().encodeToString(bytes)));
     last.put("sha256", HexFormat.of().formatHex(digest.digest()));
     block(END, dev.converge.node.json.Json.write(last));
     out.flush();

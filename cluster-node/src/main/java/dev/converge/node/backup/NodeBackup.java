@@ -1,5 +1,6 @@
 package dev.converge.node.backup;
 
+import java.util.Optional;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.store.StoreExport;
 import dev.converge.pekko.entity.HookMarks;
@@ -75,7 +76,9 @@ public final class NodeBackup {
       LOG.info("a backup begins");
       store.get().each(writer::store);
       writer.endStore();
-      writer.end(journal(writer));
+      // Read before the journal, so that it cannot name rows that the backup lacks.
+      Optional<byte[]> hookProgress = HookMarks.exact(journal);
+      writer.end(journal(writer), hookProgress);
       LOG.info("the backup is done");
     } catch (RuntimeException e) {
       LOG.warn("the backup ends early", e);

@@ -92,7 +92,7 @@ public final class Restoring {
     join(UnfinishedRestore.begin(journal));
     join(journal.importBegin());
     clear(store);
-    BackupContents.visit(
+    BackupReader read = BackupContents.visit(
         file,
         new BackupContents.Visitor() {
           @Override
@@ -112,7 +112,10 @@ public final class Restoring {
     VersionVector held = cut.held();
     Map<String, byte[]> states = new TreeMap<>(UnfinishedRestore.end());
     states.putAll(set.states(self, held, backup.header().level()));
-    states.putAll(HookMarks.states(backup.end().hooks().meet(held)));
+    states.putAll(
+        read.hookProgress()
+            .map(HookMarks::states)
+            .orElseGet(() -> HookMarks.states(backup.end().hooks().meet(held))));
     // Whatever the node's clock says, all that it writes comes after what is here.
     join(journal.promise(newest));
     join(journal.importEnd(held, states));

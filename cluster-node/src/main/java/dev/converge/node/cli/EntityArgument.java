@@ -14,7 +14,12 @@ final class EntityArgument {
 
   /** Returns the path of {@code action} on that entity. */
   String path(String action) {
-    return "/v1/entities/" + encoded(type) + "/" + encoded(id) + "/" + action;
+    return "/v1/entities/" + segments(type, id) + "/" + action;
+  }
+
+  /** Returns a type and an id as two segments of a path. */
+  static String segments(String type, String id) {
+    return encoded(type) + "/" + encoded(id);
   }
 
   static String encoded(String segment) {

@@ -61,6 +61,7 @@ public final class Main {
     line.addSubcommand(new RestoreFromCommand());
     line.addSubcommand(new RepairCommand());
     line.addSubcommand(new EraseCommand());
+    line.addSubcommand(new HooksCommand());
     line.addSubcommand(new ReplayCommand());
     line.addSubcommand(new MigrateCommand());
     line.addSubcommand(new PrepareCommand(node));

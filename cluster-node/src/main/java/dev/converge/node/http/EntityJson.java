@@ -191,7 +191,7 @@ final class EntityJson {
     return names.display(replica);
   }
 
-  private JsonNode dot(Dot dot) {
+  JsonNode dot(Dot dot) {
     return Json.object().put("replica", name(dot.replica())).put("seq", dot.sequence());
   }
 }

@@ -2,6 +2,13 @@ package dev.converge.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
+import java.time.Instant;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.Dot;
+import dev.converge.pekko.EntityKey;
+import dev.converge.pekko.FinalHooks;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.entity.CartType;
 import dev.converge.node.entity.CounterType;
@@ -27,6 +34,34 @@ class OpenApiTest {
   private final Requests requests = new Requests(router);
   private final HostedTypes types = new HostedTypes(List.of(new CounterType(), new CartType()));
 
+  private static final class OneFailingHook implements FinalHooks {
+    @Override
+    public long waiting() {
+      return 1;
+    }
+
+    @Override
+    public List<Failure> failures() {
+      Dot event = Dot.of(ReplicaId.of("n1"), 1);
+      return List.of(new Failure(new EntityKey("cart", "c"), event, 1, Instant.EPOCH, "timeout"));
+    }
+
+    @Override
+    public boolean retry(EntityKey entity) {
+      return true;
+    }
+
+    @Override
+    public CompletionStage<Long> skip(EntityKey entity) {
+      return CompletableFuture.completedFuture(1L);
+    }
+
+    @Override
+    public CompletionStage<Long> skipAll(EntityKey entity) {
+      return skip(entity);
+    }
+  }
+
   @BeforeEach
   void routes() {
     entities.state = BigInteger.TEN;
@@ -41,6 +76,7 @@ class OpenApiTest {
     new StoreRoutes(store, new RequestMemory(System::nanoTime)).addTo(router);
     new EntityRoutes(entities, types, Optional.empty(), Runnable::run).addTo(router);
     new ConflictRoutes(entities, types).addTo(router);
+    new HookRoutes(new OneFailingHook(), entities.names()).addTo(router);
     new TypeRoutes(types).addTo(router);
     new SessionRoutes(AccessGuard.NONE).addTo(router);
     OpenApi.addTo(router, types);
@@ -164,6 +200,10 @@ class OpenApiTest {
       {"GET", "/v1/conflicts", "", "/v1/conflicts"},
       {"GET", "/v1/entities/counter/c/conflicts", "", "/v1/entities/{type}/{id}/conflicts"},
       {"GET", "/v1/types/cart", "", "/v1/types/{type}"},
+      {"GET", "/v1/hooks", "", "/v1/hooks"},
+      {"POST", "/v1/hooks/retry", "{}", "/v1/hooks/retry"},
+      {"POST", "/v1/hooks/cart/c/retry", "{}", "/v1/hooks/{type}/{id}/retry"},
+      {"POST", "/v1/hooks/cart/c/skip", "{'all':true}", "/v1/hooks/{type}/{id}/skip"},
       {"GET", "/v1/session", "", "/v1/session"},
       {"GET", "/v1/data/none", "", "/v1/data/{key}"},
     };

@@ -3,16 +3,20 @@ package dev.converge.pekko;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Acts when an event has become final, with its outcome: sends the mail, books the payment. Given
- * to a type by {@link EntityType#withFinalHook}.
+ * An action outside the cluster, such as sending a mail, that runs when an event has become final.
+ * Register it with {@link EntityType#withFinalHook}. It applies to the events written after it was
+ * deployed.
  *
- * <p>Called at the replica that wrote the event, once for each of its own events, also for those
- * that were discarded; of one entity in the order of the log, one at a time. After a crash, or when
- * a call failed, it is called again: type, id and {@linkplain FinalEvent#dot dot} are the key by
- * which to act once. When a replica is retired, the smallest member (by replica id) takes over what
- * that one may not have acted on, which includes events that it did act on.
+ * <p>The replica that wrote an event calls the hook, also if the event was discarded. Calls for one
+ * entity are made one at a time, in the order of that replica's log. When a replica is retired, the
+ * member with the smallest replica id continues its calls.
  *
- * <p>Must be thread-safe and must not block.
+ * <p>Delivery is at least once: a call is repeated after a failure, a timeout or a crash. Use type,
+ * id and {@linkplain FinalEvent#dot dot} as the idempotency key. A failing call delays only the
+ * later events of its entity.
+ *
+ * <p>Must be thread-safe. A call that has not completed within {@code
+ * converge.entities.hook-timeout} counts as failed, and its thread is interrupted.
  *
  * @param <E> events
  */
@@ -21,7 +25,7 @@ public interface FinalHook<E> {
   /**
    * Acts on {@code event}.
    *
-   * @return completed when that is done for good; if it fails, the hook is called again later
+   * @return completed when the action is done; if it fails, the hook is called again later
    */
   CompletionStage<?> onFinal(FinalEvent<E> event);
 }

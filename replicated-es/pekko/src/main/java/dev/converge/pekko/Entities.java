@@ -1,5 +1,6 @@
 package dev.converge.pekko;
 
+import dev.converge.pekko.entity.HookControl;
 import com.typesafe.config.Config;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
@@ -261,6 +262,11 @@ public final class Entities {
     return feed;
   }
 
+  /** Returns the administration of the hooks that this node calls. */
+  public FinalHooks hooks() {
+    return new HookControl(hosting);
+  }
+
   /** Returns the status of this node's entities. From memory. */
   public EntitiesStatus status() {
     return care.status();
@@ -363,7 +369,10 @@ public final class Entities {
     };
   }
 
-  /** Lets all entities leave memory; commands are refused from now on. */
+  /**
+   * Lets running hooks end and stores their progress. Then all entities leave memory, and commands
+   * are refused.
+   */
   public CompletionStage<Done> stop() {
     return hosting.stop();
   }

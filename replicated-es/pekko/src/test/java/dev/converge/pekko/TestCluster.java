@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,10 +44,18 @@ public final class TestCluster implements AutoCloseable {
 
   private final Path folder;
   private final Map<String, Node> nodes = new ConcurrentHashMap<>();
-  private final Map<String, ReplicaId> ids = new HashMap<>();
+  private final Map<String, ReplicaId> ids = new ConcurrentHashMap<>();
+
+  private final String config;
 
   public TestCluster(Path folder) {
+    this(folder, "");
+  }
+
+  /** Creates a cluster whose actor systems have further settings, in HOCON. */
+  public TestCluster(Path folder, String config) {
     this.folder = folder;
+    this.config = config;
   }
 
   /** A node with a database of its own, without HTTP and cluster. */
@@ -76,6 +83,7 @@ public final class TestCluster implements AutoCloseable {
                   "pekko { loglevel = WARNING, loggers ="
                       + " [org.apache.pekko.event.slf4j.Slf4jLogger],"
                       + " coordinated-shutdown.run-by-jvm-shutdown-hook = off }")
+              .withFallback(ConfigFactory.parseString(TestCluster.this.config))
               .withFallback(Entities.config(database))
               .withFallback(ConfigFactory.load());
       this.system = ActorSystem.create(Behaviors.empty(), name, config);
@@ -117,7 +125,7 @@ public final class TestCluster implements AutoCloseable {
 
     @Override
     public @Nullable ReplicaSet set() {
-      return ReplicaSet.first(ids.values());
+      return ids.isEmpty() ? null : ReplicaSet.first(ids.values());
     }
 
     @Override
@@ -206,6 +214,12 @@ public final class TestCluster implements AutoCloseable {
     nodes.put(name, node);
     ids.put(name, node.database.self());
     return node;
+  }
+
+  /** Stops a node and removes it from the set of replicas. */
+  public void retire(Node node) {
+    node.close();
+    ids.remove(node.name);
   }
 
   /** Carries all rows that the other lacks. */

@@ -1,5 +1,7 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.snapshot.CheckpointHeader;
+import dev.converge.pekko.FinalHooks;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.crdt.platform.Sha256;
 import dev.converge.engine.fold.UserCode;
@@ -112,7 +114,7 @@ public final class EntityMaintenance {
    */
   public boolean mayCompactTo(String key, StoredCheckpoint checkpoint) {
     EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(key));
-    if (type == null || type.keepsHistory() || !exchange.isAgreed(type.name())) {
+    if (type == null || type.keepsHistory() || !exchange.isAgreed(type.name()) || waitsForHook(type, key, checkpoint)) {
       return false;
     }
     try {
@@ -122,6 +124,13 @@ public final class EntityMaintenance {
       LOG.warn("{} is not compacted, because its type's code threw {}", key, e.toString());
       return false;
     }
+  }
+
+  private boolean waitsForHook(EntityType<?, ?, ?> type, String key, StoredCheckpoint checkpoint) {
+    Hooks hooks = hosting.hooks();
+    return hooks != null
+        && type.finalHook() != null
+        && hooks.needs(key, CheckpointHeader.read(checkpoint.bytes()).covered());
   }
 
   /** Returns the status of this node's entities. */
@@ -134,6 +143,9 @@ public final class EntityMaintenance {
     synchronized (comparison) {
       differing = comparison.differing();
     }
+    FinalHooks hooks = new HookControl(hosting);
+    Map<String, String> hookFailures = new TreeMap<>();
+    hooks.failures().forEach(one -> hookFailures.put(one.entity() + " " + one.event(), one.error()));
     return new EntitiesStatus(
         census.live(),
         hosting.settings().maxLive(),
@@ -142,8 +154,8 @@ public final class EntityMaintenance {
         census.parked(),
         differing,
         census.late(),
-        hosting.hooksWaiting(),
-        hosting.hookFailures());
+        hooks.waiting(),
+        hookFailures);
   }
 
   /** Returns the hash of an entity's state. */

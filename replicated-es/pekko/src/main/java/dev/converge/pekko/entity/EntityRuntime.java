@@ -62,8 +62,6 @@ public final class EntityRuntime implements EntityHost {
   /** The pause in large commits after which a load counts as ended. */
   private static final Duration QUIET = Duration.ofMillis(40);
 
-  private static final Duration LOOK = Duration.ofSeconds(30);
-
   private final EntityEnvironment parts;
   private final Map<String, EntityType<?, ?, ?>> types;
   private final EntityEnvironment.Settings settings;
@@ -105,8 +103,7 @@ public final class EntityRuntime implements EntityHost {
             "entities",
             Props.empty());
     this.conflicts = new ConflictWatch(this);
-    boolean hasHooks = types.values().stream().anyMatch(type -> type.finalHook() != null);
-    this.hooks = hasHooks ? new Hooks(this) : null;
+    this.hooks = Hooks.start(this, system.settings().config());
     // The listener first: what is committed from now on is handed out, what is held now was before.
     this.handedOut = new DispatchProgress();
     parts.log().addRowListener(this::committed);
@@ -116,10 +113,6 @@ public final class EntityRuntime implements EntityHost {
     every(system, TICK, this::tick);
     Duration sweep = settings.idleTime().dividedBy(2);
     every(system, sweep.compareTo(SWEEP) < 0 ? sweep : SWEEP, this::sweep);
-    Hooks all = hooks;
-    if (all != null) {
-      every(system, LOOK, all::look);
-    }
   }
 
   private static void every(ActorSystem<?> system, Duration interval, Runnable task) {
@@ -289,6 +282,9 @@ public final class EntityRuntime implements EntityHost {
   public void imported() {
     handedOut.begin(parts.log().held());
     whole.forgetAll();
+    if (hooks != null) {
+      hooks.imported();
+    }
     registry.tell(new Registry.Replaced());
   }
 
@@ -342,10 +338,12 @@ public final class EntityRuntime implements EntityHost {
     }
   }
 
-  /** Lets all entities leave memory. */
+  /** Stops the hooks, which read entities, and then lets all entities leave memory. */
   public CompletableFuture<Done> stop() {
     CompletableFuture<Done> done = new CompletableFuture<>();
-    registry.tell(new Registry.StopAll(done));
+    CompletionStage<Void> first =
+        hooks == null ? CompletableFuture.completedFuture(null) : hooks.stop();
+    first.thenRun(() -> registry.tell(new Registry.StopAll(done)));
     return done;
   }
 
@@ -400,7 +398,7 @@ public final class EntityRuntime implements EntityHost {
   @Override
   public long holdBehind(EntityType<?, ?, ?> type) {
     Hooks all = hooks;
-    return all == null || type.finalHook() == null ? Long.MAX_VALUE : all.ownDoneUpTo();
+    return all == null || type.finalHook() == null ? Long.MAX_VALUE : all.holdBehind();
   }
 
   @Override
@@ -431,14 +429,9 @@ public final class EntityRuntime implements EntityHost {
     return blocking;
   }
 
-  /** Returns the number of local events waiting for finality or for their hook. */
-  long hooksWaiting() {
-    return hooks == null ? 0 : hooks.waiting();
-  }
-
-  /** Returns the events whose hook failed last time. */
-  Map<String, String> hookFailures() {
-    return hooks == null ? Map.of() : hooks.failures();
+  /** Returns the hooks; null if no type has one. */
+  @Nullable Hooks hooks() {
+    return hooks;
   }
 
   /** Returns the executor for user callbacks, which must not block. */

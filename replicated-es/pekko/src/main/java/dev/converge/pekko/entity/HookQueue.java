@@ -4,46 +4,55 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The events of one origin's log that wait for their hook: an outbox. The log itself is the outbox;
- * here is a window onto it, and up to where all is done. Pure; not thread-safe.
+ * The events of one origin's log that wait for their hook. The log is the outbox, and this is a
+ * window onto it. When a call fails, its entity moves from the window to the {@link
+ * FailingEntities}, so that the window can advance. Pure; not thread-safe.
  *
- * <p>Invariant: of the rows up to {@link #doneUpTo} none is to be acted on any more; of those
- * behind it, up to {@link #scanned}, exactly the entries are.
+ * <p>Invariant: of the rows up to {@link #scanned}, exactly those in the window and those of
+ * failing entities wait. No entity is in both.
  */
 final class HookQueue {
-  /** The most entries held in memory; the others stay in the log. */
+  /** The most entries in the window; later ones stay in the log. */
   static final int CAPACITY = 1_000;
 
+  /** With so many failing entities the receiver is probably down, and the scan pauses. */
+  static final int MAX_FAILING = 5_000;
+
   private final TreeMap<Long, Waiting> entries = new TreeMap<>();
+  private final FailingEntities failing = new FailingEntities();
   private long scanned;
 
-  /** An event that is to be acted on. */
+  /** An event that waits for its hook. */
   record Entry(long lsn, String key, Dot dot, HybridTimestamp time) {}
 
   private static final class Waiting {
     final Entry entry;
     boolean running;
-    int failures;
-    long notBefore = Long.MIN_VALUE;
 
     Waiting(Entry entry) {
       this.entry = entry;
     }
   }
 
-  /** Creates a queue for the rows after {@code doneUpTo}. */
-  HookQueue(long doneUpTo) {
-    scanned = doneUpTo;
+  /**
+   * Resumes from stored progress.
+   *
+   * @param pending the events at its pending LSNs
+   */
+  HookQueue(HookProgress progress, List<Entry> pending, long now) {
+    scanned = progress.scanned();
+    pending.forEach(entry -> entries.put(entry.lsn(), new Waiting(entry)));
+    progress.failing().forEach(entity -> failing.restore(entity, now));
   }
 
   boolean hasRoom() {
-    return entries.size() < CAPACITY;
+    return entries.size() < CAPACITY && failing.size() < MAX_FAILING;
   }
 
   /** Returns the LSN up to which the log was scanned. */
@@ -59,18 +68,15 @@ final class HookQueue {
   /** Queues a later row for its hook. */
   void add(Entry entry) {
     if (entry.lsn() > scanned) {
-      entries.put(entry.lsn(), new Waiting(entry));
       scanned = entry.lsn();
+      if (!failing.append(entry)) {
+        entries.put(entry.lsn(), new Waiting(entry));
+      }
     }
   }
 
-  /**
-   * Returns the entries to start now: those that are final and the first of their entity.
-   *
-   * @param now for those that failed
-   * @param most how many at most
-   */
-  List<Entry> begin(HybridTimestamp finalTime, long now, int most) {
+  /** Starts at most so many entries: those that are final and the first of their entity. */
+  List<Entry> begin(HybridTimestamp finalTime, int most) {
     List<Entry> due = new ArrayList<>();
     Set<String> seen = new HashSet<>();
     for (Waiting waiting : entries.values()) {
@@ -79,7 +85,6 @@ final class HookQueue {
       }
       if (seen.add(waiting.entry.key())
           && !waiting.running
-          && waiting.notBefore <= now
           && waiting.entry.time().compareTo(finalTime) <= 0) {
         waiting.running = true;
         due.add(waiting.entry);
@@ -93,30 +98,40 @@ final class HookQueue {
     entries.remove(lsn);
   }
 
-  /**
-   * Schedules a retry of a failed entry.
-   *
-   * @param now when it failed, in nanoseconds
-   * @return after how many nanoseconds: twice as long each time, from 1 s to about a minute
-   */
-  long failed(long lsn, long now) {
-    Waiting waiting = entries.get(lsn);
-    if (waiting == null) {
-      return 0;
+  /** Moves the entity of a failed entry, with its later entries, to the failing entities. */
+  void failed(Entry entry, String error, long now, long wallMillis) {
+    if (entries.remove(entry.lsn()) == null) {
+      return; // erased meanwhile
     }
-    long pause = 1_000_000_000L << Math.min(6, waiting.failures++);
-    waiting.running = false;
-    waiting.notBefore = now + pause;
-    return pause;
+    failing.add(entry, error, now, wallMillis);
+    for (Iterator<Waiting> all = entries.values().iterator(); all.hasNext(); ) {
+      if (failing.append(all.next().entry)) {
+        all.remove();
+      }
+    }
   }
 
-  /** Returns the LSN up to which all entries are done. */
-  long doneUpTo() {
-    Map.Entry<Long, Waiting> first = entries.firstEntry();
-    return first == null ? scanned : first.getKey() - 1;
+  /** Drops the events of an erased entity. */
+  void forget(String key) {
+    entries.values().removeIf(waiting -> waiting.entry.key().equals(key));
+    failing.remove(key);
   }
 
-  int waiting() {
-    return entries.size();
+  FailingEntities failing() {
+    return failing;
+  }
+
+  /** Returns the LSN up to which only events of failing entities wait. */
+  long mark() {
+    return entries.isEmpty() ? scanned : entries.firstKey() - 1;
+  }
+
+  /** Returns the number of waiting events among the scanned rows. */
+  long waiting() {
+    return entries.size() + failing.waiting();
+  }
+
+  HookProgress progress(long sequence) {
+    return new HookProgress(sequence, scanned, List.copyOf(entries.keySet()), failing.list());
   }
 }

@@ -1,174 +1,274 @@
 package dev.converge.pekko.entity;
 
+import com.typesafe.config.Config;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.pekko.entity.HookLedger.Report;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.PeerRequests;
+import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.WireException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The runner of hooks for this node's events and, if it is the smallest member, for those of
- * retired replicas. Nodes periodically exchange and store their progress, so that a successor
- * resumes there. Thread-safe.
+ * Runs the hooks for this node's log and, if it is the smallest member, for the logs of retired
+ * replicas. Nodes exchange their {@link HookLedger}, so that a successor resumes where a replica
+ * stopped. Thread-safe.
  */
 final class Hooks {
   private static final Logger LOG = LoggerFactory.getLogger(Hooks.class);
-  static final String STATE = "final-hooks";
-  static final String OF_OTHERS = "final-hooks-of-others";
   private static final String TOPIC = "final-hooks";
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final int TICKS_PER_EXCHANGE = 5;
+
+  // Together they stay below the five seconds that a stopping node gives its entities.
+  private static final Duration STOP_CALLS = Duration.ofSeconds(3);
+  private static final Duration STOP_EXCHANGE = Duration.ofMillis(500);
+
+  /** Own events stay in memory for their hook, but not when it lags by more rows than this. */
+  private static final long MAX_HELD_ROWS = 100_000;
 
   private final EntityRuntime hosting;
+  private final HookLedger ledger;
+  private final HookCalls calls;
   private final OriginHooks own;
-  private final Map<ReplicaId, OriginHooks> takenOver = new ConcurrentHashMap<>();
+  private final Map<ReplicaId, OriginHooks> logs = new ConcurrentHashMap<>();
+  private final AtomicBoolean exchanging = new AtomicBoolean();
+  private volatile @Nullable Report stored;
+  private volatile @Nullable ReplicaSet lastSet;
+  private volatile boolean stopped;
 
-  /** The progress of other nodes, by origin. */
-  private final Map<String, Long> marks = new ConcurrentHashMap<>();
+  /** Used by {@link #tick} alone. */
+  private long ticks;
 
-  /**
-   * Begins where it was left. Blocks shortly on the database.
-   *
-   * @throws JournalException if that cannot be read or written
-   */
-  Hooks(EntityRuntime hosting) {
+  private Hooks(EntityRuntime hosting, HookLedger ledger, Duration timeout) {
     this.hosting = hosting;
-    ReplicaId self = hosting.self();
-    Long found = OriginHooks.read(hosting.log().state(STATE));
-    long doneUpTo;
-    if (found == null) {
-      // Hooks are for what is written from now on, and that must still hold after a crash.
-      doneUpTo = hosting.log().held().get(self);
-      hosting
-          .log()
-          .putState(STATE, OriginHooks.write(doneUpTo))
-          .toCompletableFuture()
-          .orTimeout(LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-          .join();
-    } else {
-      doneUpTo = found;
-    }
-    hosting
-        .log()
-        .state(OF_OTHERS)
-        .ifPresent(
-            bytes -> marks.putAll(PeerForms.read(bytes, PeerForms.HooksAnswer.class).done()));
-    own = new OriginHooks(hosting, self, STATE, doneUpTo);
+    this.ledger = ledger;
+    this.calls = new HookCalls(hosting, timeout);
+    this.own = new OriginHooks(hosting, hosting.self(), calls, ledger);
+    logs.put(hosting.self(), own);
     hosting.parts().peers().handle(TOPIC, this::answer);
   }
 
-  private CompletionStage<byte[]> answer(byte[] question) {
-    Map<String, Long> done = new TreeMap<>();
-    done.put(hosting.self().toString(), own.doneUpTo());
-    takenOver.forEach((origin, hooks) -> done.put(origin.toString(), hooks.doneUpTo()));
-    return CompletableFuture.completedFuture(PeerForms.write(new PeerForms.HooksAnswer(done)));
+  /**
+   * Records which types have hooks now, and resumes them. Blocks shortly on the database.
+   *
+   * @return null if no type has a hook
+   * @throws JournalException if the progress cannot be read
+   */
+  static @Nullable Hooks start(EntityRuntime hosting, Config config) {
+    ReplicaLog log = hosting.log();
+    boolean hasHooks = hosting.types().values().stream().anyMatch(one -> one.finalHook() != null);
+    boolean hasOnlyMarks = HookMarks.hasOnlyMarks(log);
+    if (!hasHooks && !hasOnlyMarks && HookMarks.report(log) == null) {
+      return null;
+    }
+    HookLedger ledger = HookMarks.ledger(log);
+    ledger.deploy(hosting.types().values(), hasOnlyMarks ? VersionVector.empty() : log.held());
+    if (hasOnlyMarks && !ledger.knows(log.self())) {
+      ledger.put(log.self(), log.held().get(log.self()));
+    }
+    // The starts must survive a crash, or the events written until then would count as past.
+    HookMarks.save(log, ledger.report(true))
+        .toCompletableFuture()
+        .orTimeout(LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
+    Duration timeout =
+        config.hasPath(HookCalls.TIMEOUT_SETTING)
+            ? config.getDuration(HookCalls.TIMEOUT_SETTING)
+            : DEFAULT_TIMEOUT;
+    return hasHooks ? new Hooks(hosting, ledger, timeout) : null;
+  }
+
+  /** Returns the runners of this node's log and of the logs that it has taken over. */
+  Collection<OriginHooks> logs() {
+    return logs.values();
   }
 
   void committed(List<LogRow> rows) {
     for (LogRow row : rows) {
-      OriginHooks hooks = row.origin().equals(hosting.self()) ? own : takenOver.get(row.origin());
+      OriginHooks hooks = logs.get(row.origin());
       if (hooks != null) {
         hooks.committed(row);
       }
+      if (row.entry() instanceof LogEntry.Event event && hosting.isErased(event.key())) {
+        logs().forEach(log -> log.forget(event.key()));
+        ledger.forget(event.key());
+      }
     }
   }
 
-  /** Goes on with what can be done now: after the frontier has moved, and each second. */
+  /** Signals that a joining node has received the cluster's history. */
+  void imported() {
+    ledger.imported(hosting.log().held());
+    store();
+  }
+
+  /** Starts the calls that are due; called when the frontier has moved. */
   void turn() {
-    own.turn();
-    takenOver.values().forEach(OriginHooks::turn);
+    logs().forEach(OriginHooks::turn);
   }
 
-  /** Runs due hooks and saves progress; called every second. */
+  /** Runs due hooks, and stores and exchanges the progress; called every second. */
   void tick() {
+    if (stopped) {
+      return;
+    }
     turn();
-    own.save(hosting::settleAgain);
-    takenOver.values().forEach(hooks -> hooks.save(() -> {}));
+    logs().forEach(OriginHooks::saveIfIdle);
+    ReplicaSet set = hosting.parts().replicas().set();
+    if ((++ticks % TICKS_PER_EXCHANGE == 0 || !Objects.equals(set, lastSet))
+        && exchanging.compareAndSet(false, true)) {
+      lastSet = set;
+      var unused =
+          exchange(LIMIT)
+              .thenRunAsync(this::takeOver, hosting.blocking())
+              .whenComplete((done, error) -> exchanged(error));
+    }
   }
 
-  /** Returns the durable progress of the hooks for local events. */
-  long ownDoneUpTo() {
-    return own.doneUpTo();
+  private void exchanged(@Nullable Throwable error) {
+    exchanging.set(false);
+    if (error != null) {
+      LOG.info("hooks of retired replicas have to wait: {}", error.getMessage());
+    }
   }
 
-  long waiting() {
-    return own.waiting() + takenOver.values().stream().mapToLong(OriginHooks::waiting).sum();
+  /** Returns the LSN after which own events stay in their entities' memory. */
+  long holdBehind() {
+    return Math.max(own.savedMark(), hosting.log().held().get(hosting.self()) - MAX_HELD_ROWS);
   }
 
-  Map<String, String> failures() {
-    Map<String, String> failures = new TreeMap<>(own.failures());
-    takenOver.values().forEach(hooks -> failures.putAll(hooks.failures()));
-    return failures;
+  /** Returns whether a hook still needs any of an entity's rows up to {origin → LSN}. */
+  boolean needs(String key, VersionVector rows) {
+    for (Map.Entry<ReplicaId, Long> end : rows.entries().entrySet()) {
+      long lsn = end.getValue();
+      OriginHooks log = logs.get(end.getKey());
+      if (log == null
+          ? ledger.progress(end.getKey()).waits(key, lsn)
+          : log.with(queue -> queue.mark() < lsn || queue.failing().waits(key, lsn))) {
+        return true;
+      }
+    }
+    return false;
   }
 
-  /** Asks peers for their progress and takes over orphaned logs; called periodically. */
-  void look() {
+  /** Lets running calls end, and stores the progress and sends it to the peers. */
+  CompletionStage<Void> stop() {
+    synchronized (this) {
+      stopped = true;
+    }
+    return all(logs(), OriginHooks::stop)
+        .completeOnTimeout(null, STOP_CALLS.toMillis(), TimeUnit.MILLISECONDS)
+        .thenCompose(drained -> all(logs(), OriginHooks::save))
+        .thenCompose(saved -> exchange(STOP_EXCHANGE))
+        .exceptionally(
+            error -> {
+              LOG.warn("the progress of hooks is not stored; some will be called again", error);
+              return null;
+            });
+  }
+
+  private static <T> CompletableFuture<Void> all(
+      Collection<T> items, Function<T, CompletionStage<?>> action) {
+    return CompletableFuture.allOf(
+        items.stream()
+            .map(item -> action.apply(item).toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private byte[] report() {
+    ReplicaSet set = hosting.parts().replicas().set();
+    return PeerForms.write(ledger.report(set != null && set.contains(hosting.self())));
+  }
+
+  private CompletionStage<byte[]> answer(byte[] question) {
+    if (question.length > 0) { // 5a07fdc5 asks without a report
+      merge(question);
+    }
+    return CompletableFuture.completedFuture(report());
+  }
+
+  /** Never fails: a peer without hooks does not answer. */
+  private CompletionStage<Void> exchange(Duration limit) {
     PeerRequests peers = hosting.parts().peers();
-    CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
-    for (String peer : peers.peers()) {
-      CompletionStage<Void> asked =
-          peers
-              .ask(peer, TOPIC, new byte[0], LIMIT)
-              .handle(
-                  (answer, error) -> {
-                    if (error == null) {
-                      note(peer, answer);
-                    }
-                    return null;
-                  });
-      all = all.thenCombine(asked, (one, two) -> null);
-    }
-    all.thenRunAsync(this::takeOver, hosting.blocking());
+    byte[] report = report();
+    return all(
+        peers.peers(),
+        peer ->
+            peers
+                .ask(peer, TOPIC, report, limit)
+                .thenAccept(this::merge)
+                .exceptionally(error -> null));
   }
 
-  private void note(String peer, byte[] answer) {
+  private void merge(byte[] report) {
     try {
-      PeerForms.read(answer, PeerForms.HooksAnswer.class)
-          .done()
-          .forEach((origin, lsn) -> marks.merge(origin, lsn, Math::max));
+      ledger.merge(PeerForms.hookReport(report), hosting.self());
+      store();
     } catch (WireException e) {
-      LOG.warn("{} does not say up to where its hooks are done: {}", peer, e.getMessage());
+      LOG.warn("a peer's report on its hooks cannot be read: {}", e.getMessage());
     }
   }
 
-  private void takeOver() {
-    try {
-      hosting.log().putState(OF_OTHERS, PeerForms.write(new PeerForms.HooksAnswer(marks)));
-      ReplicaSet set = hosting.parts().replicas().set();
-      if (set == null || !set.members().first().equals(hosting.self())) {
-        return;
+  private void store() {
+    synchronized (ledger) { // so that reports are written in order
+      Report report = ledger.report(true);
+      if (!report.equals(stored)) {
+        stored = report;
+        HookMarks.save(hosting.log(), report)
+            .whenComplete((done, error) -> stored = error == null ? stored : null);
       }
-      for (ReplicaId origin : hosting.log().held().entries().keySet()) {
-        if (!set.contains(origin) && !takenOver.containsKey(origin)) {
-          takenOver.put(origin, begin(origin));
-        }
-      }
-    } catch (JournalException e) {
-      LOG.info("hooks of retired replicas have to wait: {}", e.getMessage());
     }
   }
 
-  /** Returns the name under which the progress for a retired replica is stored. */
-  static String of(ReplicaId origin) {
-    return STATE + "/" + origin;
+  private synchronized void takeOver() {
+    store();
+    ReplicaSet set = hosting.parts().replicas().set();
+    if (stopped || set == null) {
+      return;
+    }
+    boolean isSmallest = set.members().first().equals(hosting.self());
+    // Without progress of its own, a node must first hear from every member that could have some.
+    boolean hasAskedAll =
+        set.members().stream()
+            .filter(member -> !member.equals(hosting.self()))
+            .allMatch(member -> hosting.parts().peers().peers().contains(member.name()));
+    for (ReplicaId origin : hosting.log().held().entries().keySet()) {
+      if (set.contains(origin) || origin.equals(hosting.self())) {
+        continue;
+      }
+      if (!isSmallest) {
+        handOver(origin);
+      } else if (!logs.containsKey(origin) && (hasAskedAll || ledger.knows(origin))) {
+        LOG.info("this node calls the hooks of the retired replica {}", origin);
+        logs.put(origin, new OriginHooks(hosting, origin, calls, ledger));
+      }
+    }
+    turn();
   }
 
-  private OriginHooks begin(ReplicaId origin) {
-    String state = of(origin);
-    Long found = OriginHooks.read(hosting.log().state(state));
-    Long mark = marks.get(origin.toString());
-    long doneUpTo = Math.max(found == null ? 0 : found, mark == null ? 0 : mark);
-    LOG.info("this node calls the hooks of {} from row {} of its log on", origin, doneUpTo + 1);
-    return new OriginHooks(hosting, origin, state, doneUpTo);
+  private void handOver(ReplicaId origin) {
+    OriginHooks log = logs.remove(origin);
+    if (log != null) {
+      var unused = log.stop().thenCompose(drained -> log.save());
+    }
   }
 }

@@ -1,89 +1,78 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.engine.fold.Folded;
-import dev.converge.pekko.EntityType;
-import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.FinalEvent;
-import dev.converge.pekko.FinalHook;
-import dev.converge.pekko.peer.Keys;
-import dev.converge.pekko.wire.EventRecord;
-import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.entity.FailingEntities.Retry;
+import dev.converge.pekko.entity.HookQueue.Entry;
+import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.LogRow;
-import dev.converge.pekko.wire.WireException;
-import java.nio.ByteBuffer;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls the hooks for the events of one origin's log, once they are final. Up to where that is done
- * is kept in the database; behind that events stay in their entities' memory, so that what became
- * of them is at hand. Thread-safe.
+ * Calls the hooks for the final events of one origin's log, and stores the progress: the shell
+ * around a {@link HookQueue}. Thread-safe.
  */
 final class OriginHooks {
+  static final int MAX_CALLS = 32;
+
+  /** Retries have slots of their own, so that calls that keep timing out cannot delay new ones. */
+  static final int MAX_RETRIES = 8;
+
   private static final Logger LOG = LoggerFactory.getLogger(OriginHooks.class);
-  private static final int MAX_RUNNING = 32;
-  private static final int PAGE = 500;
-  private static final long PAGE_BYTES = 1L << 20;
 
   private final EntityRuntime hosting;
   private final ReplicaId origin;
-  private final String state;
+  private final HookRows rows;
+  private final HookCalls calls;
+  private final HookLedger ledger;
+  private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
-  /** Guarded by this. */
+  // Guarded by this:
   private final HookQueue queue;
-
-  /** Failure messages by event; guarded by this. */
-  private final Map<String, String> failures = new LinkedHashMap<>();
-
+  private HookProgress written;
+  private CompletionStage<Void> saved = CompletableFuture.completedFuture(null);
   private int running;
+  private int retrying;
   private boolean scanning;
-  private boolean saving;
-  private volatile long saved;
+  private boolean stopped;
 
-  /**
-   * Hooks for an origin.
-   *
-   * @param state the name under which the database knows up to where it is done
-   * @param doneUpTo where it is
-   */
-  OriginHooks(EntityRuntime hosting, ReplicaId origin, String state, long doneUpTo) {
+  private volatile long savedMark;
+
+  /** Resumes from the ledger's progress. Blocks on the database. */
+  OriginHooks(EntityRuntime hosting, ReplicaId origin, HookCalls calls, HookLedger ledger) {
     this.hosting = hosting;
     this.origin = origin;
-    this.state = state;
-    this.queue = new HookQueue(doneUpTo);
-    this.saved = doneUpTo;
+    this.calls = calls;
+    this.ledger = ledger;
+    this.rows = new HookRows(hosting.log(), origin, ledger);
+    HookProgress progress = ledger.progress(origin);
+    this.queue = new HookQueue(progress, rows.at(progress.pending()), hosting.nanoTime());
+    progress.failing().stream()
+        .map(HookProgress.Failing::key)
+        .filter(hosting::isErased)
+        .forEach(queue::forget);
+    // Differs from any real progress, so that the first save writes.
+    this.written = new HookProgress(progress.sequence(), -1, List.of(), List.of());
+    this.savedMark = queue.mark();
   }
 
-  /** Decodes the value that {@link #save} stored. */
-  static @Nullable Long read(Optional<byte[]> stored) {
-    return stored.isPresent() && stored.get().length == Long.BYTES
-        ? ByteBuffer.wrap(stored.get()).getLong()
-        : null;
+  /** Returns the stored {@linkplain HookQueue#mark mark}. */
+  long savedMark() {
+    return savedMark;
   }
 
-  static byte[] write(long doneUpTo) {
-    return ByteBuffer.allocate(Long.BYTES).putLong(doneUpTo).array();
+  /** Reads or changes the queue under its lock. */
+  synchronized <T> T with(Function<HookQueue, T> action) {
+    return action.apply(queue);
   }
 
-  /** Returns the durably saved LSN up to which hooks have run. */
-  long doneUpTo() {
-    return saved;
-  }
-
-  synchronized int waiting() {
-    return queue.waiting();
-  }
-
-  synchronized Map<String, String> failures() {
-    return new LinkedHashMap<>(failures);
+  synchronized void forget(String key) {
+    queue.forget(key);
   }
 
   /** Handles a committed row of the origin; rows arrive in log order. */
@@ -94,44 +83,41 @@ final class OriginHooks {
   }
 
   private void scan(LogRow row) {
-    try {
-      if (row.entry() instanceof LogEntry.Event event && hook(event.key()) != null) {
-        EventRecord record = event.record();
-        queue.add(new HookQueue.Entry(row.lsn(), event.key(), record.dot(), record.time()));
-      }
-    } catch (WireException e) {
-      LOG.error("row {} of {} cannot be read; its hook is not called", row.lsn(), origin, e);
+    Entry entry = rows.entry(row);
+    if (entry != null) {
+      queue.add(entry);
     }
     queue.pass(row.lsn());
   }
 
-  private @Nullable FinalHook<?> hook(String key) {
-    EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(key));
-    return type == null ? null : type.finalHook();
-  }
-
-  /** Goes on with what can be done now. */
+  /** Starts the calls that are due, and continues the scan of the log. */
   void turn() {
-    List<HookQueue.Entry> due;
+    List<Entry> due;
+    List<Retry> retries;
     synchronized (this) {
+      if (stopped) {
+        return;
+      }
       long held = hosting.log().held().get(origin);
       if (!scanning && queue.hasRoom() && queue.scanned() < held) {
         scanning = true;
         long after = queue.scanned();
-        CompletableFuture.supplyAsync(
-                () -> hosting.log().log(origin, after, PAGE, PAGE_BYTES), hosting.blocking())
-            .whenComplete((page, error) -> scanned(page, error, held));
+        CompletableFuture.supplyAsync(() -> rows.after(after), hosting.blocking())
+            .whenComplete((page, error) -> scanned(page, held));
       }
-      due = queue.begin(hosting.frontier().finalTime(), hosting.nanoTime(), MAX_RUNNING - running);
+      due = queue.begin(hosting.frontier().finalTime(), MAX_CALLS - running);
       running += due.size();
+      retries = queue.failing().begin(hosting.nanoTime(), MAX_RETRIES - retrying);
+      retrying += retries.size();
     }
-    due.forEach(entry -> call(entry).whenComplete((done, error) -> ended(entry, error)));
+    due.forEach(entry -> calls.call(entry).whenComplete((done, error) -> called(entry, error)));
+    retries.forEach(this::retry);
   }
 
-  private void scanned(@Nullable List<LogRow> page, @Nullable Throwable error, long held) {
+  private void scanned(@Nullable List<LogRow> page, long held) {
     synchronized (this) {
       scanning = false;
-      if (page == null || error != null) {
+      if (page == null) {
         return; // the next turn tries again
       }
       for (LogRow row : page) {
@@ -146,86 +132,116 @@ final class OriginHooks {
     hosting.executor().execute(this::turn);
   }
 
-  private CompletionStage<?> call(HookQueue.Entry entry) {
-    EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(entry.key()));
-    if (type == null) {
-      return CompletableFuture.completedFuture(entry);
-    }
-    return call(type, entry);
-  }
-
-  private <E> CompletionStage<?> call(EntityType<?, E, ?> type, HookQueue.Entry entry) {
-    return new Outcomes(hosting)
-        .of(type, entry.key(), List.of(entry.dot()))
-        .thenCompose(found -> call(type, entry, found.get(entry.dot())));
-  }
-
-  private <E> CompletionStage<?> call(
-      EntityType<?, E, ?> type, HookQueue.Entry entry, @Nullable Folded<E> folded) {
-    FinalHook<E> hook = type.finalHook();
-    if (hosting.isErased(entry.key())) {
-      return CompletableFuture.completedFuture(entry); // there is nothing to tell
-    }
-    if (folded == null || hook == null) {
-      LOG.warn("event {} of {} is not in the journal any more", entry.dot(), entry.key());
-      return CompletableFuture.completedFuture(entry);
-    }
-    if (!folded.isFinal()) {
-      return CompletableFuture.failedFuture(
-          new EntityUnavailableException(
-              "it is held back by events that this node cannot read", null));
-    }
-    return hook.onFinal(new FinalEvent<>(type.name(), Keys.idOf(entry.key()), folded));
-  }
-
-  private void ended(HookQueue.Entry entry, @Nullable Throwable failure) {
-    // Of an erased entity there is nothing to tell.
-    Throwable error = hosting.isErased(entry.key()) ? null : failure;
-    String name = EntityRuntime.shown(entry.key()) + " " + entry.dot();
+  private void called(Entry entry, @Nullable Throwable error) {
     synchronized (this) {
       running--;
-      if (error == null) {
+      if (error == null || hosting.isErased(entry.key())) {
         queue.done(entry.lsn());
-        failures.remove(name);
       } else {
-        queue.failed(entry.lsn(), hosting.nanoTime());
-        if (failures.size() < 100 || failures.containsKey(name)) {
-          failures.put(name, String.valueOf(error.getMessage()));
-        }
+        queue.failed(entry, describe(error), hosting.nanoTime(), hosting.clock().wallMillis().getAsLong());
+        warn(entry.key(), entry, error);
       }
     }
-    if (error != null) {
-      LOG.warn("the hook of event {} failed and is called again: {}", name, error.toString());
-    }
-    hosting.executor().execute(this::turn);
+    next();
   }
 
-  /**
-   * Stores up to where it is done, if that has moved.
-   *
-   * @param moved run when it is stored
-   */
-  void save(Runnable moved) {
-    long doneUpTo;
-    synchronized (this) {
-      doneUpTo = queue.doneUpTo();
-      if (saving || doneUpTo <= saved) {
-        return;
-      }
-      saving = true;
-    }
-    hosting
-        .log()
-        .putState(state, write(doneUpTo))
+  private void retry(Retry retry) {
+    CompletableFuture.supplyAsync(() -> rows.first(retry), hosting.blocking())
         .whenComplete(
-            (done, error) -> {
-              synchronized (this) {
-                saving = false;
-                saved = error == null ? doneUpTo : saved;
-              }
-              if (error == null) {
-                moved.run();
+            (found, error) -> {
+              if (error != null || found.isEmpty()) {
+                retried(retry, null, 0, error);
+              } else if (found.get().entry().time().compareTo(hosting.frontier().finalTime()) > 0) {
+                postpone(retry);
+              } else {
+                Entry entry = found.get().entry();
+                calls
+                    .call(entry)
+                    .whenComplete((done, why) -> retried(retry, entry, found.get().position(), why));
               }
             });
+  }
+
+  private void postpone(Retry retry) {
+    synchronized (this) {
+      retrying--;
+      queue.failing().postpone(retry, hosting.nanoTime());
+    }
+    next();
+  }
+
+  private void retried(
+      Retry retry, @Nullable Entry entry, long position, @Nullable Throwable error) {
+    synchronized (this) {
+      retrying--;
+      long now = hosting.nanoTime();
+      if (error == null) {
+        queue.failing().done(retry, entry == null ? retry.last() : entry.lsn(), position, now);
+      } else if (queue.failing().failed(retry, entry, describe(error), now)) {
+        warn(retry.key(), entry, error);
+      }
+    }
+    next();
+  }
+
+  private static String describe(Throwable error) {
+    return Failures.cause(error).toString();
+  }
+
+  private static void warn(String key, @Nullable Entry entry, Throwable error) {
+    LOG.warn(
+        "the hook of event {} {} failed and will be retried; see 'converge hooks': {}",
+        EntityRuntime.shown(key),
+        entry == null ? "" : entry.dot(),
+        describe(error));
+  }
+
+  private void next() {
+    if (isDrained()) {
+      drained.complete(null);
+    } else {
+      hosting.executor().execute(this::turn);
+    }
+  }
+
+  private synchronized boolean isDrained() {
+    return stopped && running + retrying == 0;
+  }
+
+  /** Starts no more calls; completes when the running ones have ended. */
+  CompletionStage<Void> stop() {
+    synchronized (this) {
+      stopped = true;
+    }
+    if (isDrained()) {
+      drained.complete(null);
+    }
+    return drained;
+  }
+
+  /** Works like {@link #save}, unless an earlier write is in flight. */
+  synchronized void saveIfIdle() {
+    if (saved.toCompletableFuture().isDone()) {
+      var unused = save();
+    }
+  }
+
+  /** Completes when the present progress is stored. */
+  synchronized CompletionStage<Void> save() {
+    HookProgress present = queue.progress(written.sequence());
+    if (present.equals(written) && !saved.toCompletableFuture().isCompletedExceptionally()) {
+      return saved;
+    }
+    HookProgress progress = present.numbered(written.sequence() + 1);
+    long mark = queue.mark();
+    written = progress;
+    saved =
+        HookMarks.save(hosting.log(), origin, progress)
+            .thenRun(
+                () -> {
+                  savedMark = mark;
+                  ledger.put(origin, progress);
+                });
+    return saved;
   }
 }

@@ -13,7 +13,6 @@ import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.WireException;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +34,11 @@ final class PeerForms {
           .readerFor(Conflicts.class)
           .without(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
 
+  private static final ObjectReader HOOK_REPORT =
+      MAPPER
+          .readerFor(HookLedger.Report.class)
+          .without(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
+
   private PeerForms() {}
 
   record RowQuestion(String origin, long lsn) {}
@@ -46,9 +50,6 @@ final class PeerForms {
 
   @SuppressWarnings("ArrayRecordComponent") // read once
   record HashAnswer(@Nullable String version, byte @Nullable [] hash, int codecVersion) {}
-
-  /** The LSN up to which hooks have run, by origin. */
-  record HooksAnswer(Map<String, Long> done) {}
 
   /**
    * Stored, not sent.
@@ -76,6 +77,11 @@ final class PeerForms {
   /** Reads what is stored of conflicts. */
   static Conflicts conflicts(byte[] bytes) {
     return read(bytes, Conflicts.class, STORED_CONFLICTS);
+  }
+
+  /** Reads a report on hooks, of this release or an earlier one. */
+  static HookLedger.Report hookReport(byte[] bytes) {
+    return read(bytes, HookLedger.Report.class, HOOK_REPORT);
   }
 
   static <T> T read(byte[] bytes, Class<T> form) {

@@ -1,0 +1,126 @@
+package dev.converge.pekko.entity;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import dev.converge.engine.fold.Folded;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.FinalEvent;
+import dev.converge.pekko.FinalHook;
+import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.threads.Daemon;
+import dev.converge.pekko.threads.Failures;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks up an event's outcome and calls its hook, with a timeout. Hooks run on threads of their
+ * own, so that one that blocks cannot stall an entity or the journal. Thread-safe.
+ */
+final class HookCalls {
+  static final String TIMEOUT_SETTING = "converge.entities.hook-timeout";
+
+  private static final Logger LOG = LoggerFactory.getLogger(HookCalls.class);
+  private static final int THREADS = OriginHooks.MAX_CALLS + OriginHooks.MAX_RETRIES;
+
+  private final EntityRuntime hosting;
+  private final Duration timeout;
+  private final ThreadPoolExecutor threads =
+      new ThreadPoolExecutor(
+          THREADS,
+          THREADS,
+          10,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          Daemon.threads("converge-hooks"));
+
+  HookCalls(EntityRuntime hosting, Duration timeout) {
+    this.hosting = hosting;
+    this.timeout = timeout;
+    threads.allowCoreThreadTimeOut(true);
+  }
+
+  /** Completes when the event needs no further call. */
+  CompletionStage<?> call(HookQueue.Entry entry) {
+    EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(entry.key()));
+    return type == null
+        ? failedFuture(new EntityUnavailableException("this node does not host its type", null))
+        : call(type, entry);
+  }
+
+  private <E> CompletionStage<?> call(EntityType<?, E, ?> type, HookQueue.Entry entry) {
+    FinalHook<E> hook = type.finalHook();
+    if (hook == null) {
+      return completedFuture(entry);
+    }
+    return new Outcomes(hosting)
+        .of(type, entry.key(), List.of(entry.dot()))
+        .thenCompose(found -> call(hook, entry, found.get(entry.dot())));
+  }
+
+  private <E> CompletionStage<?> call(
+      FinalHook<E> hook, HookQueue.Entry entry, @Nullable Folded<E> folded) {
+    String key = entry.key();
+    if (hosting.isErased(key)) {
+      return completedFuture(entry);
+    }
+    if (folded == null) {
+      LOG.warn("event {} of {} is not in the journal any more", entry.dot(), key);
+      return completedFuture(entry);
+    }
+    if (!folded.isFinal()) {
+      return failedFuture(
+          new EntityUnavailableException(
+              "it is held back by events that this node cannot read", null));
+    }
+    return withTimeout(hook, new FinalEvent<>(Keys.typeOf(key), Keys.idOf(key), folded));
+  }
+
+  private <E> CompletionStage<?> withTimeout(FinalHook<E> hook, FinalEvent<E> event) {
+    // A separate future, because the timeout must not complete one that belongs to the hook.
+    CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    Future<?> task = threads.submit(() -> run(hook, event, ended));
+    return ended
+        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .thenCompose(
+            isDone -> {
+              if (isDone) {
+                return completedFuture(event);
+              }
+              task.cancel(true);
+              threads.purge();
+              return failedFuture(
+                  new TimeoutException(
+                      "the hook did not complete within %d ms (%s)"
+                          .formatted(timeout.toMillis(), TIMEOUT_SETTING)));
+            });
+  }
+
+  private static <E> void run(
+      FinalHook<E> hook, FinalEvent<E> event, CompletableFuture<Boolean> ended) {
+    try {
+      hook.onFinal(event)
+          .whenComplete(
+              (value, error) -> {
+                if (error == null) {
+                  ended.complete(true);
+                } else {
+                  ended.completeExceptionally(Failures.cause(error));
+                }
+              });
+    } catch (Throwable e) {
+      ended.completeExceptionally(e);
+    }
+  }
+}
