@@ -96,11 +96,27 @@ public final class ConvergeClient implements AutoCloseable {
    *     After an exception of it the event comes again, a moment later
    */
   public Subscription feed(String from, Consumer<FeedEvent> listener) {
+    return feed(from, listener, () -> {});
+  }
+
+  /**
+   * Works like {@link #feed(String, Consumer)}, for a reader that needs all of history.
+   *
+   * @param truncated called, possibly several times, if a reader from {@code start} passes events
+   *     that compaction has removed. It must then load the entities' states
+   */
+  public Subscription feed(String from, Consumer<FeedEvent> listener, Runnable truncated) {
     return EventReader.start(
         transport,
         "/v1/feed",
         "from=" + Transport.segment(from),
-        Follower.of(node -> listener.accept(FeedEvent.of(node))));
+        (name, node) -> {
+          if (name.isEmpty()) {
+            listener.accept(FeedEvent.of(node));
+          } else if (name.equals("truncated")) {
+            truncated.run();
+          }
+        });
   }
 
   /** Fetches the conflicts that await a human decision, from {@code GET /v1/conflicts}. */

@@ -179,6 +179,17 @@ class FailingCodeOverHttpTest {
     assertThat(say("shown", "good")).startsWith("200");
   }
 
+  @Test
+  void the_feed_marks_an_event_that_cannot_be_rendered_and_continues() throws Exception {
+    say("fed", "event:linkage");
+    say("fed", "the next one");
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(send(request("feed?type=word")))
+                    .containsSubsequence("'decision':'unreadable'", "Missing", "the next one"));
+  }
+
   private static String events(String path) throws IOException, InterruptedException {
     return HTTP.send(
             request(path).header("accept", "text/event-stream").build(), BodyHandlers.ofString())

@@ -1,5 +1,8 @@
 package dev.converge.node.http;
 
+import org.jspecify.annotations.Nullable;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.FinalFeed.Result;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.entity.HostedType;
@@ -38,12 +41,14 @@ final class FeedRoutes {
 
   private final FeedHost feed;
   private final HostedTypes types;
-  private final EntityJson json;
+  private final ReplicaNames names;
+  private final FeedEntries entries;
 
   FeedRoutes(FeedHost feed, HostedTypes types, ReplicaNames names) {
     this.feed = feed;
     this.types = types;
-    this.json = new EntityJson(names);
+    this.names = names;
+    this.entries = new FeedEntries(types, new EntityJson(names));
   }
 
   void addTo(Router router) {
@@ -54,22 +59,35 @@ final class FeedRoutes {
     call.onlyQuery("from", "limit", "type");
     int limit = call.number("limit", 1_000, 1, MAX_PAGE);
     Optional<String> type = Optional.ofNullable(call.query().get("type"));
-    type.filter(name -> types.find(name).isEmpty())
-        .ifPresent(
-            name -> {
-              throw Problem.badParameter("type", "there is no entity type '" + name + "' here");
-            });
     Scopes scopes = call.who().scopes();
-    Predicate<EntityKey> shown =
+    // A type that this node lacks is wanted: another node may serve it.
+    Predicate<EntityKey> wanted =
         entity ->
             type.map(entity.type()::equals).orElse(true)
+                && (types.find(entity.type()).isPresent() || !feed.isHosted(entity.type()))
                 && scopes.hasEntity(entity.type(), entity.id());
-    return begin(call)
+    CompletionStage<FeedCursor> begin = begin(call);
+    return type.map(this::requireKnown)
+        .orElse(READY)
+        .thenCompose(known -> begin)
         .thenCompose(
             from ->
                 EventStream.isWanted(call)
-                    ? checked(from).thenApply(there -> stream(call, from, shown))
-                    : feed.page(from, limit).thenApply(page -> Answers.json(shown(page, shown))));
+                    ? checked(from).thenApply(there -> stream(call, from, wanted))
+                    : feed.read(from, limit, wanted).thenCompose(this::page));
+  }
+
+  private CompletionStage<Void> requireKnown(String type) {
+    if (types.find(type).isPresent()) {
+      return READY;
+    }
+    return feed.isOnlyElsewhere(type)
+        .thenAccept(
+            isElsewhere -> {
+              if (!isElsewhere) {
+                throw Problem.badParameter("type", "there is no entity type '" + type + "' here");
+              }
+            });
   }
 
   /**
@@ -77,7 +95,7 @@ final class FeedRoutes {
    * browser would retry for ever.
    */
   private CompletionStage<?> checked(FeedCursor from) {
-    return feed.page(from, 1)
+    return feed.read(from, 1, entity -> false)
         .handle(
             (page, error) -> {
               if (error != null && Problem.of(error).is(ProblemType.GONE)) {
@@ -102,53 +120,42 @@ final class FeedRoutes {
     }
   }
 
-  private ObjectNode shown(Page page, Predicate<EntityKey> only) {
+  private CompletionStage<HttpResponse> page(Result result) {
+    Page page = result.page();
     ObjectNode node = Json.object();
     ArrayNode events = node.putArray("events");
-    shownEvents(page, only).forEach(event -> events.add(event.json()));
+    entries.of(result).forEach(entry -> events.add(entry.json()));
     node.put("next", page.next().text()).put("end", page.atEnd());
-    return page.truncated() ? node.put("truncated", true) : node;
-  }
-
-  private List<EventStream.Event> shownEvents(Page page, Predicate<EntityKey> only) {
-    List<EventStream.Event> shown = new ArrayList<>();
-    Iterator<FeedErasure> erasures = page.erasures().iterator();
-    FeedErasure erasure = erasures.hasNext() ? erasures.next() : null;
-    for (int i = 0; i <= page.events().size(); i++) {
-      while (erasure != null && erasure.before() == i) {
-        if (only.test(erasure.entity())) {
-          shown.add(new EventStream.Event(erasure.cursor().text(), json.feed(erasure)));
-        }
-        erasure = erasures.hasNext() ? erasures.next() : null;
-      }
-      if (i == page.events().size()) {
-        break;
-      }
-      FeedEvent one = page.events().get(i);
-      String type = one.event().type();
-      if (only.test(new EntityKey(type, one.event().id()))) {
-        String cursor = one.cursor().text();
-        types
-            .find(type)
-            .ifPresent(
-                hosted ->
-                    shown.add(new EventStream.Event(cursor, shown(hosted, cursor, one.event()))));
-      }
+    if (page.truncated()) {
+      node.put("truncated", true);
     }
-    return shown;
+    if (result.blocked() != null) {
+      node.setAll(blocked(result.blocked()));
+    } else if (page.atEnd()) {
+      return feed.heldBackBy()
+          .thenApply(nodes -> Answers.json(nodes.isEmpty() ? node : node.setAll(heldBackBy(nodes))));
+    }
+    return CompletableFuture.completedFuture(Answers.json(node));
   }
 
-  @SuppressWarnings("unchecked") // the event is of that type
-  private <E> ObjectNode shown(HostedType<?, E, ?> type, String cursor, FinalEvent<?> event) {
-    return json.feed(type, cursor, (FinalEvent<E>) event);
+  private ObjectNode blocked(String why) {
+    return heldBackBy(List.of(feed.self())).put("blocked", why);
   }
 
-  /** A stream's position in the feed. */
-  private record Place(FeedCursor cursor, CompletionStage<Void> more) {}
+  private ObjectNode heldBackBy(List<ReplicaId> nodes) {
+    return Json.object().set("heldBackBy", Json.tree(nodes.stream().map(names::display).toList()));
+  }
 
-  private HttpResponse stream(Call call, FeedCursor from, Predicate<EntityKey> only) {
+  /**
+   * A stream's position in the feed.
+   *
+   * @param truncated and {@code blocked} are those of the last page, so that notices do not repeat
+   */
+  private record Place(FeedCursor cursor, CompletionStage<Void> more, boolean truncated, @Nullable String blocked) {}
+
+  private HttpResponse stream(Call call, FeedCursor from, Predicate<EntityKey> wanted) {
     Source<EventStream.Event, NotUsed> events =
-        Source.unfoldAsync(new Place(from, READY), place -> next(place, only))
+        Source.unfoldAsync(new Place(from, READY, false, null), place -> next(place, wanted))
             .mapConcat(page -> page);
     // Or else a connection that breaks before the first event begins at another end.
     return EventStream.each(
@@ -160,32 +167,40 @@ final class FeedRoutes {
 
   /** Fetches the next page, only after the client has consumed the previous one. */
   private CompletionStage<Optional<Pair<Place, List<EventStream.Event>>>> next(
-      Place place, Predicate<EntityKey> only) {
+      Place place, Predicate<EntityKey> wanted) {
     return place
         .more()
         .thenCompose(
             more -> {
               CompletionStage<Void> moved = feed.moved();
-              return feed.page(place.cursor(), STREAM_PAGE)
+              return feed.read(place.cursor(), STREAM_PAGE, wanted)
                   .thenApply(
-                      page ->
-                          Optional.of(
-                              Pair.create(
-                                  new Place(page.next(), page.atEnd() ? moved : READY),
-                                  streamed(place.cursor(), page, only))));
+                      result -> {
+                        Page page = result.page();
+                        Place next = new Place(page.next(), page.atEnd() ? moved : READY, page.truncated(), result.blocked());
+                        return Optional.of(Pair.create(next, streamed(place, result)));
+                      });
             });
   }
 
   /**
-   * Returns a page's events, and its end position even if none is shown, so that a reconnect
-   * resumes there.
+   * Returns a page's entries and notices, and its end position even if it has no entry, so that a
+   * reconnect resumes there.
    */
-  private List<EventStream.Event> streamed(FeedCursor from, Page page, Predicate<EntityKey> only) {
-    List<EventStream.Event> shown = shownEvents(page, only);
-    String last = shown.isEmpty() ? from.text() : shown.get(shown.size() - 1).id();
-    String next = page.next().text();
+  private List<EventStream.Event> streamed(Place from, Result result) {
+    List<EventStream.Event> shown = entries.of(result);
+    String begin = from.cursor().text();
+    String last = shown.isEmpty() ? begin : shown.get(shown.size() - 1).id();
+    String next = result.page().next().text();
     if (!next.equals(last)) {
       shown.add(EventStream.Event.place(next));
+    }
+    if (result.page().truncated() && !from.truncated()) {
+      shown.add(0, new EventStream.Event(begin, Json.object()).named("truncated"));
+    }
+    String blocked = result.blocked();
+    if (blocked != null && !blocked.equals(from.blocked())) {
+      shown.add(new EventStream.Event(next, blocked(blocked)).named("blocked"));
     }
     return shown;
   }

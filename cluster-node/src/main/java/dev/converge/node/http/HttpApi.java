@@ -93,7 +93,7 @@ public final class HttpApi {
     them.ifPresent(all -> backup.ifPresent(it -> new BackupRoutes(it, all).addTo(router)));
     new StoreRoutes(store, new RequestMemory(System::nanoTime)).addTo(router);
     new HookRoutes(entities.hooks(), entities.names()).addTo(router);
-    new FeedRoutes(FeedHost.of(entities.feed()), hosted, entities.names()).addTo(router);
+    new FeedRoutes(FeedHost.of(entities), hosted, entities.names()).addTo(router);
     Limits limits =
         Limits.of(system.settings().config(), config.httpAccess(), config.edge().maxConnections());
     AccessGuard access = AccessGuard.of(config, edge.map(Edge::registry));

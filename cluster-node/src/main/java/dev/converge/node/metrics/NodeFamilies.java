@@ -113,7 +113,7 @@ final class NodeFamilies {
         entities.hooksWaiting());
     gauge(
         "converge_final_hooks_failing",
-        "Events whose hook failed last time.",
+        "Entities whose hook failed or timed out last time.",
         entities.hookFailures().size());
     gauge(
         "converge_conflicts_open",

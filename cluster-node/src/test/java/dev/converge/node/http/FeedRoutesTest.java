@@ -2,6 +2,10 @@ package dev.converge.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.function.Predicate;
+import dev.converge.pekko.EntityKey;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.FinalFeed.Result;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -37,6 +41,8 @@ class FeedRoutesTest implements FeedHost {
   private final List<FeedEvent> events = new ArrayList<>();
   private CompletableFuture<Void> moved = new CompletableFuture<>();
   private boolean gone;
+  private List<ReplicaId> down = List.of();
+  private @Nullable String blocked;
 
   @BeforeEach
   void routes() {
@@ -79,7 +85,8 @@ class FeedRoutesTest implements FeedHost {
   }
 
   @Override
-  public synchronized CompletionStage<Page> page(FeedCursor from, int limit) {
+  public synchronized CompletionStage<Result> read(
+      FeedCursor from, int limit, Predicate<EntityKey> wanted) {
     if (gone) {
       return CompletableFuture.failedFuture(new FeedGoneException("begin anew"));
     }
@@ -87,8 +94,33 @@ class FeedRoutesTest implements FeedHost {
     int begin = last == null ? 0 : (int) last.lsn();
     List<FeedEvent> page = events.subList(begin, Math.min(events.size(), begin + limit));
     FeedCursor next = page.isEmpty() ? from : page.get(page.size() - 1).cursor();
+    List<FeedEvent> shown =
+        page.stream()
+            .filter(one -> wanted.test(new EntityKey(one.event().type(), one.event().id())))
+            .toList();
+    boolean truncated = last == null && events.size() > 3;
     return CompletableFuture.completedFuture(
-        new Page(page, next, page.size() < limit, last == null && events.size() > 3));
+        new Result(new Page(shown, next, page.size() < limit, truncated), List.of(), blocked));
+  }
+
+  @Override
+  public CompletionStage<List<ReplicaId>> heldBackBy() {
+    return CompletableFuture.completedFuture(down);
+  }
+
+  @Override
+  public ReplicaId self() {
+    return FakeEntities.R1;
+  }
+
+  @Override
+  public boolean isHosted(String type) {
+    return !type.equals("coupon");
+  }
+
+  @Override
+  public CompletionStage<Boolean> isOnlyElsewhere(String type) {
+    return CompletableFuture.completedFuture(!isHosted(type));
   }
 
   @Override
@@ -152,6 +184,35 @@ class FeedRoutesTest implements FeedHost {
         .hasToString("\"type\"");
     gone = true;
     assertThat(requests.call("GET", "/v1/feed", "").status()).isEqualTo(410);
+  }
+
+  @Test
+  void aPageThatWaitsNamesTheNode() throws Exception {
+    add("counter");
+    assertThat(requests.call("GET", "/v1/feed", "").body().has("heldBackBy")).isFalse();
+    down = List.of(ReplicaId.of("node-3"));
+    assertThat(requests.call("GET", "/v1/feed?limit=1", "").body().has("heldBackBy")).isFalse();
+    assertThat(requests.call("GET", "/v1/feed", "").body().get("heldBackBy"))
+        .hasToString("[\"node-3\"]");
+    blocked = "deploy it here";
+    assertThat(requests.call("GET", "/v1/feed?type=coupon", "").text())
+        .contains("\"heldBackBy\":[\"node-1\"],\"blocked\":\"deploy it here\"");
+  }
+
+  @Test
+  void aStreamSaysThatItIsTruncatedOrBlocked() throws Exception {
+    for (int i = 0; i < 4; i++) {
+      add("cart");
+    }
+    blocked = "deploy it here";
+    SinkQueueWithCancel<ByteString> stream =
+        requests.events("/v1/feed", "Accept", "text/event-stream");
+    StringBuilder text = new StringBuilder();
+    while (!text.toString().contains("deploy it here")) {
+      text.append(Requests.next(stream));
+    }
+    assertThat(text).startsWith("event: truncated\nid: start\n").contains("event: blocked\n");
+    stream.cancel();
   }
 
   @Test

@@ -136,7 +136,7 @@ public final class Entities {
     parts.log().addRowListener(rows -> rows.forEach(row -> names.learn(row.origin())));
     this.hosting = new EntityRuntime(system, parts, this.types, settings);
     this.care = new EntityMaintenance(hosting);
-    this.feed = new FinalFeed(parts, this.types, hosting);
+    this.feed = new FinalFeed(parts, this.types, hosting, care);
   }
 
   /** Returns this node's replica id. */

@@ -1,5 +1,19 @@
 package dev.converge.pekko;
 
+import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.replication.ReplicaState.Frontier;
+import dev.converge.pekko.entity.EntityMaintenance;
+import dev.converge.pekko.TypesStatus.Difference;
+import dev.converge.crdt.clock.ReplicaId;
+import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
+import java.util.Objects;
+import dev.converge.pekko.FeedPageBuilder.Wanted;
+import dev.converge.pekko.FeedPageBuilder.NotHosted;
+import dev.converge.pekko.FeedPageBuilder.Lookup;
+import dev.converge.pekko.FeedPageBuilder.Known;
+import dev.converge.pekko.FeedPageBuilder.Gone;
+import dev.converge.pekko.FeedPageBuilder.Failed;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.fold.Folded;
@@ -29,9 +43,9 @@ import java.util.concurrent.Executor;
  * with its outcome for good. A cursor is valid at every node, and over restarts.
  *
  * <p>The order is that of (hybrid time, replica, log number), so within an entity that of its fold.
- * Events of types that are not hosted here are left out. An event that this node cannot read yet
- * holds the feed up, until the node is upgraded. Nothing is stored for the feed: the journal is the
- * feed, as far back as {@code retention} keeps it.
+ * The feed waits at an event that this node cannot read until it is upgraded: one of newer code, or
+ * of a type that only other nodes have. Nothing is stored for the feed: the journal is the feed, as
+ * far back as compaction keeps it.
  *
  * <p>Thread-safe; nothing blocks. A page costs a read of its rows, and the fold of entities that
  * are not in memory; the first one after a start reads the times of all rows.
@@ -40,6 +54,7 @@ public final class FinalFeed {
   private final Map<String, EntityType<?, ?, ?>> types;
   private final EntityRuntime hosting;
   private final Outcomes outcomes;
+  private final EntityMaintenance care;
   private final FinalRows rows;
   private final ReplicaState replicas;
   private final Executor blocking;
@@ -68,9 +83,9 @@ public final class FinalFeed {
    * @param events in order
    * @param erasures in order
    * @param next where the next page begins
-   * @param atEnd whether there was nothing more that is final
-   * @param truncated whether older events than the first have left this journal; only told of a
-   *     page from the start
+   * @param atEnd whether this node can deliver nothing more for now
+   * @param truncated whether compaction has removed events that this reader, which began at the
+   *     start, has not received. Once it has caught up, it must load the entities' states
    */
   public record Page(
       List<FeedEvent> events,
@@ -89,13 +104,32 @@ public final class FinalFeed {
     }
   }
 
-  private record Wanted(FinalRow row, String key, EventRecord record) {
-    Dot dot() {
-      return record.dot();
+  /**
+   * An event that cannot be delivered, and that the reader passes. What the reader has derived from
+   * the entity is incomplete until it loads the entity's state.
+   *
+   * @param cursor its {@link FeedCursor#last} orders it among the events and erasures of the page
+   */
+  public record Unreadable(FeedCursor cursor, EntityKey entity, Dot dot, String reason) {}
+
+  /**
+   * A page, and what is missing from it.
+   *
+   * @param unreadable in order
+   * @param blocked why the next event cannot be read at this node, although it is final; else null
+   */
+  public record Result(Page page, List<Unreadable> unreadable, @Nullable String blocked) {
+    public Result {
+      unreadable = List.copyOf(unreadable);
     }
   }
 
-  FinalFeed(NodeParts parts, Map<String, EntityType<?, ?, ?>> types, EntityRuntime hosting) {
+  FinalFeed(
+      NodeParts parts,
+      Map<String, EntityType<?, ?, ?>> types,
+      EntityRuntime hosting,
+      EntityMaintenance care) {
+    this.care = care;
     this.types = types;
     this.hosting = hosting;
     this.outcomes = new Outcomes(hosting);
@@ -117,15 +151,33 @@ public final class FinalFeed {
   }
 
   /**
-   * Returns the next events behind a cursor; fewer than {@code limit} also where more follow.
+   * Returns the next events behind a cursor; fewer than {@code limit} also where more follow. It
+   * cannot get past an entity whose code fails, and leaves out the types that no node has; {@link
+   * #read} reports both and continues.
    *
    * @param limit at most so many, at least 1
    * @return fails with {@link dev.converge.pekko.feed.FeedGoneException} if events behind the
    *     cursor have left the journal, with {@link HistoryGivenUpException} if the cluster was
-   *     restored to before the cursor, with {@link EntityUnavailableException} if an entity cannot
-   *     be read now
+   *     restored to before the cursor, or as an {@link EntityRef} does if the next event's entity
+   *     cannot be read
    */
   public CompletionStage<Page> page(FeedCursor from, int limit) {
+    return read(from, limit, entity -> true, false).thenApply(Result::page);
+  }
+
+  /**
+   * Works like {@link #page} for some entities, and reports the events that cannot be delivered.
+   * Other entities are not loaded, so they cannot delay or fail the page.
+   *
+   * @param limit the most events to examine, wanted or not
+   * @param wanted must not block
+   */
+  public CompletionStage<Result> read(FeedCursor from, int limit, Predicate<EntityKey> wanted) {
+    return read(from, limit, wanted, true);
+  }
+
+  private CompletionStage<Result> read(
+      FeedCursor from, int limit, Predicate<EntityKey> filter, boolean reportsUnreadable) {
     if (limit < 1) {
       throw new IllegalArgumentException("a page has at least 1 event, not " + limit);
     }
@@ -133,78 +185,88 @@ public final class FinalFeed {
       return CompletableFuture.failedFuture(new HistoryGivenUpException());
     }
     // First what is final, then what is held: all that is final is held then.
-    HybridTimestamp finalTime = hosting.frontier().finalTime();
-    return CompletableFuture.supplyAsync(() -> rows.page(from, finalTime, limit), blocking)
+    Frontier frontier = hosting.frontier();
+    return CompletableFuture.supplyAsync(
+            () -> rows.page(from, frontier.finalTime(), frontier.floor(), limit), blocking)
         .thenCompose(
             page -> {
-              List<Wanted> wanted = new ArrayList<>();
-              for (FinalRow row : page) {
-                LogEntry.Event event = (LogEntry.Event) row.row().entry();
-                if (types.containsKey(Keys.typeOf(event.key()))) {
-                  EventRecord record = EventRecordCodec.decode(event.encoded());
-                  wanted.add(new Wanted(row, event.key(), record));
-                }
-              }
-              boolean atEnd = page.size() < limit;
-              FeedCursor last = page.isEmpty() ? from : page.get(page.size() - 1).cursor();
-              return found(wanted).thenApply(found -> page(from, wanted, found, last, atEnd));
+              List<Wanted> wanted = wanted(page, filter);
+              Map<EntityKey, CompletableFuture<Lookup>> lookups = lookUp(wanted);
+              FeedPageBuilder builder = new FeedPageBuilder(from, page, reportsUnreadable);
+              return CompletableFuture.allOf(lookups.values().toArray(CompletableFuture<?>[]::new))
+                  .thenApply(
+                      done -> {
+                        for (Wanted one : wanted) {
+                          builder.add(one, Objects.requireNonNull(lookups.get(one.entity())).join());
+                        }
+                        return builder.build();
+                      });
             });
   }
 
-  private CompletionStage<Map<String, Map<Dot, ? extends Folded<?>>>> found(List<Wanted> wanted) {
-    Map<String, List<Dot>> byKey = new LinkedHashMap<>();
-    wanted.stream()
-        .filter(one -> !Erased.shows(one.record()))
-        .forEach(one -> byKey.computeIfAbsent(one.key(), k -> new ArrayList<>()).add(one.dot()));
-    Map<String, Map<Dot, ? extends Folded<?>>> found = new HashMap<>();
-    CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
-    for (Map.Entry<String, List<Dot>> entity : byKey.entrySet()) {
-      EntityType<?, ?, ?> type = types.get(Keys.typeOf(entity.getKey()));
-      if (type != null) {
-        all =
-            all.thenCombine(
-                outcomes.of(type, entity.getKey(), entity.getValue()),
-                (done, outcome) -> {
-                  synchronized (found) {
-                    found.put(entity.getKey(), outcome);
-                  }
-                  return null;
-                });
+  private static List<Wanted> wanted(FinalRows.Page page, Predicate<EntityKey> filter) {
+    List<Wanted> wanted = new ArrayList<>();
+    for (FinalRow row : page.rows()) {
+      LogEntry.Event event = (LogEntry.Event) row.row().entry();
+      EntityKey entity = new EntityKey(Keys.typeOf(event.key()), Keys.idOf(event.key()));
+      if (filter.test(entity)) {
+        wanted.add(new Wanted(row, entity, EventRecordCodec.decode(event.encoded())));
       }
     }
-    return all.thenApply(done -> found);
+    return wanted;
   }
 
-  private Page page(
-      FeedCursor from,
-      List<Wanted> wanted,
-      Map<String, Map<Dot, ? extends Folded<?>>> found,
-      FeedCursor last,
-      boolean atEnd) {
-    List<FeedEvent> events = new ArrayList<>();
-    List<FeedErasure> erasures = new ArrayList<>();
-    FeedCursor next = from;
+  /** Looks at each entity once. The results never fail. */
+  private Map<EntityKey, CompletableFuture<Lookup>> lookUp(List<Wanted> wanted) {
+    Map<EntityKey, List<Dot>> dots = new LinkedHashMap<>();
     for (Wanted one : wanted) {
-      Folded<?> outcome = found.getOrDefault(one.key(), Map.of()).get(one.dot());
-      if (outcome != null && !outcome.isFinal()) {
-        // It is held back by events that this node cannot read.
-        return new Page(events, erasures, next, true, isTruncated(from));
-      }
-      next = one.row().cursor();
-      if (Erased.isRecord(one.record())) {
-        EntityKey entity = new EntityKey(Keys.typeOf(one.key()), Keys.idOf(one.key()));
-        erasures.add(new FeedErasure(next, events.size(), entity, Erasure.of(one.record())));
-      }
-      if (outcome != null) {
-        String type = Keys.typeOf(one.key());
-        events.add(new FeedEvent(next, new FinalEvent<>(type, Keys.idOf(one.key()), outcome)));
-      }
+      dots.computeIfAbsent(one.entity(), entity -> new ArrayList<>()).add(one.record().dot());
     }
-    return new Page(events, erasures, last, atEnd, isTruncated(from));
+    Map<String, CompletionStage<Boolean>> elsewhere = new HashMap<>();
+    Map<EntityKey, CompletableFuture<Lookup>> lookups = new HashMap<>();
+    dots.forEach(
+        (entity, events) -> {
+          String key = Keys.key(entity.type(), entity.id());
+          EntityType<?, ?, ?> type = types.get(entity.type());
+          CompletionStage<Lookup> lookup =
+              type == null
+                  ? elsewhere
+                      .computeIfAbsent(entity.type(), this::mayBeElsewhere)
+                      .thenApply(NotHosted::new)
+                  : outcomes.of(type, key, events).thenApply(Known::new);
+          lookups.put(
+              entity,
+              lookup
+                  .exceptionally(error -> new Failed(Failures.cause(error)))
+                  .thenApply(found -> hosting.log().isErased(key) ? new Gone() : found)
+                  .toCompletableFuture());
+        });
+    return lookups;
   }
 
-  private boolean isTruncated(FeedCursor from) {
-    return from.last() == null && rows.isTruncated();
+  private CompletionStage<Boolean> mayBeElsewhere(String type) {
+    return differingTypes().thenApply(all -> all.contains(type) || all.contains(Difference.ALL));
+  }
+
+  /** Asks the members now, because one of them may have been deployed a moment ago. */
+  private CompletionStage<List<String>> differingTypes() {
+    return care.exchangeTypes()
+        .thenApply(done -> care.types().differences().stream().map(Difference::type).toList());
+  }
+
+  /** Returns whether this node has an entity type. */
+  public boolean isHosted(String type) {
+    return types.containsKey(type);
+  }
+
+  /** Returns whether this node lacks an entity type that a reachable member has. */
+  public CompletionStage<Boolean> isOnlyElsewhere(String type) {
+    return differingTypes().thenApply(all -> !isHosted(type) && !type.equals(Difference.ALL) && all.contains(type));
+  }
+
+  /** Returns the members for which finality, and so the feed, has waited for a second or more. */
+  public CompletionStage<List<ReplicaId>> heldBackBy() {
+    return replicas.heldBackBy();
   }
 
   /** Returns a cursor for reading only events that become final from now on. */

@@ -20,7 +20,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,20 +65,21 @@ final class HookCalls {
     }
     return new Outcomes(hosting)
         .of(type, entry.key(), List.of(entry.dot()))
-        .thenCompose(found -> call(hook, entry, found.get(entry.dot())));
+        .thenCompose(found -> call(hook, entry, found));
   }
 
   private <E> CompletionStage<?> call(
-      FinalHook<E> hook, HookQueue.Entry entry, @Nullable Folded<E> folded) {
+      FinalHook<E> hook, HookQueue.Entry entry, Outcomes.Found<E> found) {
     String key = entry.key();
     if (hosting.isErased(key)) {
       return completedFuture(entry);
     }
-    if (folded == null) {
+    Folded<E> folded = found.outcomes().get(entry.dot());
+    if (folded == null && found.parked().isEmpty()) {
       LOG.warn("event {} of {} is not in the journal any more", entry.dot(), key);
       return completedFuture(entry);
     }
-    if (!folded.isFinal()) {
+    if (folded == null || !folded.isFinal()) {
       return failedFuture(
           new EntityUnavailableException(
               "it is held back by events that this node cannot read", null));

@@ -23,12 +23,19 @@ public final class Outcomes {
   }
 
   /**
-   * Returns the outcomes of some events of an entity; those that are not there are left out, as are
-   * all of an entity that is erased.
+   * The result of a look-up. An event is in neither part if its entity is erased, or if compaction
+   * has removed the history from which it would be folded.
+   *
+   * @param parked the events that only newer code can fold
+   */
+  public record Found<E>(Map<Dot, Folded<E>> outcomes, Set<Dot> parked) {}
+
+  /**
+   * Returns the outcomes of some events of an entity.
    *
    * @param type the entity's
    */
-  public <E> CompletionStage<Map<Dot, Folded<E>>> of(
+  public <E> CompletionStage<Found<E>> of(
       EntityType<?, E, ?> type, String key, Collection<Dot> dots) {
     CompletableFuture<InMemory<E>> found = new CompletableFuture<>();
     hosting.give(key, new EntityMsg.Look<>(live -> inMemory(live, dots), found));
@@ -36,12 +43,13 @@ public final class Outcomes {
         .thenCompose(
             live ->
                 live.others().isEmpty()
-                    ? CompletableFuture.completedFuture(live.found())
-                    : CompletableFuture.supplyAsync(() -> old(type, key, live), hosting.blocking()))
+                    ? CompletableFuture.completedFuture(new Found<>(live.found(), live.parked()))
+                    : CompletableFuture.supplyAsync(
+                        () -> new Found<>(old(type, key, live), live.parked()), hosting.blocking()))
         .exceptionallyCompose(
             error ->
                 hosting.isErased(key)
-                    ? CompletableFuture.completedFuture(Map.of())
+                    ? CompletableFuture.completedFuture(new Found<E>(Map.of(), Set.of()))
                     : CompletableFuture.failedFuture(error));
   }
 
@@ -51,21 +59,24 @@ public final class Outcomes {
    * @param others those that have left memory
    * @param gone the end of what has
    */
-  private record InMemory<E>(Map<Dot, Folded<E>> found, Set<Dot> others, Place gone) {}
+  private record InMemory<E>(Map<Dot, Folded<E>> found, Set<Dot> parked, Set<Dot> others, Place gone) {}
 
   @SuppressWarnings("unchecked") // the entity is of that type
   private static <E> InMemory<E> inMemory(LiveEntity<?, ?, ?> live, Collection<Dot> dots) {
     Map<Dot, Folded<E>> found = new TreeMap<>();
     Set<Dot> others = new HashSet<>();
+    Set<Dot> parked = new HashSet<>();
     Place gone = live.gone();
     for (Dot dot : dots) {
       Optional<Folded<E>> event = (Optional<Folded<E>>) (Optional<?>) live.event(dot);
       event.ifPresent(folded -> found.put(dot, folded));
       if (event.isEmpty() && gone.dots().contains(dot)) {
         others.add(dot);
+      } else if (event.isEmpty() && live.memory().parked().contains(dot)) {
+        parked.add(dot);
       }
     }
-    return new InMemory<>(found, others, gone);
+    return new InMemory<>(found, parked, others, gone);
   }
 
   /** Reads events that have left memory. */

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Immutable.
  *
  * @param last the last event that was read; null before the first
- * @param whole {origin → LSN}: all of the log up to there was read; where reading goes on
+ * @param whole {origin → LSN}: all of the log up to there was read; where reading goes on. Further
+ *     entries are opaque, and must be kept
  */
 public record FeedCursor(@Nullable FeedPlace last, VersionVector whole) {
   /** The position before the first event. */
@@ -28,9 +29,10 @@ public record FeedCursor(@Nullable FeedPlace last, VersionVector whole) {
 
   /** Returns the rows that the cursor's holder may have read: {origin → LSN}. */
   public VersionVector rows() {
+    VersionVector read = AcceptedHoles.removedFrom(whole);
     return last == null || last.lsn() == Long.MAX_VALUE
-        ? whole
-        : whole.merge(VersionVector.empty().with(last.origin(), last.lsn()));
+        ? read
+        : read.merge(VersionVector.empty().with(last.origin(), last.lsn()));
   }
 
   /** Returns opaque text without characters that a URL or a header would escape. O(origins). */

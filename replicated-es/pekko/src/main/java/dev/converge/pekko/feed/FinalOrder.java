@@ -51,7 +51,12 @@ final class FinalOrder {
   private final Map<ReplicaId, Log> logs = new TreeMap<>();
   private final TreeMap<FeedPlace, LogRow> read = new TreeMap<>();
 
-  private FinalOrder(
+  /**
+   * Prepares a page.
+   *
+   * @param held {origin → LSN}: read after {@code finalTime}, so that all that is final is in it
+   */
+  FinalOrder(
       LogSource source, VersionVector held, FeedCursor from, HybridTimestamp finalTime) {
     this.source = source;
     this.from = from;
@@ -59,23 +64,13 @@ final class FinalOrder {
     held.forEach(
         (origin, end) -> {
           Log log = new Log(origin, Math.min(end, from.whole().get(origin)), end);
-          log.earliest = earliest(log);
+          look(log);
           logs.put(origin, log);
         });
   }
 
-  /**
-   * Returns the next events.
-   *
-   * @param held {origin → LSN}: read after {@code finalTime}, so that all that is final is in it
-   * @param limit at most so many
-   */
-  static List<Found> page(
-      LogSource source, VersionVector held, FeedCursor from, HybridTimestamp finalTime, int limit) {
-    return new FinalOrder(source, held, from, finalTime).page(limit);
-  }
-
-  private List<Found> page(int limit) {
+  /** Returns the next events, at most so many. */
+  List<Found> page(int limit) {
     List<Found> page = new ArrayList<>();
     while (page.size() < limit) {
       Log behind = furthestBehind();
@@ -107,9 +102,13 @@ final class FinalOrder {
     return least;
   }
 
-  private HybridTimestamp earliest(Log log) {
+  /** Finds a log's next time. A log without further events counts as read, holes included. */
+  private void look(Log log) {
     HybridTimestamp earliest = log.read < log.end ? source.earliest(log.origin, log.read) : null;
-    return earliest == null ? NEVER : earliest;
+    log.earliest = earliest == null ? NEVER : earliest;
+    if (earliest == null) {
+      log.read = log.end;
+    }
   }
 
   private void read(Log log) {
@@ -127,7 +126,7 @@ final class FinalOrder {
       }
     }
     log.read = rows.isEmpty() ? log.end : Math.min(log.end, rows.get(rows.size() - 1).lsn());
-    log.earliest = earliest(log);
+    look(log);
   }
 
   private Found given(FeedPlace place, LogRow row) {
@@ -135,12 +134,17 @@ final class FinalOrder {
     if (of != null) {
       of.notGiven.remove(place.lsn());
     }
+    return new Found(place, row, new FeedCursor(place, whole()));
+  }
+
+  /** Returns {origin → LSN} up to which all events have been given out. */
+  VersionVector whole() {
     VersionVector whole = VersionVector.empty();
     for (Log log : logs.values()) {
       if (log.whole() > 0) {
         whole = whole.with(log.origin, log.whole());
       }
     }
-    return new Found(place, row, new FeedCursor(place, whole));
+    return whole;
   }
 }

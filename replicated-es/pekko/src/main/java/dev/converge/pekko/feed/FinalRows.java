@@ -43,6 +43,22 @@ public final class FinalRows {
    */
   public record FinalRow(FeedPlace place, LogRow row, FeedCursor cursor) {}
 
+  /**
+   * The rows of a page.
+   *
+   * @param next where the next page begins
+   * @param atEnd whether no further row is final
+   * @param truncated whether the reader passes, or will pass, rows that compaction has removed
+   * @param accepted see {@link AcceptedHoles}
+   */
+  public record Page(
+      List<FinalRow> rows, FeedCursor next, boolean atEnd, boolean truncated, VersionVector accepted) {
+    /** Returns whether the reader accepts that this row's event is lost to compaction. */
+    public boolean accepts(FinalRow row) {
+      return row.place().lsn() <= accepted.get(row.place().origin());
+    }
+  }
+
   private final ReplicaLog log;
   private final Holes holes;
   private final StretchTimes times;
@@ -57,23 +73,53 @@ public final class FinalRows {
    * Returns the next events behind a cursor.
    *
    * @param finalTime up to where to read; what is held is asked for after it was known
-   * @throws FeedGoneException if events behind the cursor have left the journal
+   * @param floor {origin → LSN} beyond which no node has compacted
+   * @throws FeedGoneException if events behind the cursor have left the journal, other than those
+   *     that a cursor from the start accepts
    */
-  public synchronized List<FinalRow> page(FeedCursor from, HybridTimestamp finalTime, int limit) {
+  public synchronized Page page(
+      FeedCursor from, HybridTimestamp finalTime, VersionVector floor, int limit) {
     VersionVector held = log.held();
-    if (from.last() != null) {
-      checkWhole(from, held);
+    FinalOrder order = new FinalOrder(new Source(held), held, from, finalTime);
+    List<FinalOrder.Found> found = order.page(limit);
+    // After the rows, so that a compaction during the read is noticed.
+    VersionVector lastHoles = lastHoles(held);
+    VersionVector accepted = accepted(from, held, lastHoles, floor);
+    checkWhole(from.whole().merge(accepted), lastHoles);
+
+    List<FinalRow> rows = new ArrayList<>();
+    for (FinalOrder.Found one : found) {
+      rows.add(new FinalRow(one.place(), one.row(), AcceptedHoles.addedTo(one.cursor(), accepted)));
     }
-    List<FinalRow> page = new ArrayList<>();
-    for (FinalOrder.Found found : FinalOrder.page(new Source(held), held, from, finalTime, limit)) {
-      page.add(new FinalRow(found.place(), found.row(), found.cursor()));
-    }
-    return page;
+    FeedPlace last = found.isEmpty() ? from.last() : found.get(found.size() - 1).place();
+    VersionVector whole = order.whole().merge(AcceptedHoles.removedFrom(from.whole()));
+    FeedCursor next =
+        last == null ? from : AcceptedHoles.addedTo(new FeedCursor(last, whole), accepted);
+    boolean truncated = !from.whole().covers(lastHoles.meet(accepted));
+    return new Page(rows, next, found.size() < limit, truncated, accepted);
   }
 
-  /** Returns whether events that were there once have left the journal. */
-  public boolean isTruncated() {
-    return log.held().entries().keySet().stream().anyMatch(o -> holes.firstFullLsn(o) > 1);
+  /**
+   * Returns how far a cursor may pass holes. On a compacted journal a new reader accepts them in
+   * all that exists now, because compaction continues while it catches up. Otherwise it accepts
+   * those that another node may already have.
+   */
+  private static VersionVector accepted(
+      FeedCursor from, VersionVector held, VersionVector lastHoles, VersionVector floor) {
+    if (from.last() != null) {
+      return AcceptedHoles.of(from, held);
+    }
+    return lastHoles.entries().isEmpty() ? floor.meet(held) : held;
+  }
+
+  /** Returns {origin → LSN} of the last row that compaction has removed from each log. */
+  private VersionVector lastHoles(VersionVector held) {
+    VersionVector last = VersionVector.empty();
+    for (Map.Entry<ReplicaId, Long> end : held.entries().entrySet()) {
+      long lsn = Math.min(end.getValue(), holes.firstFullLsn(end.getKey()) - 1);
+      last = lsn > 0 ? last.with(end.getKey(), lsn) : last;
+    }
+    return last;
   }
 
   /** Returns the cursor after all final events. */
@@ -110,14 +156,14 @@ public final class FinalRows {
     return held + 1;
   }
 
-  private void checkWhole(FeedCursor from, VersionVector held) {
-    for (Map.Entry<ReplicaId, Long> end : held.entries().entrySet()) {
-      long full = Math.min(end.getValue() + 1, holes.firstFullLsn(end.getKey()));
-      long whole = from.whole().get(end.getKey());
-      if (full - 1 > whole && holes.count(end.getKey(), whole, full) < full - 1 - whole) {
+  private void checkWhole(VersionVector passed, VersionVector lastHoles) {
+    for (Map.Entry<ReplicaId, Long> hole : lastHoles.entries().entrySet()) {
+      long after = passed.get(hole.getKey());
+      long last = hole.getValue();
+      if (last > after && holes.count(hole.getKey(), after, last + 1) < last - after) {
         throw new FeedGoneException(
-            "events behind this cursor have left the journal, which keeps them for"
-                + " converge.entities.retention; begin anew, with the entities' states as they are");
+            "compaction has removed events after this cursor (converge.entities.retention); read"
+                + " from 'start' again, and load the entities' states");
       }
     }
   }

@@ -145,6 +145,12 @@ public final class Replicas implements ReplicaState {
     return incarnation.isGivenUp(rows);
   }
 
+  @Override
+  public CompletionStage<List<ReplicaId>> heldBackBy() {
+    // Under load some member always holds back the last few milliseconds.
+    return status().thenApply(now -> now.finalityLagMillis() < 1_000 ? List.of() : now.heldBackBy());
+  }
+
   /** Returns whether the node of this name was retired and has not joined again. */
   public boolean isRetired(String name) {
     return incarnation.isRetired(name);

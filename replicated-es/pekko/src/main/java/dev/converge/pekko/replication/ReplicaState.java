@@ -1,5 +1,8 @@
 package dev.converge.pekko.replication;
 
+import dev.converge.crdt.clock.ReplicaId;
+import java.util.concurrent.CompletableFuture;
+import java.util.List;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.ReplicaSet;
@@ -45,6 +48,11 @@ public interface ReplicaState {
    */
   default VersionVector ownFloor() {
     return VersionVector.empty();
+  }
+
+  /** Returns the members for which finality has waited for a second or more. */
+  default CompletionStage<List<ReplicaId>> heldBackBy() {
+    return CompletableFuture.completedFuture(List.of());
   }
 
   /** Calls {@code listener} whenever the frontier has moved, on the replication's thread. */

@@ -115,7 +115,7 @@ class FinalOrderTest {
         while (more) {
           int limit = 1 + random.nextInt(9);
           List<FinalOrder.Found> page =
-              FinalOrder.page(logs, logs.held(), cursor, finalTime, limit);
+              new FinalOrder(logs, logs.held(), cursor, finalTime).page(limit);
           for (FinalOrder.Found found : page) {
             given.add(found.place());
             cursor = FeedCursor.parse(found.cursor().text());
@@ -127,7 +127,7 @@ class FinalOrderTest {
         }
       }
       HybridTimestamp finalTime = new HybridTimestamp(finalMillis, 0);
-      FinalOrder.page(logs, logs.held(), cursor, finalTime, 100_000)
+      new FinalOrder(logs, logs.held(), cursor, finalTime).page(100_000)
           .forEach(found -> given.add(found.place()));
       assertThat(given).as("-Dconverge.seed=" + seed).isEqualTo(logs.all(finalTime));
     }
@@ -141,13 +141,13 @@ class FinalOrderTest {
       logs.add(origin, i);
     }
     HybridTimestamp all = new HybridTimestamp(5_000, 0);
-    List<FinalOrder.Found> page = FinalOrder.page(logs, logs.held(), FeedCursor.START, all, 500);
+    List<FinalOrder.Found> page = new FinalOrder(logs, logs.held(), FeedCursor.START, all).page(500);
     assertThat(page).hasSize(500);
     logs.read = 0;
-    FinalOrder.page(logs, logs.held(), page.get(499).cursor(), all, 3);
+    new FinalOrder(logs, logs.held(), page.get(499).cursor(), all).page(3);
     assertThat(logs.read).isLessThan(5);
     logs.read = 0;
-    FinalOrder.page(logs, logs.held(), page.get(499).cursor(), new HybridTimestamp(400, 0), 3);
+    new FinalOrder(logs, logs.held(), page.get(499).cursor(), new HybridTimestamp(400, 0)).page(3);
     assertThat(logs.read).isZero();
   }
 

@@ -1,0 +1,41 @@
+package dev.converge.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** What a follower of the feed learns about events that it does not get. */
+class FeedNoticesTest {
+  private static final String STREAM =
+      """
+      event: truncated
+      id: start
+      data: {}
+
+      event: blocked
+      id: start
+      data: {"heldBackBy":["node-1"],"blocked":"upgrade this node"}
+
+      id: c1
+      data: {"cursor":"c1","type":"bill","id":"b","event":null,"decision":"unreadable"}
+
+      """;
+
+  @Test
+  void aTruncatedFeedAndAnUnreadableEventReachTheListeners() throws Exception {
+    BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+    try (FakeNode node = new FakeNode(FakeNode.streams(STREAM));
+        ConvergeClient client = ConvergeClient.builder().nodes(List.of(node.url())).build()) {
+      client.feed(
+          "start",
+          event -> heard.add(event.decision() + " " + event.hasEffect()),
+          () -> heard.add("truncated"));
+      assertThat(heard.poll(30, TimeUnit.SECONDS)).isEqualTo("truncated");
+      assertThat(heard.poll(30, TimeUnit.SECONDS)).isEqualTo("unreadable false");
+    }
+  }
+}

@@ -1,0 +1,164 @@
+package dev.converge.pekko;
+
+import dev.converge.crdt.clock.Dot;
+import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.Folded;
+import dev.converge.engine.fold.UserCodeException;
+import dev.converge.pekko.FinalFeed.FeedErasure;
+import dev.converge.pekko.FinalFeed.FeedEvent;
+import dev.converge.pekko.FinalFeed.Page;
+import dev.converge.pekko.FinalFeed.Result;
+import dev.converge.pekko.FinalFeed.Unreadable;
+import dev.converge.pekko.entity.Outcomes;
+import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.FeedGoneException;
+import dev.converge.pekko.feed.FinalRows;
+import dev.converge.pekko.feed.FinalRows.FinalRow;
+import dev.converge.pekko.wire.Erased;
+import dev.converge.pekko.wire.EventRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides for each row of a page whether its event is delivered, is reported as unreadable, or ends
+ * the page. Pure; not thread-safe.
+ */
+final class FeedPageBuilder {
+  /** What this node can tell about the events of an entity. */
+  sealed interface Lookup {}
+
+  /** The entity was folded. */
+  record Known(Outcomes.Found<?> found) implements Lookup {}
+
+  /** The entity could not be read. */
+  record Failed(Throwable error) implements Lookup {}
+
+  /**
+   * This node lacks the entity's type.
+   *
+   * @param isElsewhere whether another member has it, or may have it
+   */
+  record NotHosted(boolean isElsewhere) implements Lookup {}
+
+  /** The entity is erased. */
+  record Gone() implements Lookup {}
+
+  /** A row that the reader wants. */
+  record Wanted(FinalRow row, EntityKey entity, EventRecord record) {}
+
+  private final FinalRows.Page rows;
+  private final boolean reportsUnreadable;
+  private final FeedCursor from;
+  private final List<FeedEvent> events = new ArrayList<>();
+  private final List<FeedErasure> erasures = new ArrayList<>();
+  private final List<Unreadable> unreadable = new ArrayList<>();
+  private FeedCursor next;
+  private boolean truncated;
+  private boolean isCut;
+  private @Nullable String blocked;
+
+  /**
+   * Creates an empty page.
+   *
+   * @param reportsUnreadable false if the reader gets a bare {@link Page}, which has no room for
+   *     unreadable events; the page then fails at them
+   */
+  FeedPageBuilder(FeedCursor from, FinalRows.Page rows, boolean reportsUnreadable) {
+    this.from = from;
+    this.next = from;
+    this.rows = rows;
+    this.reportsUnreadable = reportsUnreadable;
+    this.truncated = rows.truncated();
+  }
+
+  /** Adds the next row, unless the page has ended before it. */
+  void add(Wanted one, Lookup lookup) {
+    if (isCut) {
+      return;
+    }
+    if (Erased.isRecord(one.record())) {
+      Erasure erasure = Erasure.of(one.record());
+      erasures.add(new FeedErasure(one.row().cursor(), events.size(), one.entity(), erasure));
+    } else if (lookup instanceof Known known) {
+      add(one, known.found());
+    } else if (lookup instanceof Failed failed) {
+      add(one, failed.error());
+    } else if (lookup instanceof NotHosted missing) {
+      add(one, missing);
+    }
+    if (!isCut) {
+      next = one.row().cursor();
+    }
+  }
+
+  private void add(Wanted one, Outcomes.Found<?> found) {
+    Dot dot = one.record().dot();
+    Folded<?> outcome = found.outcomes().get(dot);
+    if (found.parked().contains(dot) || (outcome != null && !outcome.isFinal())) {
+      block(one.entity() + " has events that were written by newer code; upgrade this node");
+    } else if (outcome != null) {
+      FinalEvent<?> event = new FinalEvent<>(one.entity().type(), one.entity().id(), outcome);
+      events.add(new FeedEvent(one.row().cursor(), event));
+    } else if (rows.accepts(one.row())) {
+      truncated = true;
+    } else {
+      String why =
+          "the history of "
+              + one.entity()
+              + " was compacted, so the outcome of this event is not known; read the entity's state";
+      reportOrFail(one, why, new FeedGoneException(why));
+    }
+  }
+
+  private void add(Wanted one, Throwable error) {
+    if (error instanceof FoldException
+        || error instanceof UserCodeException
+        || error.getCause() instanceof UserCodeException) {
+      reportOrFail(one, String.valueOf(error.getMessage()), error);
+    } else {
+      fail(error); // a retry, a repair or another node delivers it
+    }
+  }
+
+  private void add(Wanted one, NotHosted missing) {
+    String type = one.entity().type();
+    if (missing.isElsewhere()) {
+      block("this node lacks the type '" + type + "', which other nodes may have; deploy it here");
+    } else {
+      report(one, "no node has the type '" + type + "'");
+    }
+  }
+
+  private void reportOrFail(Wanted one, String why, Throwable error) {
+    if (reportsUnreadable) {
+      report(one, why);
+    } else {
+      fail(error);
+    }
+  }
+
+  private void report(Wanted one, String why) {
+    unreadable.add(new Unreadable(one.row().cursor(), one.entity(), one.record().dot(), why));
+  }
+
+  private void block(String why) {
+    isCut = true;
+    blocked = why;
+  }
+
+  /** Delivers the rows before a failure first; the next page then begins with it, and fails. */
+  private void fail(Throwable error) {
+    if (next.equals(from)) {
+      throw new CompletionException(error);
+    }
+    isCut = true;
+  }
+
+  Result build() {
+    boolean atEnd = isCut ? blocked != null : rows.atEnd();
+    Page page = new Page(events, erasures, isCut ? next : rows.next(), atEnd, truncated);
+    return new Result(page, unreadable, blocked);
+  }
+}
