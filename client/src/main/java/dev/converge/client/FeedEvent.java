@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param time its hybrid time, {@code millis.counter}
  * @param event the JSON form of what took effect, or would have
  * @param decision applied, discarded, replaced or escalated; or erased: the whole entity is, and
- *     whoever keeps something of it is to forget it; or unreadable: the node cannot deliver
- *     this event, so load the entity's state
+ *     whoever keeps something of it is to forget it; or unreadable: the node cannot deliver this
+ *     event, so load the entity's state
  * @param isDuplicate whether its request had counted already, so that it has no effect
  * @param hasEffect whether it changed the entity's state; of an escalated one the type's rules say
  *     whether it does while a person has not decided

@@ -77,14 +77,16 @@ class FailingCodeOverHttpTest {
     }
   }
 
-  private static final class Served implements HostedType<Say, Say, String> {
-    private final EntityType<Say, Say, String> type = EntityType.of("word", LastWord::new);
+  /** A type of which no entity can be created; it must not affect the others. */
+  private static final EntityType<Say, Say, String> BROKEN =
+      EntityType.of(
+          "broken",
+          Say.class,
+          id -> {
+            throw new NoClassDefFoundError("com/example/Missing");
+          });
 
-    @Override
-    public EntityType<Say, Say, String> type() {
-      return type;
-    }
-
+  private record Served(EntityType<Say, Say, String> type) implements HostedType<Say, Say, String> {
     @Override
     public Say command(String name, Fields fields) {
       String word = fields.text("word");
@@ -111,7 +113,8 @@ class FailingCodeOverHttpTest {
     at = new Endpoint("127.0.0.1", port);
     node =
         ConvergeNode.builder(NodeConfig.builder("a").dataDir(folder).ports(port, port + 1).build())
-            .serve(new Served())
+            .serve(new Served(EntityType.of("word", LastWord::new)))
+            .serve(new Served(BROKEN))
             .start();
   }
 

@@ -1,7 +1,5 @@
 package dev.converge.node.backup;
 
-import java.util.Base64;
-import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.DecodingException;
@@ -21,8 +19,10 @@ import java.security.MessageDigest;
 import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -194,7 +194,8 @@ public final class BackupReader implements AutoCloseable {
       throw new BackupException("it is damaged: it goes on behind its end at byte " + start);
     }
     end = BackupEnd.of(last);
-    hookProgress = Optional.ofNullable(last.path("hookProgress").textValue()).map(Base64.getDecoder()::decode);
+    hookProgress =
+        Optional.ofNullable(last.path("hookProgress").textValue()).map(Base64.getDecoder()::decode);
     return null;
   }
 

@@ -1,7 +1,5 @@
 package dev.converge.node.backup;
 
-import java.util.Base64;
-import java.util.Optional;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.platform.Sha256;
@@ -11,7 +9,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
@@ -110,7 +110,8 @@ final class BackupWriter {
    */
   void end(BackupEnd end, Optional<byte[]> hookProgress) throws IOException {
     ObjectNode last = end.json();
-    hookProgress.ifPresent(bytes -> last.put("hookProgress", Base64.getEncoder().encodeToString(bytes)));
+    hookProgress.ifPresent(
+        bytes -> last.put("hookProgress", Base64.getEncoder().encodeToString(bytes)));
     last.put("sha256", HexFormat.of().formatHex(digest.digest()));
     block(END, dev.converge.node.json.Json.write(last));
     out.flush();

@@ -1,6 +1,5 @@
 package dev.converge.node.backup;
 
-import java.util.Optional;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.store.StoreExport;
 import dev.converge.pekko.entity.HookMarks;
@@ -9,6 +8,7 @@ import dev.converge.pekko.journal.ReplicaLog.ExportPage;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;

@@ -92,19 +92,20 @@ public final class Restoring {
     join(UnfinishedRestore.begin(journal));
     join(journal.importBegin());
     clear(store);
-    BackupReader read = BackupContents.visit(
-        file,
-        new BackupContents.Visitor() {
-          @Override
-          public void page(ExportedPage page) {
-            take(cut.of(page), journal);
-          }
+    BackupReader read =
+        BackupContents.visit(
+            file,
+            new BackupContents.Visitor() {
+              @Override
+              public void page(ExportedPage page) {
+                take(cut.of(page), journal);
+              }
 
-          @Override
-          public void store(List<StoreRow> rows) {
-            add(rows, store);
-          }
-        });
+              @Override
+              public void store(List<StoreRow> rows) {
+                add(rows, store);
+              }
+            });
     while (!underWay.isEmpty()) {
       join(underWay.remove());
     }

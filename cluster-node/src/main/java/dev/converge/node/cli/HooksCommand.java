@@ -113,7 +113,8 @@ final class HooksCommand implements Callable<Integer> {
     }
     long total = body.path("total").asLong();
     out.printf(
-        "%s failing entities: %d, waiting events: %d%n", node, total, body.path("waiting").asLong());
+        "%s failing entities: %d, waiting events: %d%n",
+        node, total, body.path("waiting").asLong());
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("TYPE", "ID", "EVENT", "WAITING", "SINCE", "ERROR"));
     body.path("failing").forEach(failure -> rows.add(row(failure)));

@@ -38,7 +38,10 @@ final class StorageKeys {
             "must be a duration from 100ms to 1m");
     // Only validated here: the entities read it from their actor system's settings.
     section.duration(
-        "hook-timeout", Duration.ofMillis(100), Duration.ofHours(1), "must be a duration from 100ms to 1h");
+        "hook-timeout",
+        Duration.ofMillis(100),
+        Duration.ofHours(1),
+        "must be a duration from 100ms to 1h");
     Duration promiseInterval =
         section.duration(
             "promise-interval",

@@ -1,22 +1,15 @@
 package dev.converge.node.http;
 
-import org.jspecify.annotations.Nullable;
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.FinalFeed.Result;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.node.entity.HostedType;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.pekko.EntityKey;
-import dev.converge.pekko.FinalEvent;
-import dev.converge.pekko.FinalFeed.FeedErasure;
-import dev.converge.pekko.FinalFeed.FeedEvent;
 import dev.converge.pekko.FinalFeed.Page;
+import dev.converge.pekko.FinalFeed.Result;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.feed.FeedCursor;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +19,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code GET /v1/feed}: all final events of all entities, in one order that never changes; page by
@@ -133,7 +127,8 @@ final class FeedRoutes {
       node.setAll(blocked(result.blocked()));
     } else if (page.atEnd()) {
       return feed.heldBackBy()
-          .thenApply(nodes -> Answers.json(nodes.isEmpty() ? node : node.setAll(heldBackBy(nodes))));
+          .thenApply(
+              nodes -> Answers.json(nodes.isEmpty() ? node : node.setAll(heldBackBy(nodes))));
     }
     return CompletableFuture.completedFuture(Answers.json(node));
   }
@@ -151,7 +146,8 @@ final class FeedRoutes {
    *
    * @param truncated and {@code blocked} are those of the last page, so that notices do not repeat
    */
-  private record Place(FeedCursor cursor, CompletionStage<Void> more, boolean truncated, @Nullable String blocked) {}
+  private record Place(
+      FeedCursor cursor, CompletionStage<Void> more, boolean truncated, @Nullable String blocked) {}
 
   private HttpResponse stream(Call call, FeedCursor from, Predicate<EntityKey> wanted) {
     Source<EventStream.Event, NotUsed> events =
@@ -177,7 +173,12 @@ final class FeedRoutes {
                   .thenApply(
                       result -> {
                         Page page = result.page();
-                        Place next = new Place(page.next(), page.atEnd() ? moved : READY, page.truncated(), result.blocked());
+                        Place next =
+                            new Place(
+                                page.next(),
+                                page.atEnd() ? moved : READY,
+                                page.truncated(),
+                                result.blocked());
                         return Optional.of(Pair.create(next, streamed(place, result)));
                       });
             });

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.engine.fold.UserCodeException;
+import dev.converge.node.entity.GuardedType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.Entities;
@@ -119,8 +121,11 @@ public final class Recorder {
         last.put("checkpoint", checkpoints.get(checkpoints.size() - 1).bytes());
       }
       last.put("version", SessionToken.of(now.version()).text())
-          .set("state", type.state(now.state()));
-    } catch (ExecutionException | IllegalArgumentException | JournalException e) {
+          .set("state", GuardedType.of(type).state(now.state()));
+    } catch (ExecutionException
+        | IllegalArgumentException
+        | JournalException
+        | UserCodeException e) {
       last.put("unreadable", String.valueOf(Failures.cause(e).getMessage()));
     }
     line(out, last);

@@ -1,19 +1,27 @@
 package dev.converge.node.sync;
 
 import dev.converge.edge.protocol.Frame;
+import dev.converge.engine.fold.UserCode;
 import dev.converge.node.entity.GuardedType;
 import dev.converge.node.entity.HostedType;
+import dev.converge.pekko.ReplicatedEntity;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The entity types that devices may have and write. Thread-safe. */
 final class DeviceTypes {
+  private static final Logger LOG = LoggerFactory.getLogger(DeviceTypes.class);
+
   private final Map<String, HostedType<?, ?, ?>> types = new HashMap<>();
   private final Map<String, Integer> versions = new ConcurrentHashMap<>();
 
@@ -54,15 +62,33 @@ final class DeviceTypes {
   /** Returns the shortest deduplication window of any type, in milliseconds. */
   long remember() {
     return types.values().stream()
-        .mapToLong(type -> type.type().factory().apply("any").rememberRequestsMillis())
+        .map(type -> ask(type, ReplicatedEntity::rememberRequestsMillis))
+        .filter(Objects::nonNull)
+        .mapToLong(Long::longValue)
         .min()
         .orElse(0);
   }
 
   /** Returns the version that a type writes. */
   int version(HostedType<?, ?, ?> type) {
-    // It is an entity that says so; of which id makes no difference.
-    return versions.computeIfAbsent(
-        type.type().name(), name -> type.type().factory().apply("any").schemaVersion());
+    Integer version =
+        versions.computeIfAbsent(
+            type.type().name(), name -> ask(type, ReplicatedEntity::schemaVersion));
+    return version == null ? 1 : version;
+  }
+
+  /**
+   * Asks an entity of any id about its type. Returns null if the type's code fails, which must not
+   * keep devices from using the other types.
+   */
+  private static <T> @Nullable T ask(
+      HostedType<?, ?, ?> type, Function<ReplicatedEntity<?, ?, ?>, T> question) {
+    try {
+      return question.apply(type.type().factory().apply("any"));
+    } catch (Throwable e) {
+      String factory = "the factory of type '" + type.type().name() + "'";
+      LOG.warn("{}", UserCode.failure(factory, e).getMessage());
+      return null;
+    }
   }
 }

@@ -3,13 +3,12 @@ package dev.converge.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import org.awaitility.core.ThrowingRunnable;
-import dev.converge.node.backup.BackupContents;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.OfflineRestore;
+import dev.converge.node.backup.BackupContents;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.pekko.Effect;
@@ -26,6 +25,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,7 +87,11 @@ class HooksCommandTest {
     all.addAll(List.of("--url", "http://127.0.0.1:" + port));
     StringWriter out = new StringWriter();
     int code =
-        Main.commandLine(Main.class, (config, raw) -> { throw new AssertionError("these commands start no node"); })
+        Main.commandLine(
+                Main.class,
+                (config, raw) -> {
+                  throw new AssertionError("these commands start no node");
+                })
             .setOut(new PrintWriter(out))
             .setErr(new PrintWriter(out))
             .execute(all.toArray(String[]::new));

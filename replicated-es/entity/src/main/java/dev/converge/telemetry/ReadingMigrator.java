@@ -3,6 +3,7 @@ package dev.converge.telemetry;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.engine.fold.UserCode;
 import dev.converge.node.json.Json;
 import java.util.HashSet;
 import java.util.Map;
@@ -47,7 +48,8 @@ public final class ReadingMigrator {
         present = present.migrated(Objects.requireNonNull(step.apply(present.fields().deepCopy())));
       }
       return present;
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
       warn(present, "stay unmigrated where the migration throws " + e.getClass().getName());
       return reading;
     }

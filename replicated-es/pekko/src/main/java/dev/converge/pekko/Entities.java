@@ -1,6 +1,5 @@
 package dev.converge.pekko;
 
-import dev.converge.pekko.entity.HookControl;
 import com.typesafe.config.Config;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
@@ -11,6 +10,7 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.pekko.entity.EntityEnvironment;
 import dev.converge.pekko.entity.EntityMaintenance;
 import dev.converge.pekko.entity.EntityRuntime;
+import dev.converge.pekko.entity.HookControl;
 import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.entity.MigrationCheck;
 import dev.converge.pekko.journal.JournalBinding;
@@ -264,7 +264,7 @@ public final class Entities {
 
   /** Returns the administration of the hooks that this node calls. */
   public FinalHooks hooks() {
-    return new HookControl(hosting);
+    return new NodeHooks(new HookControl(hosting));
   }
 
   /** Returns the status of this node's entities. From memory. */

@@ -115,6 +115,7 @@ final class FeedPageBuilder {
   private void add(Wanted one, Throwable error) {
     if (error instanceof FoldException
         || error instanceof UserCodeException
+        || error instanceof IncompatibleDataException
         || error.getCause() instanceof UserCodeException) {
       reportOrFail(one, String.valueOf(error.getMessage()), error);
     } else {

@@ -1,22 +1,16 @@
 package dev.converge.pekko;
 
-import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.replication.ReplicaState.Frontier;
-import dev.converge.pekko.entity.EntityMaintenance;
-import dev.converge.pekko.TypesStatus.Difference;
-import dev.converge.crdt.clock.ReplicaId;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Predicate;
-import java.util.Objects;
-import dev.converge.pekko.FeedPageBuilder.Wanted;
-import dev.converge.pekko.FeedPageBuilder.NotHosted;
-import dev.converge.pekko.FeedPageBuilder.Lookup;
-import dev.converge.pekko.FeedPageBuilder.Known;
-import dev.converge.pekko.FeedPageBuilder.Gone;
-import dev.converge.pekko.FeedPageBuilder.Failed;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.engine.fold.Folded;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.FeedPageBuilder.Failed;
+import dev.converge.pekko.FeedPageBuilder.Gone;
+import dev.converge.pekko.FeedPageBuilder.Known;
+import dev.converge.pekko.FeedPageBuilder.Lookup;
+import dev.converge.pekko.FeedPageBuilder.NotHosted;
+import dev.converge.pekko.FeedPageBuilder.Wanted;
+import dev.converge.pekko.TypesStatus.Difference;
+import dev.converge.pekko.entity.EntityMaintenance;
 import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.entity.Outcomes;
 import dev.converge.pekko.feed.FeedCursor;
@@ -24,8 +18,8 @@ import dev.converge.pekko.feed.FinalRows;
 import dev.converge.pekko.feed.FinalRows.FinalRow;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.replication.ReplicaState;
-import dev.converge.pekko.wire.Erased;
-import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.replication.ReplicaState.Frontier;
+import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
 import java.util.ArrayList;
@@ -33,9 +27,12 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All final events of all entities in one order, which is the same at every node and never changes:
@@ -197,7 +194,8 @@ public final class FinalFeed {
                   .thenApply(
                       done -> {
                         for (Wanted one : wanted) {
-                          builder.add(one, Objects.requireNonNull(lookups.get(one.entity())).join());
+                          builder.add(
+                              one, Objects.requireNonNull(lookups.get(one.entity())).join());
                         }
                         return builder.build();
                       });
@@ -261,7 +259,8 @@ public final class FinalFeed {
 
   /** Returns whether this node lacks an entity type that a reachable member has. */
   public CompletionStage<Boolean> isOnlyElsewhere(String type) {
-    return differingTypes().thenApply(all -> !isHosted(type) && !type.equals(Difference.ALL) && all.contains(type));
+    return differingTypes()
+        .thenApply(all -> !isHosted(type) && !type.equals(Difference.ALL) && all.contains(type));
   }
 
   /** Returns the members for which finality, and so the feed, has waited for a second or more. */

@@ -5,13 +5,10 @@ import static dev.converge.pekko.Deploys.checkpoint;
 import static dev.converge.pekko.Deploys.compact;
 import static dev.converge.pekko.Deploys.deploy;
 import static dev.converge.pekko.Deploys.pay;
-import static dev.converge.pekko.TestCluster.eventually;
 import static dev.converge.pekko.TestCluster.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.function.Predicate;
-import dev.converge.pekko.FinalFeed.Result;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.FoldException;
@@ -20,6 +17,7 @@ import dev.converge.pekko.Deploys.Balance;
 import dev.converge.pekko.Deploys.Paid;
 import dev.converge.pekko.EntityTroubleTest.Counter;
 import dev.converge.pekko.FinalFeed.Page;
+import dev.converge.pekko.FinalFeed.Result;
 import dev.converge.pekko.Notes.Append;
 import dev.converge.pekko.TestCluster.Node;
 import dev.converge.pekko.feed.FeedCursor;
@@ -27,6 +25,7 @@ import dev.converge.pekko.feed.FeedGoneException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -168,6 +167,7 @@ class FeedOverTimeTest {
     Node n2 = cluster.start("n2", Notes.TYPE, Fragile.TYPE);
     note(n1, "before");
     join(n1.get(Fragile.CORRECTED, "merged").run("onEvent:stack"));
+    join(n1.get(Fragile.CORRECTED, "rejected").run("decode:runtime"));
     join(n1.get(Fragile.CORRECTED, "factory:linkage").run("word"));
     note(n1, "after");
     cluster.settle();
@@ -177,12 +177,12 @@ class FeedOverTimeTest {
     assertThat(ids(first)).containsExactly("before");
     assertThat(first.atEnd()).isFalse();
     assertThatThrownBy(() -> page(n2, first.next(), 10)).hasCauseInstanceOf(FoldException.class);
-    
+
     Result result = read(n2, FeedCursor.START, entity -> true);
     assertThat(ids(result.page())).containsExactly("before", "after");
     assertThat(result.unreadable())
         .extracting(one -> one.entity().id())
-        .containsExactly("merged", "factory:linkage");
+        .containsExactly("merged", "rejected", "factory:linkage");
     assertThat(result.unreadable().get(0).reason()).contains("StackOverflowError");
     Result notes = read(n2, FeedCursor.START, entity -> entity.type().equals("notes"));
     assertThat(ids(notes.page())).containsExactly("before", "after");

@@ -8,10 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.pekko.Deploys.Balance;
+import dev.converge.pekko.Deploys.Paid;
 import dev.converge.pekko.Fragile.Said;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
@@ -113,9 +117,13 @@ class UserCodeTest {
       join(corrected.get(Fragile.CORRECTED, id).run("decode:" + how));
       cluster.shipAll();
       for (int i = 0; i < 2; i++) { // in memory, then from the journal
-        assertThatThrownBy(() -> join(entity(id).get())).hasMessageContaining("threw");
+        assertThatThrownBy(() -> join(entity(id).get()))
+            .hasCauseInstanceOf(EntityUnavailableException.class)
+            .hasMessageContaining("fragile/" + id);
       }
-      assertThat(node.entities.status().damaged()).containsKey("fragile/" + id);
+      Map<String, String> alarms = new HashMap<>(node.entities.status().damaged());
+      alarms.putAll(node.entities.types().incompatible());
+      assertThat(alarms).containsKey("fragile/" + id);
     }
   }
 
@@ -146,6 +154,25 @@ class UserCodeTest {
 
     join(node.entities.erase(Fragile.TYPE, "merged", "test", RunOptions.DEFAULT));
     assertThat(node.entities.status().damaged()).doesNotContainKey("fragile/merged");
+  }
+
+  @Test
+  void compaction_passes_over_an_entity_whose_code_fails(@TempDir Path own) {
+    var ledger = Deploys.balance("ledger", 1);
+    var failing =
+        new EntityType<Paid, Paid, Balance>(
+                "ledger",
+                ledger.events(),
+                id -> {
+                  throw new NoClassDefFoundError("com/example/Missing");
+                })
+            .withStates(Balance.class);
+    try (TestCluster alone = new TestCluster(own)) {
+      TestCluster.Node first = alone.start("n1", ledger);
+      Deploys.pay(first, ledger, 10);
+      Deploys.checkpoint(alone, first, ledger, 10);
+      assertThat(Deploys.compact(Deploys.deploy(alone, first, failing))).isZero();
+    }
   }
 
   @Test

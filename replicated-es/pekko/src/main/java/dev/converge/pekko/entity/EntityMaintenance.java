@@ -1,7 +1,5 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.pekko.snapshot.CheckpointHeader;
-import dev.converge.pekko.FinalHooks;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.crdt.platform.Sha256;
 import dev.converge.engine.fold.UserCode;
@@ -16,6 +14,7 @@ import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.StoredCheckpoint;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.replication.PeerRequests;
+import dev.converge.pekko.snapshot.CheckpointHeader;
 import dev.converge.pekko.wire.WireException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -114,7 +113,10 @@ public final class EntityMaintenance {
    */
   public boolean mayCompactTo(String key, StoredCheckpoint checkpoint) {
     EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(key));
-    if (type == null || type.keepsHistory() || !exchange.isAgreed(type.name()) || waitsForHook(type, key, checkpoint)) {
+    if (type == null
+        || type.keepsHistory()
+        || !exchange.isAgreed(type.name())
+        || waitsForHook(type, key, checkpoint)) {
       return false;
     }
     try {
@@ -143,9 +145,12 @@ public final class EntityMaintenance {
     synchronized (comparison) {
       differing = comparison.differing();
     }
-    FinalHooks hooks = new HookControl(hosting);
+    HookControl hooks = new HookControl(hosting);
     Map<String, String> hookFailures = new TreeMap<>();
-    hooks.failures().forEach(one -> hookFailures.put(one.entity() + " " + one.event(), one.error()));
+    for (HookProgress.Failing one : hooks.failing()) {
+      hookFailures.put(
+          EntityRuntime.shown(one.key()) + " " + one.event(), String.valueOf(one.error()));
+    }
     return new EntitiesStatus(
         census.live(),
         hosting.settings().maxLive(),

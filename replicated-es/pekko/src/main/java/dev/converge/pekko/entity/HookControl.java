@@ -1,13 +1,6 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.crdt.clock.Dot;
-import dev.converge.pekko.EntityKey;
-import dev.converge.pekko.FinalHooks;
-import dev.converge.pekko.peer.Keys;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -15,8 +8,8 @@ import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The operator's view of the hooks that a node runs, across all of its logs. Thread-safe. */
-public final class HookControl implements FinalHooks {
+/** The failing hooks of all logs that a node runs, by entity key; see FinalHooks. Thread-safe. */
+public final class HookControl {
   private static final Logger LOG = LoggerFactory.getLogger(HookControl.class);
 
   private final EntityRuntime hosting;
@@ -31,65 +24,52 @@ public final class HookControl implements FinalHooks {
     return hooks == null ? List.of() : hooks.logs();
   }
 
-  @Override
+  /** Returns the number of waiting events. */
   public long waiting() {
     return logs().stream().mapToLong(log -> log.with(HookQueue::waiting)).sum();
   }
 
-  @Override
-  public List<Failure> failures() {
-    List<Failure> failures = new ArrayList<>();
-    for (OriginHooks log : logs()) {
-      for (HookProgress.Failing one : log.with(queue -> queue.failing().list())) {
-        if (one.error() != null) {
-          failures.add(
-              new Failure(
-                  new EntityKey(Keys.typeOf(one.key()), Keys.idOf(one.key())),
-                  one.event() == null ? null : Dot.parse(one.event()),
-                  one.waiting(),
-                  Instant.ofEpochMilli(one.since()),
-                  one.error()));
-        }
-      }
-    }
-    failures.sort(Comparator.comparing(Failure::entity));
-    return failures;
+  /** Returns the entities whose last call failed. */
+  public List<HookProgress.Failing> failing() {
+    return logs().stream()
+        .flatMap(log -> log.with(queue -> queue.failing().list()).stream())
+        .filter(entity -> entity.error() != null)
+        .toList();
   }
 
-  @Override
-  public boolean retry(EntityKey entity) {
+  /** Retries an entity now; returns false if it is not on a list. */
+  public boolean retry(String key) {
     boolean isListed = false;
     for (OriginHooks log : logs()) {
-      isListed |= log.with(queue -> queue.failing().retry(key(entity), hosting.nanoTime()));
+      isListed |= log.with(queue -> queue.failing().retry(key, hosting.nanoTime()));
       log.turn();
     }
     return isListed;
   }
 
-  @Override
-  public CompletionStage<Long> skip(EntityKey entity) {
-    return skip(entity, failing -> failing.skip(key(entity), hosting.nanoTime()));
+  /** Gives up the failing event; completes when that is stored. */
+  public CompletionStage<Long> skip(String key) {
+    return skip(key, failing -> failing.skip(key, hosting.nanoTime()));
   }
 
-  @Override
-  public CompletionStage<Long> skipAll(EntityKey entity) {
-    return skip(entity, failing -> failing.remove(key(entity)));
+  /** Gives up all waiting events; completes when that is stored. */
+  public CompletionStage<Long> skipAll(String key) {
+    return skip(key, failing -> failing.remove(key));
   }
 
-  private CompletionStage<Long> skip(EntityKey entity, ToLongFunction<FailingEntities> skip) {
+  private CompletionStage<Long> skip(String key, ToLongFunction<FailingEntities> skip) {
     CompletionStage<Long> total = CompletableFuture.completedFuture(0L);
     for (OriginHooks log : logs()) {
       long skipped = log.with(queue -> skip.applyAsLong(queue.failing()));
       if (skipped > 0) {
-        LOG.warn("the hook is skipped for {} events of {}, on request", skipped, entity);
+        LOG.warn(
+            "the hook is skipped for {} events of {}, on request",
+            skipped,
+            EntityRuntime.shown(key));
         total = total.thenCombine(log.save(), (sum, saved) -> sum + skipped);
         log.turn();
       }
     }
     return total;
-  }
-
-  private static String key(EntityKey entity) {
-    return Keys.key(entity.type(), entity.id());
   }
 }

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param scanned an LSN
  * @param pending the LSNs of events that wait for finality or for their call, ascending
  */
-record HookProgress(long sequence, long scanned, List<Long> pending, List<Failing> failing) {
+public record HookProgress(long sequence, long scanned, List<Long> pending, List<Failing> failing) {
   static final HookProgress NONE = new HookProgress(0, 0, List.of(), List.of());
 
-  HookProgress {
+  public HookProgress {
     pending = List.copyOf(pending);
     failing = List.copyOf(failing);
   }
@@ -30,7 +30,7 @@ record HookProgress(long sequence, long scanned, List<Long> pending, List<Failin
    * @param error null if the entity is catching up after a failure
    * @param since the time of the first failure, in milliseconds since 1970
    */
-  record Failing(
+  public record Failing(
       String key,
       long after,
       long last,
@@ -84,7 +84,10 @@ record HookProgress(long sequence, long scanned, List<Long> pending, List<Failin
 
   HookProgress without(String key) {
     return new HookProgress(
-        sequence, scanned, pending, failing.stream().filter(one -> !one.key().equals(key)).toList());
+        sequence,
+        scanned,
+        pending,
+        failing.stream().filter(one -> !one.key().equals(key)).toList());
   }
 
   HookProgress numbered(long next) {

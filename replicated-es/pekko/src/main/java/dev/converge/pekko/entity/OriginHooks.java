@@ -138,7 +138,8 @@ final class OriginHooks {
       if (error == null || hosting.isErased(entry.key())) {
         queue.done(entry.lsn());
       } else {
-        queue.failed(entry, describe(error), hosting.nanoTime(), hosting.clock().wallMillis().getAsLong());
+        queue.failed(
+            entry, describe(error), hosting.nanoTime(), hosting.clock().wallMillis().getAsLong());
         warn(entry.key(), entry, error);
       }
     }
@@ -157,7 +158,8 @@ final class OriginHooks {
                 Entry entry = found.get().entry();
                 calls
                     .call(entry)
-                    .whenComplete((done, why) -> retried(retry, entry, found.get().position(), why));
+                    .whenComplete(
+                        (done, why) -> retried(retry, entry, found.get().position(), why));
               }
             });
   }

@@ -59,7 +59,8 @@ public final class Outcomes {
    * @param others those that have left memory
    * @param gone the end of what has
    */
-  private record InMemory<E>(Map<Dot, Folded<E>> found, Set<Dot> parked, Set<Dot> others, Place gone) {}
+  private record InMemory<E>(
+      Map<Dot, Folded<E>> found, Set<Dot> parked, Set<Dot> others, Place gone) {}
 
   @SuppressWarnings("unchecked") // the entity is of that type
   private static <E> InMemory<E> inMemory(LiveEntity<?, ?, ?> live, Collection<Dot> dots) {

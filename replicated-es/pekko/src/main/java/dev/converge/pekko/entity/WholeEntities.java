@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.pekko.entity.Stretch.Place;
 import dev.converge.pekko.entity.Stretch.Wanted;
@@ -84,7 +85,11 @@ final class WholeEntities {
                   key,
                   kept -> kept,
                   stretch -> {
-                    old.mark((Stretch<S, E>) stretch);
+                    try {
+                      old.mark((Stretch<S, E>) stretch);
+                    } catch (Throwable e) {
+                      throw UserCode.failure("marking the history of " + key, e);
+                    }
                     return stretch;
                   }));
     }

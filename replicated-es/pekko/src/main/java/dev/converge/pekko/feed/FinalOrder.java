@@ -56,8 +56,7 @@ final class FinalOrder {
    *
    * @param held {origin → LSN}: read after {@code finalTime}, so that all that is final is in it
    */
-  FinalOrder(
-      LogSource source, VersionVector held, FeedCursor from, HybridTimestamp finalTime) {
+  FinalOrder(LogSource source, VersionVector held, FeedCursor from, HybridTimestamp finalTime) {
     this.source = source;
     this.from = from;
     this.finalTime = finalTime;

@@ -52,7 +52,11 @@ public final class FinalRows {
    * @param accepted see {@link AcceptedHoles}
    */
   public record Page(
-      List<FinalRow> rows, FeedCursor next, boolean atEnd, boolean truncated, VersionVector accepted) {
+      List<FinalRow> rows,
+      FeedCursor next,
+      boolean atEnd,
+      boolean truncated,
+      VersionVector accepted) {
     /** Returns whether the reader accepts that this row's event is lost to compaction. */
     public boolean accepts(FinalRow row) {
       return row.place().lsn() <= accepted.get(row.place().origin());

@@ -148,7 +148,8 @@ public final class Replicas implements ReplicaState {
   @Override
   public CompletionStage<List<ReplicaId>> heldBackBy() {
     // Under load some member always holds back the last few milliseconds.
-    return status().thenApply(now -> now.finalityLagMillis() < 1_000 ? List.of() : now.heldBackBy());
+    return status()
+        .thenApply(now -> now.finalityLagMillis() < 1_000 ? List.of() : now.heldBackBy());
   }
 
   /** Returns whether the node of this name was retired and has not joined again. */

@@ -1,12 +1,12 @@
 package dev.converge.pekko.replication;
 
-import dev.converge.crdt.clock.ReplicaId;
-import java.util.concurrent.CompletableFuture;
-import java.util.List;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.ReplicaSet;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 

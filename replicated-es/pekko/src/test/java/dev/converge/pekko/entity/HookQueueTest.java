@@ -2,10 +2,10 @@ package dev.converge.pekko.entity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.pekko.entity.FailingEntities.Retry;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.entity.FailingEntities.Retry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

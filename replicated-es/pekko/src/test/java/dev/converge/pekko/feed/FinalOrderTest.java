@@ -127,7 +127,8 @@ class FinalOrderTest {
         }
       }
       HybridTimestamp finalTime = new HybridTimestamp(finalMillis, 0);
-      new FinalOrder(logs, logs.held(), cursor, finalTime).page(100_000)
+      new FinalOrder(logs, logs.held(), cursor, finalTime)
+          .page(100_000)
           .forEach(found -> given.add(found.place()));
       assertThat(given).as("-Dconverge.seed=" + seed).isEqualTo(logs.all(finalTime));
     }
@@ -141,7 +142,8 @@ class FinalOrderTest {
       logs.add(origin, i);
     }
     HybridTimestamp all = new HybridTimestamp(5_000, 0);
-    List<FinalOrder.Found> page = new FinalOrder(logs, logs.held(), FeedCursor.START, all).page(500);
+    List<FinalOrder.Found> page =
+        new FinalOrder(logs, logs.held(), FeedCursor.START, all).page(500);
     assertThat(page).hasSize(500);
     logs.read = 0;
     new FinalOrder(logs, logs.held(), page.get(499).cursor(), all).page(3);
