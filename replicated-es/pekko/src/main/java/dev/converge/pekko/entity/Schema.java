@@ -152,7 +152,7 @@ final class Schema<E> implements CheckpointForm.Payloads<E> {
   private @Nullable E payload(String entity, EventRecord record, Consumer<String> skipped) {
     try {
       return decode(record.payload(), record.schemaVersion(), skipped);
-    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+    } catch (WireException | IllegalArgumentException e) {
       // Under an older schema version it cannot be new: its class was removed or renamed.
       if (isUnknownKind(e) && record.schemaVersion() >= version) {
         return null;
