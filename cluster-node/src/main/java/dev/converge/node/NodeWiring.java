@@ -8,6 +8,7 @@ import dev.converge.node.cluster.ClusterListener;
 import dev.converge.node.cluster.ClusterRuntime;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.CrdtTypes;
+import dev.converge.node.entity.DocumentSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.Plugins;
 import dev.converge.node.entity.ReadyMadeTypes;
@@ -129,9 +130,11 @@ final class NodeWiring {
           StartedParts.await(system.getWhenTerminated());
         });
 
+    DocumentSettings documents = new DocumentSettings(database, config.documents());
     List<HostedType<?, ?, ?>> served =
         new ArrayList<>(
-            ReadyMadeTypes.with(config.documents(), Plugins.in(config.entities().plugins())));
+            documents.applyTo(
+                ReadyMadeTypes.with(config.documents(), Plugins.in(config.entities().plugins()))));
     served.addAll(setup.servedTypes());
     TelemetryService.addType(served, setup.ownTypes());
     hosted = CrdtTypes.addedTo(served, setup.ownTypes(), config.entities());
@@ -166,6 +169,9 @@ final class NodeWiring {
             NodeStorage.entities(config.entities()));
     parts.add("entities", () -> StartedParts.await(entities.stop()));
     config.documents().forEach((type, rules) -> entities.declareSettings(type, describe(rules)));
+    documents.start(
+        questions, replication.replicas(), system.executionContext(), entities.side()::imported);
+    parts.add("document settings", documents::close);
     replication.start(entities.side());
     CompletableFuture<Throwable> addressesEnded = new CompletableFuture<>();
     AddressExchange addresses =

@@ -11,11 +11,21 @@ import java.time.Instant;
  * @param begun when that was
  * @param level the highest form in which something in it may be written, see {@code
  *     ReplicaState.level}
+ * @param documents the node's first document settings, as it stores them; empty if it has none
  */
-public record BackupHeader(String node, Instant begun, int level) {
+public record BackupHeader(String node, Instant begun, int level, String documents) {
+  /** Creates a header without document settings. */
+  public BackupHeader(String node, Instant begun, int level) {
+    this(node, begun, level, "");
+  }
+
   byte[] encode() {
     return Json.write(
-        Json.object().put("node", node).put("begun", begun.toString()).put("level", level));
+        Json.object()
+            .put("node", node)
+            .put("begun", begun.toString())
+            .put("level", level)
+            .put("documents", documents));
   }
 
   static BackupHeader decode(byte[] bytes) {
@@ -23,6 +33,7 @@ public record BackupHeader(String node, Instant begun, int level) {
     return new BackupHeader(
         json.path("node").asText(),
         Instant.parse(json.path("begun").asText()),
-        json.path("level").asInt(1));
+        json.path("level").asInt(1),
+        json.path("documents").asText());
   }
 }

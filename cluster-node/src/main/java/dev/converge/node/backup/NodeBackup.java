@@ -1,6 +1,9 @@
 package dev.converge.node.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.entity.DocumentSettings;
 import dev.converge.node.store.StoreExport;
 import dev.converge.pekko.entity.HookMarks;
 import dev.converge.pekko.journal.JournalDatabase;
@@ -67,7 +70,10 @@ public final class NodeBackup {
    * @throws IOException if the stream takes no more
    */
   public void write(OutputStream out) throws IOException {
-    BackupWriter writer = new BackupWriter(out, new BackupHeader(node, now(), level.getAsInt()));
+    String documents =
+        journal.state(DocumentSettings.NAME).map(bytes -> new String(bytes, UTF_8)).orElse("");
+    BackupWriter writer =
+        new BackupWriter(out, new BackupHeader(node, now(), level.getAsInt(), documents));
     if (!isUnderWay.compareAndSet(false, true)) {
       writer.failed("another backup is under way at " + node);
       return;

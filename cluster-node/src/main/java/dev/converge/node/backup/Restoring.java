@@ -1,8 +1,11 @@
 package dev.converge.node.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.entity.DocumentSettings;
 import dev.converge.node.store.StoreDatabase;
 import dev.converge.node.store.StoreRow;
 import dev.converge.pekko.entity.HookMarks;
@@ -117,6 +120,9 @@ public final class Restoring {
         read.hookProgress()
             .map(HookMarks::states)
             .orElseGet(() -> HookMarks.states(backup.end().hooks().meet(held))));
+    if (!backup.header().documents().isEmpty()) {
+      states.put(DocumentSettings.NAME, backup.header().documents().getBytes(UTF_8));
+    }
     // Whatever the node's clock says, all that it writes comes after what is here.
     join(journal.promise(newest));
     join(journal.importEnd(held, states));

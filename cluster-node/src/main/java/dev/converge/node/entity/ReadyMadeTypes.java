@@ -63,7 +63,7 @@ public final class ReadyMadeTypes {
     return List.copyOf(types.values());
   }
 
-  private static DocumentPolicy policy(DocumentTypeConfig rules) {
+  static DocumentPolicy policy(DocumentTypeConfig rules) {
     return new DocumentPolicy(
         DocumentPolicy.Resolver.valueOf(rules.resolver().name()),
         DocumentPolicy.OnDeleteUpdate.valueOf(rules.onDeleteUpdate().name()),

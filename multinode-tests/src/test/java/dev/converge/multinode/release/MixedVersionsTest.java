@@ -176,6 +176,12 @@ class MixedVersionsTest {
             .toCompletableFuture()
             .join();
         agreeOn(111, 11);
+        // This event names its resolver settings, in a field that the former version may not know.
+        first.post(PROFILE, Map.of("command", "patch", "fields", Map.of("new", 1))).expectSuccess();
+        second
+            .post(PROFILE, Map.of("command", "patch", "fields", Map.of("old", 2)))
+            .expectSuccess();
+        awaitBoth(PROFILE, "{\"new\":1,\"old\":2}");
         assertThat(first.get(HISTORY).body().toString()).contains("\"by\":\"shop\"");
       } finally {
         today.stop();
@@ -185,6 +191,7 @@ class MixedVersionsTest {
         write(first, "c", 1_000);
         write(second, "c", 10_000);
         agreeOn(11_111, 11_011);
+        awaitBoth(PROFILE, "{\"new\":1,\"old\":2}");
       } finally {
         back.close();
       }

@@ -35,6 +35,7 @@ import dev.converge.pekko.StaleContextException;
 import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.ReplicaState;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
+import dev.converge.pekko.wire.ConfiguredEntity;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LoggedEvent;
@@ -390,7 +391,12 @@ final class LiveEntity<C, E, S> {
     if (level.getAsInt() < LEVEL_OF_FIELDS) {
       return EventFields.NONE;
     }
-    EventFields fields = EventFields.of(FoldRules.NEWEST, request.commandHash());
+    EventFields fields =
+        EventFields.of(FoldRules.NEWEST, request.commandHash())
+            .withRevision(kind.type().revision());
+    if (entity instanceof ConfiguredEntity configured) {
+      fields = fields.withSettings(configured.settings());
+    }
     return request.author() == null ? fields : fields.by(request.author());
   }
 

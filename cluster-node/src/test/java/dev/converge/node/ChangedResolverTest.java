@@ -1,0 +1,175 @@
+package dev.converge.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.backup.BackupContents;
+import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
+import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.config.NodeConfig.OnCreateCreate;
+import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
+import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.json.Json;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Final decisions stay when the configuration names another resolver. */
+class ChangedResolverTest {
+  private static final HttpClient HTTP = HttpClient.newHttpClient();
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  private final int port = FreePorts.row(8, new Random());
+  private final Map<Integer, ConvergeNode> nodes = new HashMap<>();
+
+  @TempDir private Path folder;
+
+  @AfterEach
+  void stop() {
+    nodes.values().forEach(ConvergeNode::stop);
+    nodes.clear();
+  }
+
+  @Test
+  void aNewResolverJudgesOnlyNewEventsAtRestartedJoinedAndRestoredNodes() throws Exception {
+    // While the upgrade is held, events have no fields: like those of released versions, they
+    // name no settings.
+    restart(1, config(1, Resolver.LAST_WRITER_WINS).toBuilder().holdsUpgrade(true).build());
+    restart(2, config(2, Resolver.LAST_WRITER_WINS));
+    JsonNode unnamed = conflict("unnamed");
+    assertThat(unnamed.at("/state/fields")).hasToString("{\"city\":\"Rome\",\"name\":\"Ada\"}");
+
+    restart(1, config(1, Resolver.FIELD_MERGE));
+    await(() -> get(1, "/v1/replicas").at("/forms/written").asInt() >= 2);
+    assertThat(settled(1, "unnamed")).isEqualTo(unnamed);
+    // Node 2 still has last-writer-wins, and writes last.
+    JsonNode mixed = conflict("mixed");
+    assertThat(mixed.at("/state")).isEqualTo(unnamed.at("/state"));
+
+    restart(2, config(2, Resolver.MANUAL));
+    assertThat(settled(2, "unnamed")).isEqualTo(unnamed);
+    assertThat(settled(2, "mixed")).isEqualTo(mixed);
+    assertThat(get(2, "/v1/conflicts").path("conflicts")).isEmpty();
+    JsonNode manual = conflict("manual");
+    assertThat(manual.at("/state/fields")).hasToString("{\"name\":\"Ada\",\"phone\":\"1\"}");
+    assertThat(get(2, "/v1/conflicts").findValuesAsText("entity")).containsExactly("manual");
+
+    restart(3, config(3, Resolver.MANUAL));
+    Path backup = folder.resolve("backup");
+    List<JsonNode> all = List.of(unnamed, mixed, manual);
+    await(() -> documents(3).equals(all));
+    Files.write(backup, send(3, "/v1/backup", ""));
+    stop();
+
+    NodeConfig restored = config(4, Resolver.FIELD_MERGE).toBuilder().peers(List.of()).build();
+    OfflineRestore.run(restored, backup, BackupContents.check(backup), null);
+    restart(4, restored);
+    assertThat(documents(4)).isEqualTo(all);
+    await(() -> get(4, "/v1/conflicts").findValuesAsText("entity").equals(List.of("manual")));
+  }
+
+  private List<JsonNode> documents(int node) throws Exception {
+    return List.of(settled(node, "unnamed"), settled(node, "mixed"), settled(node, "manual"));
+  }
+
+  /** Patches a document at nodes 1 and 2 during a partition, and returns it once both agree. */
+  private JsonNode conflict(String id) throws Exception {
+    String path = "/v1/entities/contact/" + id;
+    await(
+        () ->
+            send(1, path, "{'command':'patch','fields':{'name':'Ada'}}").length > 0
+                && get(1, path).at("/state/fields").has("name"));
+    await(() -> get(2, path).path("final").asBoolean() && get(2, path).equals(get(1, path)));
+    var faults = Objects.requireNonNull(nodes.get(1)).faults();
+    faults.cut(Set.of("node-2"));
+    send(1, path, "{'command':'patch','fields':{'phone':'1'}}");
+    long first = System.currentTimeMillis();
+    await(() -> System.currentTimeMillis() > first);
+    send(2, path, "{'command':'patch','fields':{'city':'Rome'}}");
+    faults.heal();
+    await(
+        () ->
+            get(1, path).path("version").size() == 2
+                && get(2, path).path("version").equals(get(1, path).path("version")));
+    assertThat(settled(2, id)).isEqualTo(settled(1, id));
+    return settled(1, id);
+  }
+
+  private JsonNode settled(int node, String id) throws Exception {
+    String path = "/v1/entities/contact/" + id;
+    await(
+        () ->
+            get(node, path).path("final").asBoolean()
+                && !get(node, path).path("version").isEmpty());
+    return get(node, path);
+  }
+
+  private NodeConfig config(int node, Resolver resolver) {
+    DocumentTypeConfig contact =
+        new DocumentTypeConfig(resolver, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE);
+    return NodeConfig.builder("node-" + node)
+        .dataDir(folder.resolve("node-" + node))
+        .http(peer(node).http())
+        .remote(peer(node).remote())
+        .peers(List.of(peer(1), peer(2)))
+        .faultsEnabled(true)
+        .documents(Map.of("contact", contact))
+        .build();
+  }
+
+  private Peer peer(int node) {
+    int remote = port + 2 * (node - 1);
+    return new Peer(
+        "node-" + node, new Endpoint("127.0.0.1", remote), new Endpoint("127.0.0.1", remote + 1));
+  }
+
+  private void restart(int node, NodeConfig config) throws Exception {
+    if (nodes.containsKey(node)) {
+      nodes.remove(node).stop();
+    }
+    nodes.put(node, ConvergeNode.builder(config).start());
+  }
+
+  private JsonNode get(int node, String path) throws Exception {
+    return Json.read(send(node, path, ""));
+  }
+
+  private byte[] send(int node, String path, String body) throws Exception {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create("http://" + peer(node).http() + path));
+    if (!body.isEmpty()) {
+      request
+          .header("Content-Type", "application/json")
+          .POST(BodyPublishers.ofString(body.replace('\'', '"'), UTF_8));
+    }
+    return HTTP.send(request.build(), BodyHandlers.ofByteArray()).body();
+  }
+
+  private static void await(Callable<Boolean> condition) throws Exception {
+    long end = System.nanoTime() + LIMIT.toNanos();
+    while (!condition.call()) {
+      assertThat(System.nanoTime() - end).as("within " + LIMIT).isNegative();
+      LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+    }
+  }
+}
