@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A translation of the node's configuration into database and replication settings. */
+@SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 final class NodeStorage {
   private static final String OFFLINE_HORIZON = "converge.entities.offline-horizon";
   private static final long CHECKPOINT_EVENTS = 1_000;

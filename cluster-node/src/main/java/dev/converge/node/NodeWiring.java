@@ -68,6 +68,7 @@ import org.slf4j.LoggerFactory;
  * The parts of a node, started in order and connected to each other. {@link ConvergeNode} decides
  * when they stop.
  */
+@SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 final class NodeWiring {
   private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
 

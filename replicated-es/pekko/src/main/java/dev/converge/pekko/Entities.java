@@ -34,6 +34,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * The replicated entities of one node. Lives in an actor system without remoting, whose settings
  * include {@link #config}; needs no other node to work. Thread-safe.
  */
+@SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public final class Entities {
   private final NodeParts parts;
   private final Map<String, EntityType<?, ?, ?>> types = new TreeMap<>();

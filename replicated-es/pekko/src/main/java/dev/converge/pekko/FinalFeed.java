@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe; nothing blocks. A page costs a read of its rows, and the fold of entities that
  * are not in memory; the first one after a start reads the times of all rows.
  */
+@SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public final class FinalFeed {
   private final Map<String, EntityType<?, ?, ?>> types;
   private final EntityRuntime hosting;

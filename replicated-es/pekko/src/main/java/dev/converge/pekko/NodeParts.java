@@ -24,7 +24,9 @@ import java.util.SortedMap;
  * @param peers questions to other nodes
  * @param clock its clock
  * @param traces the spans of its writes
+ * @deprecated Internal wiring of a node. Start one with {@code ConvergeNode.builder} instead.
  */
+@Deprecated
 public record NodeParts(
     ReplicaLog log,
     CheckpointStore checkpoints,

@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
  * All of a node's replication but the entities: the link to the peers, and the set of replicas,
  * over the node's journal. Lives as long as the journal is open, whatever actor systems come and
  * go. Thread-safe.
+ *
+ * @deprecated Internal wiring of a node. Start one with {@code ConvergeNode.builder} instead.
  */
+@Deprecated
 public final class Replication implements AutoCloseable {
   private static final int BLOCKING_THREADS = 3;
 

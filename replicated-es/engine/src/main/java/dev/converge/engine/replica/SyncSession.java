@@ -38,7 +38,9 @@ import java.util.function.Predicate;
  *
  * @param <S> the type of states
  * @param <E> the type of payloads
+ * @deprecated Nodes replicate logs, and devices use {@code EdgeClient}; neither uses this protocol.
  */
+@Deprecated
 public final class SyncSession<S, E> {
   private final EntityReplica<S, E> replica;
   private final SyncLimits<E> limits;

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param tailNeeded null, unless the message was not taken in because an event needs what has left
  *     memory: {@link EntityReplica#restore}, then give it again
  * @param <E> the type of payloads
+ * @deprecated Nodes replicate logs, and devices use {@code EdgeClient}; neither uses this protocol.
  */
+@Deprecated
 public record SyncStep<E>(
     List<SyncMessage<E>> send,
     List<ReplicatedEvent<E>> toPersist,

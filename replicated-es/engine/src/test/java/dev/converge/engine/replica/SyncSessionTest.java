@@ -28,6 +28,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Two replicas bring each other up to date, whatever the network does to their messages. */
+@SuppressWarnings("deprecation") // released API stays tested
 class SyncSessionTest {
   private static final SyncLimits<Note> ACCEPTED = SyncLimits.events(100);
   private static final SyncLimits<Note> SENT = SyncLimits.events(3);
