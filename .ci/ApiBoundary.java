@@ -24,7 +24,8 @@ import java.util.zip.ZipFile;
  */
 final class ApiBoundary {
   private static final String INTERNAL = "internal ";
-  private static final Pattern OWN_TYPE = Pattern.compile("dev\\.converge(\\.[a-z]\\w*)*\\.[A-Z][\\w$]*");
+  private static final Pattern OWN_TYPE =
+      Pattern.compile("dev\\.converge(\\.[a-z]\\w*)*\\.[A-Z][\\w$]*");
 
   /** A class as javap prints it. */
   private record Type(String header, List<String> members) {
@@ -73,7 +74,8 @@ final class ApiBoundary {
     Set<String> unknown = new TreeSet<>(listed);
     unknown.addAll(internal);
     types.keySet().forEach(name -> unknown.removeAll(entriesFor(name)));
-    unknown.forEach(entry -> problems.add(entry + " is in api.txt but in no jar; correct the line"));
+    unknown.forEach(
+        entry -> problems.add(entry + " is in api.txt but in no jar; correct the line"));
   }
 
   private void checkSignatures(Map<String, Type> types) {
@@ -94,15 +96,25 @@ final class ApiBoundary {
         });
     missing.forEach(
         (type, user) ->
-            problems.add(type + " is in a signature of " + user + "; list it in api.txt, or mark it internal there"));
+            problems.add(
+                type
+                    + " is in a signature of "
+                    + user
+                    + "; list it in api.txt, or mark it internal there"));
   }
 
   private void checkRecords(Map<String, Type> current, Map<String, Type> released) {
     released.forEach(
         (name, old) -> {
           Type now = current.get(name);
-          if (now != null && isApi(name, released) && !now.recordComponents().equals(old.recordComponents())) {
-            problems.add("the record " + name + " has other components than in the last release; use a builder or a new type");
+          if (now != null
+              && isApi(name, released)
+              && !now.recordComponents().equals(old.recordComponents())) {
+            problems.add(
+                "the record "
+                    + name
+                    + " has other components than in the last release; use a builder or a new"
+                    + " type");
           }
         });
   }
@@ -114,7 +126,9 @@ final class ApiBoundary {
   private static boolean isVisible(String name, Map<String, Type> types) {
     Type type = types.get(name);
     int nested = name.lastIndexOf('$');
-    return type != null && type.isPublic() && (nested < 0 || isVisible(name.substring(0, nested), types));
+    return type != null
+        && type.isPublic()
+        && (nested < 0 || isVisible(name.substring(0, nested), types));
   }
 
   private static boolean isIn(Set<String> entries, String name) {

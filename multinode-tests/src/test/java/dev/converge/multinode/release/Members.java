@@ -170,9 +170,10 @@ final class Members {
 
   /** Starts a node of today in this JVM. */
   ConvergeNode start(int node) throws StartupException {
-    // The test kit on the class path is of another version of Pekko.
-    return ConvergeNode.start(
-        config(node), ConfigFactory.parseString("pekko.fail-mixed-versions = off"));
+    // The test kit on the class path is of another version of Pekko. The fixtures' devices have
+    // been offline for longer each day.
+    String settings = "pekko.fail-mixed-versions = off, converge.entities.offline-horizon = 36500d";
+    return ConvergeNode.start(config(node), ConfigFactory.parseString(settings));
   }
 
   /** Asks a node, from 1. */
