@@ -81,10 +81,13 @@ class ChangedResolverTest {
     Files.write(backup, send(3, "/v1/backup", ""));
     stop();
 
-    NodeConfig restored = config(4, Resolver.FIELD_MERGE).toBuilder().peers(List.of()).build();
+    NodeConfig restored = config(4, Resolver.MANUAL).toBuilder().peers(List.of()).build();
     OfflineRestore.run(restored, backup, BackupContents.check(backup), null);
     restart(4, restored);
     assertThat(documents(4)).isEqualTo(all);
+
+    restart(4, config(4, Resolver.FIELD_MERGE).toBuilder().peers(List.of()).build());
+    assertThat(documents(4)).as("an open conflict stays open").isEqualTo(all);
     await(() -> get(4, "/v1/conflicts").findValuesAsText("entity").equals(List.of("manual")));
   }
 
