@@ -484,8 +484,12 @@ final class Admission {
     }
     if (!isEntityFailure(cause)) {
       // A retry would fail again, and the device's later writes would wait for it indefinitely.
-      return Refusals.of(
-          item, CODE_FAILED, cause instanceof UserCodeException ? why : cause.toString(), finalTo);
+      return Refusals.at(
+          node,
+          item,
+          CODE_FAILED,
+          cause instanceof UserCodeException ? why : cause.toString(),
+          finalTo);
     }
     if (!(cause instanceof EntityUnavailableException)) {
       LOG.warn("a device's command to {} '{}' failed", item.type(), item.id(), cause);

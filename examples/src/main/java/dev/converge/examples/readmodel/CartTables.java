@@ -125,6 +125,11 @@ final class CartTables implements AutoCloseable {
 
   private void apply(JsonNode event) throws SQLException {
     String cart = event.path("id").asText();
+    if (event.path("decision").asText().equals("unreadable")) {
+      // The tables would be wrong without it, so the cursor stays where it is.
+      throw new IllegalStateException(
+          "an event of cart " + cart + " is unreadable: " + event.path("reason").asText());
+    }
     update(
         "MERGE INTO cart USING (VALUES(CAST(? AS VARCHAR))) AS one(id) ON cart.id = one.id"
             + " WHEN MATCHED THEN UPDATE SET events = events + 1"

@@ -147,9 +147,21 @@ public final class Replicas implements ReplicaState {
 
   @Override
   public CompletionStage<List<ReplicaId>> heldBackBy() {
+    return status().thenApply(Replicas::awaited);
+  }
+
+  private static List<ReplicaId> awaited(ReplicasStatus now) {
     // Under load some member always holds back the last few milliseconds.
-    return status()
-        .thenApply(now -> now.finalityLagMillis() < 1_000 ? List.of() : now.heldBackBy());
+    if (now.finalityLagMillis() < 1_000) {
+      return List.of();
+    }
+    // Without a majority this node's own promise does not count, but the cause is elsewhere.
+    List<ReplicaId> down =
+        now.members().stream()
+            .filter(member -> !member.reachable())
+            .map(ReplicasStatus.Member::replica)
+            .toList();
+    return down.isEmpty() ? now.heldBackBy() : down;
   }
 
   /** Returns whether the node of this name was retired and has not joined again. */

@@ -1,0 +1,152 @@
+package dev.converge.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.converge.engine.fold.EventContext;
+import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.EntitiesConfig;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.lifecycle.StartupException;
+import dev.converge.pekko.Effect;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ReplicatedEntity;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The feed over HTTP, with real replication and real housekeeping. */
+class FeedOfRealNodesTest {
+  record Tick(int times) {}
+
+  private static final class Ticks extends ReplicatedEntity<Tick, Tick, Long> {
+    @Override
+    public Long emptyState() {
+      return 0L;
+    }
+
+    @Override
+    public Effect<Tick> onCommand(Long count, Tick tick) {
+      return Effect.persist(Collections.nCopies(tick.times(), tick));
+    }
+
+    @Override
+    public Long onEvent(Long count, Tick tick, EventContext context) {
+      return count + 1;
+    }
+  }
+
+  private static final EntityType<Tick, Tick, Long> OLD =
+      EntityType.of("old", Ticks::new).withStates();
+  private static final EntityType<Tick, Tick, Long> NEW = EntityType.of("new", Ticks::new);
+
+  /** The defaults, with a retention period that is longer than the offline horizon. */
+  private static final EntitiesConfig RETAINING =
+      new EntitiesConfig(
+          EntitiesConfig.DEFAULT.idleTime(),
+          EntitiesConfig.DEFAULT.maxLive(),
+          EntitiesConfig.DEFAULT.askTimeout(),
+          EntitiesConfig.DEFAULT.promiseInterval(),
+          Duration.ofDays(60),
+          Optional.empty(),
+          EntitiesConfig.DEFAULT.plugins(),
+          Map.of());
+
+  @TempDir Path folder;
+  private final int port = FreePorts.row(4, new Random());
+  private final AtomicLong ahead = new AtomicLong();
+  private final List<ConvergeNode> started = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    started.parallelStream().forEach(ConvergeNode::stop);
+  }
+
+  private Peer peer(int n) {
+    return new Peer(
+        "node-" + n,
+        new Endpoint("127.0.0.1", port + 2 * n - 2),
+        new Endpoint("127.0.0.1", port + 2 * n - 1));
+  }
+
+  private ConvergeNode start(int n, List<Peer> peers, EntityType<?, ?, ?>... types)
+      throws StartupException {
+    NodeConfig config =
+        NodeConfig.builder(peer(n).name())
+            .dataDir(folder.resolve(peer(n).name()))
+            .http(peer(n).http())
+            .remote(peer(n).remote())
+            .peers(peers)
+            .entities(RETAINING)
+            .drainTime(Duration.ZERO)
+            .build();
+    NodeBuilder builder =
+        ConvergeNode.builder(config).clock(() -> System.currentTimeMillis() + ahead.get());
+    List.of(types).forEach(builder::serve);
+    started.add(builder.start());
+    return started.get(started.size() - 1);
+  }
+
+  /** Moves the clock on at each attempt, which makes housekeeping run. */
+  private void after(Duration step, ThrowingRunnable assertion) {
+    await()
+        .atMost(Duration.ofSeconds(20))
+        .ignoreExceptions()
+        .untilAsserted(
+            () -> {
+              ahead.addAndGet(step.toMillis());
+              assertion.run();
+            });
+  }
+
+  private String get(int node, String path) throws IOException {
+    URI uri = URI.create("http://" + peer(node).http() + "/v1/" + path);
+    try (InputStream body = uri.toURL().openStream()) {
+      return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  private JsonNode feed(int node, String query) throws IOException {
+    return new ObjectMapper().readTree(get(node, "feed?" + query));
+  }
+
+  private static void tick(ConvergeNode node, EntityType<Tick, ?, ?> type, String id, int times) {
+    node.entities().get(type, id).run(new Tick(times)).toCompletableFuture().join();
+  }
+
+  @Test
+  void a_page_names_the_node_that_lacks_a_type_and_the_node_that_is_down() throws Exception {
+    ConvergeNode second = start(2, List.of(peer(1)), OLD);
+    ConvergeNode first = start(1, List.of(peer(2)), OLD, NEW);
+    after(Duration.ZERO, () -> tick(first, NEW, "a", 1));
+    after(Duration.ZERO, () -> assertThat(feed(2, "type=new").has("blocked")).isTrue());
+    JsonNode waiting = feed(2, "");
+    assertThat(waiting.get("heldBackBy")).hasToString("[\"node-2\"]");
+    String from = "from=" + waiting.get("next").asText();
+    after(Duration.ZERO, () -> assertThat(feed(1, from).get("events")).hasSize(1));
+
+    second.stop();
+    tick(first, OLD, "a", 1);
+    after(
+        Duration.ofSeconds(1),
+        () -> assertThat(feed(1, "").get("heldBackBy")).hasToString("[\"node-2\"]"));
+  }
+}
