@@ -82,6 +82,8 @@ final class Requests {
       if (write != null && write.status().isLeft()) {
         want(turn, write.entity());
         turn.put(write.status() == Status.REFUSED ? retried(turn, write) : write.again());
+        // The present session has given it a verdict, and would not send it a second time.
+        turn.session = turn.session == null ? null : turn.session.unverified(write.seq());
         soon(turn);
       }
     }
