@@ -75,13 +75,8 @@ final class DocumentRules implements ConflictResolver<Document.State, DocumentEv
     if (write.creates()) {
       kinds.add(CREATE);
     }
-    // Any later event may have a resolver that compares fields. Whole versions are the exception:
-    // indexing their fields would burden last-writer-wins, which never looks at them.
-    if (!(write instanceof Written)
-        || first.resolver() == Resolver.FIELD_MERGE
-        || first.resolver() == Resolver.LAST_EDIT_WINS) {
-      fields(write).forEach(field -> kinds.add(FIELD + field));
-    }
+    // Any later event may have a resolver that compares fields.
+    fields(write).forEach(field -> kinds.add(FIELD + field));
     return kinds;
   }
 

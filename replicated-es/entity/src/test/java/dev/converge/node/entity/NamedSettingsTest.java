@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -56,6 +57,13 @@ class NamedSettingsTest {
     assertThat(POLICIES.stream().map(policy -> DocumentPolicy.of(policy.code())))
         .isEqualTo(POLICIES);
     assertThatThrownBy(() -> DocumentPolicy.of(4)).hasMessageContaining("upgrade this node");
+  }
+
+  @Test
+  void the_kinds_of_an_event_do_not_depend_on_the_settings_of_its_reader() {
+    DocumentEvent whole = new DocumentEvent.Written(Map.of("price", IntNode.valueOf(1)), false);
+    assertThat(POLICIES.stream().map(reader -> new Document(reader).conflicts().kinds(whole)))
+        .containsOnly(Set.of(DocumentRules.WRITE, DocumentRules.FIELD + "price"));
   }
 
   @Test
