@@ -170,8 +170,7 @@ final class NodeWiring {
             NodeStorage.entities(config.entities()));
     parts.add("entities", () -> StartedParts.await(entities.stop()));
     config.documents().forEach((type, rules) -> entities.declareSettings(type, describe(rules)));
-    documents.start(
-        questions, replication.replicas(), system.executionContext(), entities.side()::imported);
+    documents.start(questions, replication.replicas(), system.executionContext(), entities::reload);
     parts.add("document settings", documents::close);
     replication.start(entities.side());
     CompletableFuture<Throwable> addressesEnded = new CompletableFuture<>();

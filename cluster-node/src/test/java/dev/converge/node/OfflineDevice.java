@@ -5,9 +5,9 @@ import static dev.converge.node.lifecycle.ClockedCluster.json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.errorprone.annotations.FormatMethod;
 import dev.converge.edge.client.EdgeClient;
-import dev.converge.edge.client.QueuedWrite;
 import dev.converge.node.json.Json;
 import dev.converge.node.lifecycle.ClockedCluster;
+import dev.converge.node.lifecycle.TestClock;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +36,8 @@ interface OfflineDevice {
   /** Returns {@code type: rule} for each write that waits for the application. */
   List<String> held() throws Exception;
 
-  /** Sends each write that waits for the application again. */
-  void retryHeld() throws Exception;
+  /** Sends the first write that waits for the application again. */
+  void retryFirstHeld() throws Exception;
 
   /** The Java client on a folder. */
   final class InJava implements OfflineDevice {
@@ -92,20 +92,27 @@ interface OfflineDevice {
     }
 
     @Override
-    public void retryHeld() {
-      for (QueuedWrite write : client().queue().refused()) {
-        client().queue().again(write.number());
-      }
+    public void retryFirstHeld() {
+      client().queue().again(client().queue().refused().get(0).number());
     }
   }
 
   /** The JavaScript client on IndexedDB, in a page that a node has served. */
-  record InBrowser(Browser browser, String name) implements OfflineDevice {
+  record InBrowser(Browser browser, TestClock clock, String name) implements OfflineDevice {
+    /** Makes the page's clocks skip what the test's clock has skipped. */
+    private static final String CLOCKS =
+        """
+        window.clocks ??= { wall: Date.now, steady: performance.now.bind(performance), first: %1$d };
+        Date.now = () => clocks.wall() + %1$d;
+        performance.now = () => clocks.steady() + %1$d - clocks.first;
+        """;
+
     @FormatMethod
     private JsonNode run(String body, Object... values) throws Exception {
       String script =
-          "(async (name) => { const client = window[name]; %s })('%s').then((it) => JSON.stringify(it ?? null))"
-              .formatted(body.formatted(values), name);
+          CLOCKS.formatted(clock.offsetMillis())
+              + "(async (name) => { const client = window[name]; %s })('%s').then((it) => JSON.stringify(it ?? null))"
+                  .formatted(body.formatted(values), name);
       JsonNode answer =
           browser.call("Runtime.evaluate", Map.of("expression", script, "awaitPromise", true));
       JsonNode value = answer.at("/result/result/value");
@@ -162,8 +169,8 @@ interface OfflineDevice {
     }
 
     @Override
-    public void retryHeld() throws Exception {
-      run("for (const it of client.queue()) if (it.status === 'refused') await client.retry(it);");
+    public void retryFirstHeld() throws Exception {
+      run("await client.retry(client.queue().find((it) => it.status === 'refused'));");
     }
   }
 }

@@ -35,7 +35,10 @@ class OfflineHorizonTest {
   /** Enough events for an entity to write a checkpoint when its node stops. */
   private static final int BURST = 110;
 
+  private static final JsonNode INCREMENT = json("{'command':'increment'}");
   private static final JsonNode REMOVE_TEA = json("{'command':'remove','item':'tea'}");
+
+  private static final TestClock CLOCK = TestClock.inThePast();
 
   @TempDir static Path folder;
   static ClockedCluster cluster;
@@ -43,7 +46,7 @@ class OfflineHorizonTest {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = new ClockedCluster(folder, 1, TestClock.inThePast(), () -> DatabaseConfig.DEFAULT);
+    cluster = new ClockedCluster(folder, 1, CLOCK, () -> DatabaseConfig.DEFAULT);
     cluster.start(Deployment.BUILT_IN, 0);
     if (Browser.installed().isPresent()) {
       URI page = cluster.uri(0, "/console/design.css");
@@ -91,12 +94,14 @@ class OfflineHorizonTest {
       awaitValue(device, "note", "/deleted", "true");
       assertThat(device.held()).containsExactly("contract: stale-context", "note: stale-context");
 
-      // The decision survives a restart of the device that comes before it is sent.
+      device.retryFirstHeld();
+      awaitValue(device, "contract", "/fields/price", "11");
+
+      // The decision also survives a restart of the device that comes before it is sent.
       device.pause();
-      device.retryHeld();
+      device.retryFirstHeld();
       device.switchOff();
       device.switchOn();
-      awaitValue(device, "contract", "/fields/price", "11");
       awaitValue(device, "note", "/fields/text", "edited offline");
       assertThat(openConflicts("contract/" + device.name())).isZero();
       device.switchOff();
@@ -107,9 +112,9 @@ class OfflineHorizonTest {
   void httpClientsWithAnOldContextAreTreatedAlike() {
     String unchanged = write("contract/unchanged", price(10)).context();
     String changed = write("contract/changed", price(10)).context();
-    String counter = write("counter/changed", json("{'command':'increment'}")).context();
+    String counter = write("counter/changed", INCREMENT).context();
     write("contract/changed", price(12));
-    write("counter/changed", json("{'command':'increment'}"));
+    write("counter/changed", INCREMENT);
     cluster.pass(Duration.ofHours(4));
     cluster.pass(Duration.ofDays(28));
     cluster.write(0, "contract/changed", price(11), changed).expect(200);
@@ -126,15 +131,45 @@ class OfflineHorizonTest {
     cluster.write(0, "contract/unchanged", price(11), unchanged).expect(200);
     assertThat(state("contract/unchanged", "/fields/price")).isEqualTo("11");
     assertThat(openConflicts("contract/unchanged")).isZero();
-    cluster.write(0, "counter/changed", json("{'command':'increment'}"), counter).expect(200);
+    cluster.write(0, "counter/changed", INCREMENT, counter).expect(200);
     assertThat(state("counter/changed", "/value")).isEqualTo("3");
+  }
+
+  @Test
+  void compactionKeepsWhatAnEarlierOfflineWriteWasConcurrentWith() {
+    String older = write("contract/late", price(10)).context();
+    age("contract/late");
+    cluster.pass(Duration.ofDays(10));
+    String newer = cluster.read(0, "contract/late").context();
+    cluster.write(0, "contract/late", price(11), older).expect(200);
+    age("contract/late");
+    cluster.pass(Duration.ofDays(21));
+    cluster.awaitCompaction("contract/late");
+    checkpoint(List.of());
+
+    // This write needs the fold from the oldest checkpoint, with the first one behind that.
+    cluster.write(0, "contract/late", price(12), newer).expect(200);
+    JsonNode history = cluster.get(0, "/v1/entities/contract/late/history?limit=1").body();
+    assertThat(history.at("/events/0/decision").asText()).as("%s", history).startsWith("escalate");
+    assertThat(state("contract/late", "/fields/price")).isEqualTo("1");
+  }
+
+  @Test
+  void aCounterIsCompactedAfterTheRetentionAndStillTakesOldWrites() {
+    String context = write("counter/busy", INCREMENT).context();
+    age("counter/busy", "note/busy");
+    cluster.pass(Duration.ofDays(7));
+    cluster.awaitCompaction("counter/busy");
+    assertThat(cluster.isCompacted(0, "note/busy")).isFalse();
+    cluster.write(0, "counter/busy", INCREMENT, context).expect(200);
+    assertThat(state("counter/busy", "/value")).isEqualTo(String.valueOf(BURST + 2));
   }
 
   static List<OfflineDevice> devices(String suffix) {
     List<OfflineDevice> devices = new ArrayList<>();
     devices.add(new OfflineDevice.InJava(cluster, "java-" + suffix));
     if (browser != null) {
-      devices.add(new OfflineDevice.InBrowser(browser, "browser-" + suffix));
+      devices.add(new OfflineDevice.InBrowser(browser, CLOCK, "browser-" + suffix));
     }
     return devices;
   }
@@ -189,7 +224,10 @@ class OfflineHorizonTest {
 
   private static void checkpoint(List<String> entities) {
     for (String entity : entities) {
-      JsonNode filler = entity.startsWith("cart/") ? add("sugar", 1) : price(1);
+      JsonNode filler =
+          entity.startsWith("cart/")
+              ? add("sugar", 1)
+              : entity.startsWith("counter/") ? INCREMENT : price(1);
       cluster.writeAll(0, entity, Collections.nCopies(BURST, filler));
     }
     cluster.settle();

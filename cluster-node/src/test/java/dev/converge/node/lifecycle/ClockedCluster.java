@@ -334,18 +334,20 @@ public final class ClockedCluster implements AutoCloseable {
 
   /** Lets hours pass until every node has compacted the beginning of an entity's history. */
   public void awaitCompaction(String entity) {
-    for (int node : running()) {
-      await("compaction of " + entity + " at " + name(node))
-          .pollInterval(Duration.ofMillis(100))
-          .until(
-              () -> {
-                boolean isCompacted = isCompacted(node, entity);
-                if (!isCompacted) {
-                  pass(Duration.ofMinutes(10));
-                }
-                return isCompacted;
-              });
-    }
+    running().forEach(node -> awaitCompaction(node, entity));
+  }
+
+  public void awaitCompaction(int node, String entity) {
+    await("compaction of " + entity + " at " + name(node))
+        .pollInterval(Duration.ofMillis(100))
+        .until(
+            () -> {
+              boolean isCompacted = isCompacted(node, entity);
+              if (!isCompacted) {
+                pass(Duration.ofMinutes(10));
+              }
+              return isCompacted;
+            });
   }
 
   /** Asks the journal through an export, since the history may be served from memory. */

@@ -19,6 +19,11 @@ public final class TestClock implements Platform {
     return new TestClock(-Duration.ofDays(365).toMillis());
   }
 
+  /** Returns the difference from the system clock. */
+  public long offsetMillis() {
+    return offset.get();
+  }
+
   public void advance(Duration by) {
     offset.addAndGet(by.toMillis());
   }

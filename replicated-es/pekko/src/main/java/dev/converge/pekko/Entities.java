@@ -312,6 +312,11 @@ public final class Entities {
     care.setSettings(type, settings);
   }
 
+  /** Evicts live entities, so that they are folded again after their declared settings changed. */
+  public void reload() {
+    hosting.reload();
+  }
+
   /** See {@link EntityMaintenance#exchangeTypes}. */
   CompletionStage<Void> exchangeTypes() {
     return care.exchangeTypes();
@@ -341,6 +346,11 @@ public final class Entities {
    */
   public CompletionStage<Optional<String>> compareNext() {
     return care.compareNext();
+  }
+
+  /** See {@link EntityMaintenance#usesContext}. */
+  boolean usesContext(String key) {
+    return care.usesContext(key);
   }
 
   /** See {@link EntityMaintenance#mayCompactTo}. */

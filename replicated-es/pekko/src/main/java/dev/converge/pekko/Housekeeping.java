@@ -1,22 +1,16 @@
 package dev.converge.pekko;
 
-import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Retention;
 import dev.converge.pekko.journal.CompactionReport;
 import dev.converge.pekko.journal.JournalArchive;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.journal.StoredCheckpoint;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
-import dev.converge.pekko.snapshot.CheckpointHeader;
 import dev.converge.pekko.threads.Worker;
-import dev.converge.pekko.wire.WireException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -171,23 +165,11 @@ public final class Housekeeping implements AutoCloseable {
             frontier.floor(),
             new HybridTimestamp(keep, 0));
     CompactionReport report =
-        database.compact(lets, this::mayStartFrom, archive, last, ENTITIES_A_STEP);
+        database.compact(
+            lets, new CompactionRule(entities, lets, release), archive, last, ENTITIES_A_STEP);
     last = report.last().orElse("");
     if (report.rows() > 0) {
       LOG.info("{} rows of {} entities have left the journal", report.rows(), report.compacted());
-    }
-  }
-
-  private boolean mayStartFrom(
-      String persistenceId, StoredCheckpoint checkpoint, List<Dot> aboveFloor) {
-    try {
-      VersionVector dropped = CheckpointHeader.read(checkpoint.bytes()).dropped();
-      return aboveFloor.stream().noneMatch(dropped::contains)
-          && entities.mayCompactTo(persistenceId, checkpoint)
-          && release.test(persistenceId, checkpoint.position());
-    } catch (WireException e) {
-      LOG.warn("a checkpoint of {} cannot be read: {}", persistenceId, e.getMessage());
-      return false;
     }
   }
 

@@ -49,7 +49,7 @@ final class AuthorView {
   }
 
   /** Returns whether the author had read every event that has left memory. */
-  boolean coversReleased() {
+  private boolean coversReleased() {
     return seen.covers(memory.places().covered());
   }
 
@@ -73,10 +73,13 @@ final class AuthorView {
   }
 
   /**
-   * Returns the author's context, or null if that is everything here. Needs {@link
-   * #coversReleased}.
+   * Returns the author's context. Returns null, which stands for everything here, if it is that or
+   * lacks an event that has left memory or is below the floor.
    */
-  @Nullable CausalContext context() {
+  @Nullable CausalContext context(VersionVector floor) {
+    if (!coversReleased() || isStale(floor)) {
+      return null;
+    }
     CausalContext context = exact();
     return context.vector().equals(memory.replica().vector()) ? null : context;
   }

@@ -109,7 +109,7 @@ public final class EntityMaintenance {
 
   /**
    * Returns whether compaction may make a checkpoint the only copy of the events before it. Runs
-   * the type's codecs.
+   * the type's code, and may {@linkplain CompactionBase rewrite} the checkpoint.
    */
   public boolean mayCompactTo(String key, StoredCheckpoint checkpoint) {
     EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(key));
@@ -120,12 +120,28 @@ public final class EntityMaintenance {
       return false;
     }
     try {
-      return EntityStorage.of(type, key, hosting.parts()).usable(checkpoint) != null;
+      return baseOf(type, key).prepare(checkpoint);
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
-      LOG.warn("{} is not compacted, because its type's code threw {}", key, e.toString());
+      LOG.warn("{} is not compacted, because preparing its checkpoint threw {}", key, e.toString());
       return false;
     }
+  }
+
+  /** Returns {@link dev.converge.pekko.ReplicatedEntity#usesContext()}; true if it is unknown. */
+  public boolean usesContext(String key) {
+    EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(key));
+    try {
+      return type == null || type.factory().apply(Keys.idOf(key)).usesContext();
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
+      return true; // mayCompactTo reports the failure
+    }
+  }
+
+  private <C, E, S> CompactionBase<S, E> baseOf(EntityType<C, E, S> type, String key) {
+    return new CompactionBase<>(
+        key, EntityKind.of(type, type.factory().apply(Keys.idOf(key))), hosting.parts());
   }
 
   private boolean waitsForHook(EntityType<?, ?, ?> type, String key, StoredCheckpoint checkpoint) {

@@ -281,10 +281,15 @@ public final class EntityRuntime implements EntityHost {
   /** Evicts live entities so that they reload, after an import replaced all stored data. */
   public void imported() {
     handedOut.begin(parts.log().held());
-    whole.forgetAll();
     if (hooks != null) {
       hooks.imported();
     }
+    reload();
+  }
+
+  /** Evicts live entities, so that they are folded again from storage. */
+  public void reload() {
+    whole.forgetAll();
     registry.tell(new Registry.Replaced());
   }
 

@@ -267,8 +267,7 @@ final class LiveEntity<C, E, S> {
     boolean usesContext = author != null && (command == null || entity.usesContext(command));
     boolean isStale = author != null && usesContext && isStale(author, request);
     // Null is everything here. A command that ignores its context need not load old events for it.
-    CausalContext context =
-        author == null || isStale || !author.coversReleased() ? null : author.context();
+    CausalContext context = author == null || isStale ? null : author.context(request.floor());
     Effect<E> effect;
     try {
       effect =
@@ -374,8 +373,22 @@ final class LiveEntity<C, E, S> {
 
   private Effect<E> decideStale(@Nullable C command, AuthorView author) {
     StaleCommands<C, E, S> handler = staleCommands();
-    if (command == null || handler == null) {
+    if (command == null) {
       throw stale();
+    }
+    if (handler == null) {
+      Effect<E> effect =
+          entity.onCommand(
+              state(),
+              command,
+              () -> {
+                throw stale();
+              });
+      if (effect instanceof Effect.Persist<E> persist
+          && ContextProbe.matters(kind, replica(), persist.events(), clock.now())) {
+        throw stale();
+      }
+      return effect;
     }
     return handler
         .onStaleCommand(state(), command, event -> author.saw(event).orElseThrow(this::stale))

@@ -77,7 +77,7 @@ public final class FinalRows {
    * Returns the next events behind a cursor.
    *
    * @param finalTime up to where to read; what is held is asked for after it was known
-   * @param floor {origin → LSN} beyond which no node has compacted
+   * @param floor {origin → LSN} up to which other nodes may have compacted any type
    * @throws FeedGoneException if events behind the cursor have left the journal, other than those
    *     that a cursor from the start accepts
    */

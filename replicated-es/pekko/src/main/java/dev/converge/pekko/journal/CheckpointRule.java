@@ -1,6 +1,7 @@
 package dev.converge.pekko.journal;
 
 import dev.converge.crdt.clock.Dot;
+import dev.converge.engine.frontier.Retention;
 import java.util.List;
 
 /**
@@ -16,4 +17,14 @@ public interface CheckpointRule {
    * @param aboveFloor events that the checkpoint covers and that are not below the floor
    */
   boolean mayStartFrom(String persistenceId, StoredCheckpoint checkpoint, List<Dot> aboveFloor);
+
+  /** Returns whether a checkpoint is worth asking {@link #mayStartFrom} about; a cheap test. */
+  default boolean isCandidate(String persistenceId, StoredCheckpoint checkpoint) {
+    return true;
+  }
+
+  /** Returns the bounds for one entity, given those for all. */
+  default Retention retentionOf(String persistenceId, Retention general) {
+    return general;
+  }
 }

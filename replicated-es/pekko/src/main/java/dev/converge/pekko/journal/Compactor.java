@@ -20,6 +20,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -92,7 +93,7 @@ final class Compactor {
     int damaged = 0;
     for (String id : ids) {
       try {
-        long gone = compact(id, retention, rule, archive);
+        long gone = compact(id, rule.retentionOf(id, retention), rule, archive);
         rows += Math.max(0, gone);
         compacted += gone > 0 ? 1 : 0;
         withoutBase += gone < 0 ? 1 : 0;
@@ -155,14 +156,23 @@ final class Compactor {
     if (covered.stream().noneMatch(key -> key.mayLeave(retention))) {
       return 0;
     }
-    List<Key> above = covered.stream().filter(key -> key.isAbove(retention)).toList();
-    long last =
+    LongSummaryStatistics free =
         covered.stream()
             .filter(key -> key.mayLeave(retention))
             .mapToLong(Key::position)
-            .max()
-            .orElse(0);
-    long base = base(id, last, above, rule);
+            .summaryStatistics();
+    // The rule may read the whole entity, so it is asked only where rows would leave.
+    List<StoredCheckpoint> candidates =
+        snapshots.checkpoints(id).stream()
+            .filter(one -> one.position() >= free.getMin() && rule.isCandidate(id, one))
+            .toList();
+    if (candidates.isEmpty()) {
+      return -1;
+    }
+    long newest = candidates.get(0).position();
+    List<Key> above =
+        covered.stream().filter(key -> key.position() <= newest && key.isAbove(retention)).toList();
+    long base = base(id, candidates, free.getMax(), above, rule);
     if (base < 0 || !isPinned(id, base)) {
       return -1;
     }
@@ -185,7 +195,8 @@ final class Compactor {
    * else of the newest one to start from; -1 if there is none. An older one has less that is recent
    * in it, so a backup can go back further.
    */
-  private long base(String id, long last, List<Key> above, CheckpointRule rule)
+  private long base(
+      String id, List<StoredCheckpoint> candidates, long last, List<Key> above, CheckpointRule rule)
       throws SQLException {
     TreeMap<Long, Dot> dots = new TreeMap<>();
     read(
@@ -193,7 +204,7 @@ final class Compactor {
         above,
         row -> dots.put(row.position(), EventHead.of(EntryForm.of(row.entry()).payload()).dot()));
     long base = -1;
-    for (StoredCheckpoint checkpoint : snapshots.checkpoints(id)) {
+    for (StoredCheckpoint checkpoint : candidates) {
       if (base >= 0 && checkpoint.position() < last) {
         break;
       }

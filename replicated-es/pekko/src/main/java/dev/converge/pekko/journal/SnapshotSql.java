@@ -33,6 +33,12 @@ final class SnapshotSql {
    * never much newer than what has left, and a backup can go back to moments before now.
    */
   static void save(Connection connection, Snapshot snapshot) throws SQLException {
+    // A rewritten checkpoint keeps its date, by which the later ones are thinned.
+    long created =
+        snapshot.isCheckpoint()
+            ? created(connection, snapshot.persistenceId())
+                .getOrDefault(snapshot.position(), snapshot.created())
+            : snapshot.created();
     LogInserts.run(
         connection,
         "DELETE FROM \"snapshot\" WHERE \"persistence_id\" = ? AND \"sequence_number\" = ?",
@@ -43,7 +49,7 @@ final class SnapshotSql {
         INSERT,
         snapshot.persistenceId(),
         snapshot.position(),
-        snapshot.created(),
+        created,
         snapshot.serializer(),
         snapshot.manifest(),
         snapshot.payload(),

@@ -25,6 +25,9 @@ final class Answers {
   void register() {
     shell.link.onAsk(MajorityReads.TOPIC, (from, body) -> held());
     shell.link.onAsk(FinalityRequests.TOPIC, (from, body) -> ifActive(now -> promise(now, body)));
+    shell.link.onAsk(
+        Floors.STATE,
+        (from, body) -> ifActive(now -> CompletableFuture.completedFuture(now.stableHistory())));
     shell.link.onAsk(JoinForms.JOIN, this::join);
     shell.link.onAsk(
         JoinForms.EXPORT, (from, body) -> ifActive(now -> now.door().export(from, body)));

@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.WireException;
+import java.time.Duration;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,8 +20,10 @@ import org.slf4j.LoggerFactory;
 final class Floors {
   private static final Logger LOG = LoggerFactory.getLogger(Floors.class);
 
-  /** The name of the stored {@link StableHistory}. */
+  /** The name of the stored {@link StableHistory}, and the topic on which members ask for it. */
   static final String STATE = "stable-history";
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final MembershipContext shell;
   private final Marks marks;
@@ -29,6 +32,7 @@ final class Floors {
   private VersionVector events;
   private volatile VersionVector own;
   private boolean busy;
+  private boolean hasInherited;
 
   /** Blocks shortly on the database. */
   Floors(MembershipContext shell, Marks marks) {
@@ -70,10 +74,10 @@ final class Floors {
   void tick(VersionVector stable) {
     // Samples are dated by the hybrid clock, which a system clock that is set back cannot lower.
     if (history.add(shell.clock.now().millis(), stable)) {
-      shell.then(
-          shell.log.putState(STATE, history.encode()),
-          stored -> {},
-          error -> LOG.debug("the stable history is stored with the next sample", error));
+      store();
+    }
+    if (!hasInherited && !history.isComplete(shell.clock.wallMillis().getAsLong())) {
+      inherit();
     }
     VersionVector next =
         own.merge(marks.floorOf(shell.self()))
@@ -82,6 +86,39 @@ final class Floors {
       own = next;
       announce(next);
     }
+  }
+
+  /** Returns the history for another member. */
+  byte[] history() {
+    return history.encode();
+  }
+
+  /**
+   * Asks the other members for their older samples. Otherwise the floor would never rise in a
+   * cluster whose nodes are replaced more often than the horizon.
+   */
+  private void inherit() {
+    for (String peer : shell.link.peers()) {
+      shell.then(
+          shell.link.ask(peer, STATE, new byte[0], TIMEOUT),
+          bytes -> {
+            try {
+              history.load(bytes);
+              hasInherited = true;
+              store();
+            } catch (WireException e) {
+              LOG.debug("the stable history of {} cannot be read", peer, e);
+            }
+          },
+          error -> LOG.debug("{} does not give its stable history", peer, error));
+    }
+  }
+
+  private void store() {
+    shell.then(
+        shell.log.putState(STATE, history.encode()),
+        stored -> {},
+        error -> LOG.debug("the stable history is stored with the next sample", error));
   }
 
   private void announce(VersionVector next) {

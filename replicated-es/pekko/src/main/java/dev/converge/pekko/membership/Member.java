@@ -433,6 +433,10 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     return floors.own();
   }
 
+  byte[] stableHistory() {
+    return floors.history();
+  }
+
   /** Returns the time of the latest event that was stored since the start. */
   HybridTimestamp latest() {
     return latest;

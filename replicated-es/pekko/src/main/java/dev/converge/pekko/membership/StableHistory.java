@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.VersionVector;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 
 /**
  * What every replica held at which time, as far back as the offline horizon. It is stored, because
@@ -64,17 +65,28 @@ final class StableHistory {
         FORMAT, out -> out.list(samples, (o, one) -> o.number(one.millis()).vector(one.stable())));
   }
 
+  /** Returns whether the samples reach back over the whole horizon. */
+  boolean isComplete(long now) {
+    return !samples.isEmpty() && now - samples.getFirst().millis() >= horizonMillis;
+  }
+
   /**
-   * Adds the samples that {@link #encode} wrote.
+   * Adds those samples that {@link #encode} wrote, here or at another member, which are older than
+   * the present ones.
    *
    * @throws dev.converge.pekko.wire.WireException if the bytes are damaged
    */
   void load(byte[] bytes) {
-    samples.addAll(
+    List<Sample> read =
         FormReader.read(
             "the history of the stable frontier",
             FORMAT,
             bytes,
-            in -> in.list(one -> new Sample(one.number(), one.vector()))));
+            in -> in.list(one -> new Sample(one.number(), one.vector())));
+    for (int i = read.size() - 1; i >= 0; i--) {
+      if (samples.isEmpty() || read.get(i).millis() < samples.getFirst().millis()) {
+        samples.addFirst(read.get(i));
+      }
+    }
   }
 }
