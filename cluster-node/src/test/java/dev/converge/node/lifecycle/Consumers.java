@@ -1,0 +1,120 @@
+package dev.converge.node.lifecycle;
+
+import static dev.converge.node.lifecycle.ClockedCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+
+/** The outside world: a hook that sends a mail for each ledger event, and a reader of the feed. */
+final class Consumers {
+  private final ClockedCluster cluster;
+  private final List<Integer> mails = new CopyOnWriteArrayList<>();
+  private final List<Integer> read = new ArrayList<>();
+  private final Set<Integer> repeatable = new TreeSet<>();
+  private int recorded;
+  private String cursor = "start";
+  private volatile String unreachable = "";
+
+  Consumers(ClockedCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  CompletionStage<?> mail(String ledger, int reference) {
+    if (ledger.equals(unreachable)) {
+      return CompletableFuture.failedFuture(new IllegalStateException("no such mailbox"));
+    }
+    mails.add(reference);
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /** Makes the hook fail for one ledger; the empty string makes it work for all. */
+  void failFor(String ledger) {
+    unreachable = ledger;
+  }
+
+  /** Reads the feed at a node as far as it goes at present. */
+  void follow(int node) {
+    cursor = readToEnd(node, cursor, read);
+    assertThat(repeated(read)).as("repeated in the feed").isEmpty();
+  }
+
+  private String readToEnd(int node, String from, List<Integer> into) {
+    String at = from;
+    while (true) {
+      String path =
+          "/v1/feed?type=ledger&limit=100&from=" + URLEncoder.encode(at, StandardCharsets.UTF_8);
+      JsonNode page = cluster.get(node, path).expect(200).body();
+      for (JsonNode event : page.path("events")) {
+        if (event.path("event").has("reference")) {
+          into.add(event.path("event").path("reference").asInt());
+        }
+      }
+      String next = page.path("next").asText();
+      if (page.path("end").asBoolean() || next.equals(at)) {
+        return next;
+      }
+      at = next;
+    }
+  }
+
+  /** Waits until the hook and the reader have had each of these events exactly once. */
+  void verify(int node, Set<Integer> references) {
+    await("the feed has every event")
+        .untilAsserted(
+            () -> {
+              follow(node);
+              assertThat(missing(references, read)).as("missing from the feed").isEmpty();
+            });
+    await("the hook has had every event")
+        .untilAsserted(() -> assertThat(missing(references, mails)).as("missing mails").isEmpty());
+    Set<Integer> twice = repeated(mails);
+    twice.removeAll(repeatable);
+    assertThat(twice).as("repeated mails").isEmpty();
+  }
+
+  /**
+   * Notes that every node is about to stop cleanly, which stores its record of the mails so far.
+   */
+  void recordsStored() {
+    recorded = mails.size();
+  }
+
+  /**
+   * A lost disk, or a backup, may lack the record of the latest mails, which are then sent again.
+   */
+  void allowRepeats() {
+    List<Integer> all = List.copyOf(mails);
+    repeatable.addAll(all.subList(recorded, all.size()));
+  }
+
+  /** Checks that a new reader gets through whatever compaction has left, in the same order. */
+  void verifyNewReader(int node) {
+    List<Integer> left = new ArrayList<>();
+    readToEnd(node, "start", left);
+    assertThat(left).isNotEmpty().endsWith(read.get(read.size() - 1));
+    assertThat(read).containsSubsequence(left);
+  }
+
+  private static Set<Integer> repeated(List<Integer> found) {
+    Set<Integer> all = new TreeSet<>();
+    return found.stream()
+        .filter(one -> !all.add(one))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private static Set<Integer> missing(Set<Integer> wanted, List<Integer> found) {
+    Set<Integer> missing = new TreeSet<>(wanted);
+    found.forEach(missing::remove);
+    return missing;
+  }
+}

@@ -1,0 +1,352 @@
+package dev.converge.node.lifecycle;
+
+import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.config.DatabaseConfig;
+import dev.converge.node.lifecycle.ClockedCluster.Deployment;
+import dev.converge.node.lifecycle.ClockedCluster.Response;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Ninety days of a three-node cluster, drawn from a seed. After every step each running node must
+ * show what the {@link Oracle} says. To cover a new feature, add a step to {@link #season}.
+ */
+final class Lifecycle implements AutoCloseable {
+  /** Enough events for an entity to write a checkpoint when its node stops. */
+  private static final int BURST = 110;
+
+  private static final List<Duration> ABSENCES =
+      List.of(
+          Duration.ofMinutes(5),
+          Duration.ofMinutes(72),
+          Duration.ofDays(1),
+          Duration.ofDays(8),
+          Duration.ofDays(29),
+          Duration.ofDays(36),
+          Duration.ofDays(60));
+
+  private interface Action {
+    void run() throws Exception;
+  }
+
+  private record Step(String name, Action action) {}
+
+  private final Random random;
+  private final TestClock clock = TestClock.inThePast();
+  private final long began = clock.wallMillis();
+  private final Oracle oracle = new Oracle();
+  private final ClockedCluster cluster;
+  private final Workload workload;
+  private final Consumers consumers;
+  private final OfflineAuthors authors;
+  private final int[] versions = new int[3];
+  private final List<String> log = new ArrayList<>();
+
+  Lifecycle(long seed, Path folder, Supplier<DatabaseConfig> databases) {
+    this.random = new Random(seed * 0x9E3779B97F4A7C15L);
+    this.cluster = new ClockedCluster(folder, versions.length, clock, databases);
+    this.workload = new Workload(random, oracle);
+    this.consumers = new Consumers(cluster);
+    this.authors = new OfflineAuthors(cluster, clock, oracle, workload, random, this::acknowledged);
+  }
+
+  /** Returns the steps so far, one on each line. */
+  String log() {
+    return String.join("\n", log);
+  }
+
+  /** Returns the numbers that show how much a run covered. */
+  String summary() {
+    return "%d days, %d steps, %d acknowledged writes, %d held"
+        .formatted(day(), log.size(), oracle.everything().cardinality(), authors.held());
+  }
+
+  void run() throws Exception {
+    int early = random.nextInt(3) == 0 ? 1 + random.nextInt(Ledgers.NEWEST - 1) : 0;
+    take(new Step("start", this::begin));
+    take(new Step("deploy version " + early, () -> deploy(early)));
+    take(
+        new Step(
+            "a device leaves for 60 days",
+            () -> authors.deviceLeaves(anyNode(), Duration.ofDays(60))));
+    play(season(), 38);
+    take(new Step("compaction", () -> compaction(early == 0)));
+    List<Step> later = season();
+    later.add(new Step("deploy version " + Ledgers.NEWEST, () -> deploy(Ledgers.NEWEST)));
+    later.add(new Step("erasure", this::erase));
+    later.add(
+        random.nextBoolean()
+            ? new Step("backup and restore", this::restore)
+            : new Step("a disk is lost", this::loseDisk));
+    if (random.nextBoolean()) {
+      int between = early + random.nextInt(Ledgers.NEWEST - early);
+      take(new Step("deploy version " + between, () -> deploy(between)));
+    }
+    play(later, 90);
+    while (authors.nextReturn() != Long.MAX_VALUE) {
+      passUntil(authors.nextReturn());
+    }
+    take(new Step("end", this::end));
+  }
+
+  /** Returns the steps of ordinary operation. */
+  private List<Step> season() {
+    List<Step> steps = new ArrayList<>();
+    for (int i = 0; i < 2; i++) {
+      Duration device = workload.pick(ABSENCES);
+      Duration client = workload.pick(ABSENCES);
+      steps.add(new Step("a device leaves for " + device, () -> deviceLeaves(device)));
+      steps.add(new Step("a client leaves for " + client, () -> clientLeaves(client)));
+    }
+    steps.add(new Step("burst", () -> burst(anyNode(), anyEntity(oracle.everything()))));
+    steps.add(new Step("the hook fails", () -> consumers.failFor("b")));
+    steps.add(
+        random.nextBoolean()
+            ? new Step("outage", this::outage)
+            : new Step("partition", this::partition));
+    return steps;
+  }
+
+  private void play(List<Step> steps, int lastDay) throws Exception {
+    Collections.shuffle(steps, random);
+    long end = began + Duration.ofDays(lastDay).toMillis();
+    for (int left = steps.size(); left > 0; left--) {
+      take(steps.get(left - 1));
+      long now = clock.wallMillis();
+      passUntil(now + (end - now) / left);
+    }
+  }
+
+  private void take(Step step) throws Exception {
+    log.add("day " + day() + ": " + step.name());
+    step.action().run();
+    verify();
+    consumers.follow(anyNode());
+  }
+
+  private long day() {
+    return Duration.ofMillis(clock.wallMillis() - began).toDays();
+  }
+
+  /** Lets time pass; offline authors come back when they are due. */
+  private void passUntil(long end) throws Exception {
+    while (authors.nextReturn() <= end) {
+      pass(authors.nextReturn());
+      take(new Step("an offline author returns", () -> authors.returnNext(anyNode())));
+    }
+    pass(end);
+  }
+
+  private void pass(long end) {
+    cluster.pass(Duration.ofMillis(Math.max(0, end - clock.wallMillis())));
+  }
+
+  private void begin() {
+    cluster.start(deployment(0), 0, 1, 2);
+    for (String entity : everyEntity()) {
+      write(anyNode(), entity, workload.addition(entity, 0), oracle.everything());
+      cluster.replicate();
+    }
+    List.of("cart/a", "contract/a", "offer/a", "note/a", "counter/a", "ledger/a")
+        .forEach(entity -> burst(anyNode(), entity));
+    deliverEverything();
+    // Checkpoints cover only what has left memory, and the first ones are needed for compaction.
+    for (int node : cluster.running()) {
+      everyEntity().forEach(entity -> cluster.read(node, entity));
+      cluster.awaitRelease(node);
+    }
+  }
+
+  private void deviceLeaves(Duration time) {
+    authors.deviceLeaves(anyNode(), time);
+    traffic();
+  }
+
+  private void clientLeaves(Duration time) {
+    authors.clientLeaves(anyNode(), time);
+    traffic();
+  }
+
+  private void traffic() {
+    for (int i = 0; i < 8; i++) {
+      write(anyNode(), oracle.everything());
+      cluster.replicate();
+    }
+  }
+
+  private void burst(int node, String entity) {
+    BitSet seen = oracle.everything();
+    List<JsonNode> commands =
+        Stream.generate(() -> workload.addition(entity, versions[node])).limit(BURST).toList();
+    cluster.writeAll(node, entity, commands);
+    commands.forEach(command -> acknowledged(node, entity, command, seen));
+    cluster.replicate();
+  }
+
+  /** Replaces the nodes one by one, while old and new code take writes side by side. */
+  private void deploy(int version) {
+    List<Integer> order = new ArrayList<>(cluster.running());
+    Collections.shuffle(order, random);
+    consumers.recordsStored();
+    for (int node : order) {
+      restartAs(node, version);
+      if (node == order.get(0)) {
+        burst(node, workload.pick(workload.writable(Workload.LEDGERS, oracle.everything())));
+      }
+      traffic();
+    }
+  }
+
+  private void restartAs(int node, int version) {
+    // Reading final events makes the node write checkpoints of them when it stops.
+    cluster.settle();
+    oracle.entities().forEach(entity -> cluster.read(node, entity));
+    cluster.stop(node);
+    versions[node] = version;
+    cluster.start(deployment(version), node);
+  }
+
+  /** Offline authors return afterwards, since no write can be refused while a node is down. */
+  private void outage() {
+    int node = anyNode();
+    cluster.stop(node);
+    traffic();
+    cluster.pass(Duration.ofHours(1 + random.nextInt(72)));
+    traffic();
+    cluster.start(deployment(versions[node]), node);
+  }
+
+  private void partition() {
+    int alone = anyNode();
+    int other = (alone + 1) % versions.length;
+    int third = (alone + 2) % versions.length;
+    cluster.node(alone).faults().cut(Set.of(cluster.name(other), cluster.name(third)));
+    for (int node : List.of(other, third)) {
+      cluster.node(node).faults().cut(Set.of(cluster.name(alone)));
+    }
+    BitSet minority = oracle.everything();
+    BitSet majority = oracle.everything();
+    for (int i = 0; i < 8; i++) {
+      write(alone, minority);
+      write(other, majority);
+    }
+    cluster.running().forEach(node -> cluster.node(node).faults().heal());
+    cluster.replicate();
+  }
+
+  private void compaction(boolean withLedger) {
+    cluster.awaitCompaction("cart/a");
+    if (withLedger) {
+      cluster.awaitCompaction("ledger/a");
+    }
+  }
+
+  private void erase() {
+    String entity = workload.pick(List.of("ledger/b", "ledger/c", "note/a", "contract/b"));
+    String path = "/v1/entities/" + entity + "/erase?write=3";
+    cluster.post(anyNode(), path, json("{'reason':'requested'}"), "").expect(200);
+    oracle.erase(entity);
+  }
+
+  private void restore() throws Exception {
+    deliverEverything();
+    consumers.allowRepeats();
+    cluster.backUpAndRestore(anyNode(), deployment(versions[0]));
+  }
+
+  /** The first node keeps its disk, since a restore dates its incarnation by the system clock. */
+  private void loseDisk() {
+    int node = 1 + random.nextInt(2);
+    deliverEverything();
+    consumers.allowRepeats();
+    cluster.stop(node);
+    cluster.wipe(node);
+    cluster.start(deployment(versions[node]), node);
+  }
+
+  private void deliverEverything() {
+    consumers.failFor("");
+    cluster.settle();
+    consumers.verify(anyNode(), oracle.ledgerReferences());
+  }
+
+  private void end() {
+    write(anyNode(), "ledger/a", workload.addition("ledger/a", versions[0]), oracle.everything());
+    deliverEverything();
+    consumers.verifyNewReader(anyNode());
+  }
+
+  private void write(int node, BitSet seen) {
+    String entity = anyEntity(seen);
+    write(node, entity, workload.command(entity, versions[node]), seen);
+  }
+
+  private void write(int node, String entity, JsonNode command, BitSet seen) {
+    cluster.write(node, entity, command).expect(200);
+    acknowledged(node, entity, command, seen);
+  }
+
+  private void acknowledged(int node, String entity, JsonNode command, BitSet seen) {
+    boolean isReviewed =
+        entity.startsWith("contract/")
+            || (entity.startsWith("offer/") && versions[node] >= Ledgers.WITH_REVIEWED_OFFERS);
+    oracle.acknowledged(entity, command, seen, clock.wallMillis(), isReviewed);
+  }
+
+  /** Compares every entity at every running node with the oracle. */
+  private void verify() {
+    cluster.replicate();
+    for (int node : cluster.running()) {
+      for (String entity : oracle.entities()) {
+        String what = entity + " at " + cluster.name(node);
+        Response response = cluster.read(node, entity);
+        if (oracle.isErased(entity)) {
+          assertThat(response.status()).as(what).isEqualTo(410);
+          continue;
+        }
+        assertThat(response.body().path("state"))
+            .as("%s: %s", what, response.body())
+            .isEqualTo(oracle.state(entity, versions[node]));
+        if (entity.startsWith("contract/") || entity.startsWith("offer/")) {
+          JsonNode open =
+              cluster.get(node, "/v1/entities/" + entity + "/conflicts").expect(200).body();
+          assertThat(!open.path("conflicts").isEmpty())
+              .as("open conflicts of %s", what)
+              .isEqualTo(oracle.hasConflict(entity));
+        }
+      }
+    }
+  }
+
+  private Deployment deployment(int version) {
+    return Ledgers.deployment(version, consumers::mail);
+  }
+
+  private int anyNode() {
+    return workload.pick(cluster.running());
+  }
+
+  private String anyEntity(BitSet seen) {
+    return workload.pick(workload.writable(everyEntity(), seen));
+  }
+
+  private static List<String> everyEntity() {
+    return Stream.concat(Workload.SHARED.stream(), Workload.LEDGERS.stream()).toList();
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}

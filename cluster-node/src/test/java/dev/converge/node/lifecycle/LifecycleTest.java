@@ -1,0 +1,75 @@
+package dev.converge.node.lifecycle;
+
+import dev.converge.node.config.DatabaseConfig;
+import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Ninety days of real nodes, databases and devices with the default settings: see {@link
+ * Lifecycle}.
+ */
+class LifecycleTest {
+  private static final long FIRST = Long.getLong("converge.seed", 1);
+  private static final long SEEDS =
+      Long.getLong("converge.seeds", Boolean.getBoolean("tests.full") ? 20 : 3);
+
+  static LongStream seeds() {
+    return LongStream.range(FIRST, FIRST + SEEDS);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void everyNodeAndDeviceFollowsTheNaiveFold(long seed, @TempDir Path folder) throws Exception {
+    play(seed, folder, () -> DatabaseConfig.DEFAULT);
+  }
+
+  @Test
+  @Tag("full")
+  void theSameHoldsOnPostgresql(@TempDir Path folder) throws Exception {
+    try (EmbeddedPostgres server = EmbeddedPostgres.builder().start()) {
+      AtomicInteger databases = new AtomicInteger();
+      play(FIRST, folder, () -> create(server, "node" + databases.incrementAndGet()));
+    }
+  }
+
+  private static DatabaseConfig create(EmbeddedPostgres server, String name) {
+    try (Connection connection = server.getPostgresDatabase().getConnection();
+        Statement statement = connection.createStatement()) {
+      statement.execute("CREATE DATABASE " + name);
+    } catch (SQLException e) {
+      throw new IllegalStateException(e);
+    }
+    return new DatabaseConfig(
+        DatabaseConfig.Kind.POSTGRESQL,
+        "jdbc:postgresql://localhost:" + server.getPort() + "/" + name,
+        "postgres",
+        "",
+        DatabaseConfig.Durability.PROCESS);
+  }
+
+  private static void play(long seed, Path folder, Supplier<DatabaseConfig> databases)
+      throws Exception {
+    try (Lifecycle lifecycle = new Lifecycle(seed, folder, databases)) {
+      try {
+        lifecycle.run();
+      } catch (AssertionError | RuntimeException e) {
+        throw new AssertionError(
+            "Replay with -Dconverge.seed=%d -Dconverge.seeds=1. %s%nSteps:%n%s"
+                .formatted(seed, e.getMessage(), lifecycle.log()),
+            e);
+      }
+      System.out.println("seed " + seed + ": " + lifecycle.summary());
+    }
+  }
+}
