@@ -132,6 +132,27 @@ class FeedOfRealNodesTest {
     node.entities().get(type, id).run(new Tick(times)).toCompletableFuture().join();
   }
 
+  private void passDays(ConvergeNode node, int days) {
+    for (int passed = 0; passed < days; passed += 10) {
+      awaitSettled(node);
+      ahead.addAndGet(Duration.ofDays(10).toMillis());
+      tick(node, OLD, "clock", 1);
+    }
+    awaitSettled(node);
+  }
+
+  private void awaitSettled(ConvergeNode node) {
+    after(
+        Duration.ofMinutes(1),
+        () -> {
+          // A read makes an entity look at the frontier.
+          for (String id : List.of("slow", "witness", "clock")) {
+            assertThat(get(1, "entities/old/" + id)).contains("\"final\":true");
+          }
+          assertThat(node.entities().status().notSettled()).isZero();
+        });
+  }
+
   @Test
   void a_page_names_the_node_that_lacks_a_type_and_the_node_that_is_down() throws Exception {
     ConvergeNode second = start(2, List.of(peer(1)), OLD);
@@ -148,5 +169,31 @@ class FeedOfRealNodesTest {
     after(
         Duration.ofSeconds(1),
         () -> assertThat(feed(1, "").get("heldBackBy")).hasToString("[\"node-2\"]"));
+  }
+
+  @Test
+  void a_reader_within_the_retention_period_gets_the_events_of_an_entity_with_old_history()
+      throws Exception {
+    ConvergeNode node = start(1, List.of(), OLD);
+    tick(node, OLD, "slow", 1);
+    tick(node, OLD, "witness", 150);
+    passDays(node, 20);
+    String from = "from=" + feed(1, "from=end").get("next").asText();
+    tick(node, OLD, "slow", 150);
+    // Now these are beyond the offline horizon, and only the first ones are past their retention.
+    passDays(node, 50);
+    node.stop(); // writes the first checkpoints
+    start(1, List.of(), OLD);
+
+    // Compaction goes by id, so it has looked at "slow" when it has taken "witness".
+    after(
+        Duration.ofMinutes(1),
+        () -> assertThat(get(1, "entities/old/witness/export").lines()).hasSizeLessThan(9));
+    assertThat(feed(1, from).findValuesAsText("decision")).hasSize(155).containsOnly("applied");
+    JsonNode fromStart = feed(1, "from=start");
+    assertThat(fromStart.path("truncated").asBoolean()).isTrue();
+    assertThat(fromStart.path("end").asBoolean()).isTrue();
+    assertThat(get(1, "entities/old")).contains("witness");
+    assertThat(get(1, "entities/old/witness")).contains("\"state\":150");
   }
 }

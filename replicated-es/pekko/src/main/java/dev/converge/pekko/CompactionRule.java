@@ -1,10 +1,14 @@
 package dev.converge.pekko;
 
 import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Retention;
 import dev.converge.pekko.journal.CheckpointRule;
+import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.StoredCheckpoint;
 import dev.converge.pekko.snapshot.CheckpointHeader;
+import dev.converge.pekko.wire.EventRecordCodec;
+import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.WireException;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -17,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * @param bounds the frontiers and the retention of this round
  * @param release a veto, asked with an entity's key and a journal position
  */
-record CompactionRule(Entities entities, Retention bounds, BiPredicate<String, Long> release)
+record CompactionRule(
+    Entities entities, ReplicaLog log, Retention bounds, BiPredicate<String, Long> release)
     implements CheckpointRule {
   private static final Logger LOG = LoggerFactory.getLogger(CompactionRule.class);
 
@@ -37,9 +42,8 @@ record CompactionRule(Entities entities, Retention bounds, BiPredicate<String, L
   @Override
   public boolean isCandidate(String key, StoredCheckpoint checkpoint) {
     try {
-      return retentionOf(key, bounds)
-          .floor()
-          .covers(CheckpointHeader.read(checkpoint.bytes()).covered());
+      VersionVector covered = CheckpointHeader.read(checkpoint.bytes()).covered();
+      return retentionOf(key, bounds).floor().covers(covered) && !isRetained(covered);
     } catch (WireException e) {
       LOG.warn("a checkpoint of {} cannot be read: {}", key, e.getMessage());
       return false;
@@ -49,5 +53,19 @@ record CompactionRule(Entities entities, Retention bounds, BiPredicate<String, L
   @Override
   public boolean mayStartFrom(String key, StoredCheckpoint checkpoint, List<Dot> aboveFloor) {
     return entities.mayCompactTo(key, checkpoint) && release.test(key, checkpoint.position());
+  }
+
+  /**
+   * Returns whether any of these rows is within the retention period. An event's outcome is folded
+   * from an earlier checkpoint, so compacting to one that covers it would hide the event from the
+   * history and from readers of the feed, although its row stays.
+   */
+  private boolean isRetained(VersionVector rows) {
+    return rows.entries().entrySet().stream()
+        .flatMap(last -> log.row(last.getKey(), last.getValue()).stream())
+        .anyMatch(
+            row ->
+                row.entry() instanceof LogEntry.Event event
+                    && EventRecordCodec.timeOf(event.encoded()).compareTo(bounds.keepFrom()) >= 0);
   }
 }

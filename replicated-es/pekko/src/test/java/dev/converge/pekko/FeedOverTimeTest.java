@@ -114,7 +114,8 @@ class FeedOverTimeTest {
     assertThat(node.database.compact(retention, (key, base, above) -> true, null, "", 9).rows())
         .isEqualTo(5);
 
-    // The ten rows are kept, but nothing before them from which their outcomes could be folded.
+    // Compaction without housekeeping's rule, as in 5a07fdc5: the ten rows are kept, but nothing
+    // before them from which their outcomes could be folded.
     assertThatThrownBy(() -> page(node, cursor, 20)).hasCauseInstanceOf(FeedGoneException.class);
     Result result = read(node, cursor, entity -> true);
     assertThat(result.unreadable()).hasSize(10).allMatch(one -> one.reason().contains("compacted"));
