@@ -145,13 +145,33 @@ class OfflineHorizonTest {
     age("contract/late");
     cluster.pass(Duration.ofDays(21));
     cluster.awaitCompaction("contract/late");
-    checkpoint(List.of());
+    checkpoint(cluster, List.of());
 
     // This write needs the fold from the oldest checkpoint, with the first one behind that.
     cluster.write(0, "contract/late", price(12), newer).expect(200);
     JsonNode history = cluster.get(0, "/v1/entities/contract/late/history?limit=1").body();
     assertThat(history.at("/events/0/decision").asText()).as("%s", history).startsWith("escalate");
     assertThat(state("contract/late", "/fields/price")).isEqualTo("1");
+  }
+
+  @Test
+  void aRestoredNodeStillMergesWritesFromBeforeItsNewestCheckpoint(@TempDir Path other)
+      throws Exception {
+    try (ClockedCluster one =
+        new ClockedCluster(other, 1, TestClock.inThePast(), () -> DatabaseConfig.DEFAULT)) {
+      one.start(Deployment.BUILT_IN, 0);
+      checkpoint(one, List.of("contract/c"));
+      one.pass(Duration.ofHours(4));
+      one.pass(Duration.ofDays(31));
+      one.awaitCompaction("contract/c");
+      String context = one.read(0, "contract/c").context();
+      checkpoint(one, List.of("contract/c"));
+      one.backUpAndRestore(0, Deployment.BUILT_IN);
+
+      one.write(0, "contract/c", price(11), context).expect(200);
+      assertThat(one.get(0, "/v1/entities/contract/c/conflicts").body().path("conflicts"))
+          .hasSize(1);
+    }
   }
 
   @Test
@@ -189,7 +209,7 @@ class OfflineHorizonTest {
     }
     if (!absence.isZero()) {
       // A checkpoint now covers what the devices have not seen.
-      checkpoint(entities.stream().filter(entity -> entity.startsWith("cart/")).toList());
+      checkpoint(cluster, entities.stream().filter(entity -> entity.startsWith("cart/")).toList());
       Duration first = absence.toHours() > 4 ? Duration.ofHours(4) : absence;
       cluster.pass(first);
       cluster.pass(absence.minus(first));
@@ -218,11 +238,11 @@ class OfflineHorizonTest {
 
   /** Gives entities a history, four hours old, that compaction will remove. */
   private static void age(String... entities) {
-    checkpoint(List.of(entities));
+    checkpoint(cluster, List.of(entities));
     cluster.pass(Duration.ofHours(4));
   }
 
-  private static void checkpoint(List<String> entities) {
+  private static void checkpoint(ClockedCluster cluster, List<String> entities) {
     for (String entity : entities) {
       JsonNode filler =
           entity.startsWith("cart/")

@@ -146,23 +146,40 @@ public final class Restoring {
 
   /**
    * Renumbers positions in arrival order, entity by entity. Rows in their old places would be
-   * written all over the file, which takes many times as long. Of an entity the newest checkpoint
-   * is enough, as all that is written from now on comes after it.
+   * written all over the file, which takes many times as long. An entity keeps its oldest
+   * checkpoint too, which writes from before the newest one need.
    */
   private ExportedPage moved(ExportedPage page) {
-    Map<String, ExportedPage.Checkpoint> checkpoints = new LinkedHashMap<>();
-    for (ExportedPage.Checkpoint saved : page.checkpoints()) {
-      // The rows of its entity begin in this page, or later.
-      checkpoints.put(
-          saved.persistenceId(),
-          new ExportedPage.Checkpoint(
-              saved.persistenceId(), next - 1, CheckpointHeader.movedTo(next - 1, saved.bytes())));
+    Map<String, List<ExportedPage.Checkpoint>> byEntity = new LinkedHashMap<>();
+    page.checkpoints()
+        .forEach(
+            saved ->
+                byEntity
+                    .computeIfAbsent(saved.persistenceId(), id -> new ArrayList<>())
+                    .add(saved));
+    List<ExportedPage.Checkpoint> checkpoints = new ArrayList<>();
+    for (List<ExportedPage.Checkpoint> oldestFirst : byEntity.values()) {
+      ExportedPage.Checkpoint oldest = oldestFirst.get(0);
+      ExportedPage.Checkpoint latest = oldestFirst.get(oldestFirst.size() - 1);
+      // The entity's rows begin in this page or later, so any earlier position is right.
+      if (CheckpointHeader.read(oldest.bytes()).size()
+          < CheckpointHeader.read(latest.bytes()).size()) {
+        // Two checkpoints need two positions; the rows between them follow this gap.
+        next = Math.max(next, 2);
+        checkpoints.add(movedTo(next - 2, oldest));
+      }
+      checkpoints.add(movedTo(next - 1, latest));
     }
     List<ExportedPage.Row> rows = new ArrayList<>(page.rows().size());
     for (ExportedPage.Row row : page.rows()) {
       rows.add(row.movedTo(next++));
     }
-    return new ExportedPage(rows, List.copyOf(checkpoints.values()), page.fullFrom());
+    return new ExportedPage(rows, checkpoints, page.fullFrom());
+  }
+
+  private static ExportedPage.Checkpoint movedTo(long position, ExportedPage.Checkpoint saved) {
+    return new ExportedPage.Checkpoint(
+        saved.persistenceId(), position, CheckpointHeader.movedTo(position, saved.bytes()));
   }
 
   private static void clear(@Nullable StoreDatabase store) {
