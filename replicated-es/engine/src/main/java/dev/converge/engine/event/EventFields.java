@@ -9,7 +9,6 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,10 +40,13 @@ public final class EventFields {
   private static final int REVISION = 4;
   private static final int SETTINGS = 5;
 
-  /** Fields that do not depend on a request. Shared like {@link #RULES_ALONE}, up to a limit. */
-  private static final Map<EventFields, EventFields> SHARED = new ConcurrentHashMap<>();
+  private static final int CODES = 256;
 
-  private static final int MAX_SHARED = 256;
+  /**
+   * The fields that consist of rules and either settings or a small revision, filled on demand.
+   * Threads may race for a slot, which is harmless because instances are immutable.
+   */
+  private static final @Nullable EventFields[] SHARED = new EventFields[8 * 2 * CODES];
 
   /** The fields of most events, by their rules; shared, as events stay in memory until final. */
   private static final EventFields[] RULES_ALONE = new EventFields[8];
@@ -109,12 +111,27 @@ public final class EventFields {
 
   private static EventFields shared(SortedMap<Integer, byte[]> values) {
     EventFields fields = new EventFields(values);
-    if (values.containsKey(COMMAND) || values.containsKey(AUTHOR) || values.lastKey() > SETTINGS) {
+    int slot = fields.slot();
+    if (slot < 0 || slot >= SHARED.length) {
       return fields;
     }
-    EventFields known =
-        SHARED.size() < MAX_SHARED ? SHARED.putIfAbsent(fields, fields) : SHARED.get(fields);
+    EventFields known = SHARED[slot];
+    if (known == null) {
+      SHARED[slot] = fields;
+    }
     return known == null ? fields : known;
+  }
+
+  /** Returns the index in {@link #SHARED}, or -1 for fields that are not shared. */
+  private int slot() {
+    if (values.size() != 2 || !values.containsKey(RULES)) {
+      return -1;
+    }
+    Integer settings = settings();
+    if (settings != null) {
+      return 2 * rules() * CODES + settings;
+    }
+    return revision() > 1 && revision() < CODES ? (2 * rules() + 1) * CODES + revision() : -1;
   }
 
   private EventFields with(int number, byte[] value) {
