@@ -48,7 +48,8 @@ class AgeOfEventsTest {
     long later = Duration.ofDays(31).toMillis();
     assertThat(history.beyondHorizon(later)).isEqualTo(upTo(7));
     assertThat(history.add(later, VersionVector.empty())).as("after a start").isFalse();
-    assertThat(HexFormat.of().formatHex(history.encode())).isEqualTo("9f01011a0036ee800161610007ff");
+    assertThat(HexFormat.of().formatHex(history.encode()))
+        .isEqualTo("9f01011a0036ee800161610007ff");
     StableHistory read = new StableHistory(HORIZON);
     read.load(history.encode());
     assertThat(read.beyondHorizon(later)).isEqualTo(upTo(7));
