@@ -9,6 +9,8 @@ import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.Effect;
@@ -65,6 +67,22 @@ class RevisionInEventsTest {
     NodeConfig config = NodeConfig.builder("node-1").dataDir(folder).ports(port, port + 1).build();
     assertThat(payTwiceConcurrently(config, FIRST)).isEqualTo(200);
     assertThat(payTwiceConcurrently(config, SECOND)).isEqualTo(299);
+  }
+
+  @Test
+  void theFirstEventsOfAClusterThatHasNotFormedHaveTheirRevision(@TempDir Path folder)
+      throws Exception {
+    int port = FreePorts.row(4, new Random());
+    Peer absent =
+        new Peer(
+            "node-2", new Endpoint("127.0.0.1", port + 2), new Endpoint("127.0.0.1", port + 3));
+    NodeConfig config =
+        NodeConfig.builder("node-1")
+            .dataDir(folder)
+            .ports(port, port + 1)
+            .peers(List.of(absent))
+            .build();
+    assertThat(payTwiceConcurrently(config, SECOND)).isEqualTo(99);
   }
 
   private static long payTwiceConcurrently(NodeConfig config, EntityType<Paid, Paid, Sum> type)

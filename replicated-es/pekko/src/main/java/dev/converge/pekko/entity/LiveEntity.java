@@ -399,10 +399,14 @@ final class LiveEntity<C, E, S> {
     return new StaleContextException(kind.type().name(), id);
   }
 
-  /** Returns the event fields for a request; none until all replicas can read them. */
+  /**
+   * Returns the event fields for a request; only a declared revision until all replicas read
+   * fields.
+   */
   private EventFields fields(Request request) {
     if (level.getAsInt() < LEVEL_OF_FIELDS) {
-      return EventFields.NONE;
+      // A new cluster is at this level until it has formed, and a revision must not be lost there.
+      return EventFields.NONE.withRevision(kind.type().revision());
     }
     EventFields fields =
         EventFields.of(FoldRules.NEWEST, request.commandHash())
