@@ -16,10 +16,12 @@ import dev.converge.node.json.Json;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityTestKit;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -83,6 +85,22 @@ class RevisionInEventsTest {
             .peers(List.of(absent))
             .build();
     assertThat(payTwiceConcurrently(config, SECOND)).isEqualTo(99);
+
+    NodeConfig other =
+        NodeConfig.builder(absent.name())
+            .dataDir(folder.resolve("other"))
+            .http(absent.http())
+            .remote(absent.remote())
+            .peers(List.of(new Peer(config.name(), config.remote(), config.http())))
+            .build();
+    try (ConvergeNode first = ConvergeNode.builder(config).host(SECOND).start();
+        ConvergeNode second = ConvergeNode.builder(other).host(SECOND).start()) {
+      SessionToken all =
+          first.entities().get(SECOND, "a").get().toCompletableFuture().join().token();
+      var copy =
+          second.entities().get(SECOND, "a").get(ReadLevel.session(all), Duration.ofMinutes(1));
+      assertThat(copy.toCompletableFuture().join().state()).isEqualTo(new Sum(99));
+    }
   }
 
   private static long payTwiceConcurrently(NodeConfig config, EntityType<Paid, Paid, Sum> type)
