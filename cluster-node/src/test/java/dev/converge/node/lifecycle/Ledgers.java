@@ -21,6 +21,7 @@ final class Ledgers {
   static final int WITH_REFUNDS = 2;
   static final int WITH_FIXED_POINTS = 3;
   static final int WITH_REVIEWED_OFFERS = 4;
+  static final int WITH_CASH_TIPS = 4;
   static final int NEWEST = WITH_REVIEWED_OFFERS;
 
   private Ledgers() {}
@@ -37,11 +38,8 @@ final class Ledgers {
           case 0 -> EntityType.of("ledger", V0::new).withStates();
           case WITH_TIPS -> EntityType.of("ledger", V1::new).withStates();
           case WITH_REFUNDS -> EntityType.of("ledger", V2::new).withStates();
-          default ->
-              EntityType.of("ledger", V3::new)
-                  .withStates()
-                  .revision(2)
-                  .migrateState(1, state -> state.put("points", state.path("points").asLong() / 2));
+          case WITH_FIXED_POINTS -> withFixedPoints(EntityType.of("ledger", V3::new));
+          default -> withFixedPoints(EntityType.of("ledger", V4::new));
         };
     return new Deployment(
         version >= WITH_REVIEWED_OFFERS ? Resolver.MANUAL : Resolver.FIELD_MERGE,
@@ -52,8 +50,15 @@ final class Ledgers {
                         hook.apply(event.id(), event.outcome().event().payload().reference()))));
   }
 
+  private static <C, E, S> EntityType<C, E, S> withFixedPoints(EntityType<C, E, S> type) {
+    return type.withStates()
+        .revision(2)
+        .migrateState(1, state -> state.put("points", state.path("points").asLong() / 2));
+  }
+
   /** Returns what a version makes of a whole history with these sums. */
-  static JsonNode expected(int version, long cents, long tips) {
+  static JsonNode expected(int version, long cents, long cardTips, long cashTips) {
+    long tips = cardTips + (version >= WITH_CASH_TIPS ? cashTips : 0);
     long points = version >= WITH_FIXED_POINTS ? cents : 2 * cents;
     return version >= WITH_TIPS
         ? json("{'cents':%d,'points':%d,'tips':%d}", cents, points, tips)
@@ -168,6 +173,36 @@ final class Ledgers {
     public Balance onEvent(Balance state, Entry event, EventContext context) {
       long cents = event instanceof Post post ? post.cents() : -((Refund) event).cents();
       long tip = event instanceof Post post ? post.tip().orElse(0L) : 0;
+      return new Balance(
+          state.cents() + cents, state.points() + cents, state.tips().add(BigInteger.valueOf(tip)));
+    }
+  }
+
+  /** An event gains a component and the state does not, so older checkpoints stay readable. */
+  static final class V4 extends ReplicatedEntity<V4.Entry, V4.Entry, V4.Balance> {
+    sealed interface Entry extends Referenced {}
+
+    record Post(int reference, long cents, Optional<Long> tip, Optional<Long> cashTip)
+        implements Entry {}
+
+    record Refund(int reference, long cents) implements Entry {}
+
+    record Balance(long cents, long points, BigInteger tips) {}
+
+    @Override
+    public Balance emptyState() {
+      return new Balance(0, 0, BigInteger.ZERO);
+    }
+
+    @Override
+    public Effect<Entry> onCommand(Balance state, Entry command) {
+      return Effect.persist(command);
+    }
+
+    @Override
+    public Balance onEvent(Balance state, Entry event, EventContext context) {
+      long cents = event instanceof Post post ? post.cents() : -((Refund) event).cents();
+      long tip = event instanceof Post post ? post.tip().orElse(0L) + post.cashTip().orElse(0L) : 0;
       return new Balance(
           state.cents() + cents, state.points() + cents, state.tips().add(BigInteger.valueOf(tip)));
     }

@@ -108,7 +108,8 @@ final class Oracle {
           Ledgers.expected(
               version,
               sum(all, "post", "cents") - sum(all, "refund", "cents"),
-              sum(all, "post", "tip"));
+              sum(all, "post", "tip"),
+              sum(all, "post", "cashTip"));
       default -> document(all);
     };
   }

@@ -74,6 +74,9 @@ final class Workload {
     }
     if (entity.startsWith("ledger/")) {
       ObjectNode post = json("{'command':'post','reference':%d,'cents':%d}", ++reference, amount());
+      if (version >= Ledgers.WITH_CASH_TIPS) {
+        post.put("cashTip", amount());
+      }
       return version >= Ledgers.WITH_TIPS ? post.put("tip", amount()) : post;
     }
     String field = entity.startsWith("note/") ? pick(List.of("title", "text")) : "price";
