@@ -181,6 +181,11 @@ public final class ConfigLoader {
         "");
     link.finish();
 
+    // Only validated here: MemoryBudget reads it from the actor system's settings.
+    Section memory = converge.section("memory");
+    memory.bytes("budget", 0, 1L << 40, "must be a size such as 256 MiB, or 0 for half the heap");
+    memory.finish();
+
     List<Peer> peers = nodes(converge, name, http, remote);
     for (Peer listed : List.copyOf(peers)) {
       if (listed.name().equals(name)) {

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * before its actor begins to read the journal, so no row falls between.
  */
 final class EntityHandle {
+  /** The estimated heap of a live entity without state or events: actor, inbox and indexes. */
+  static final long BASE_BYTES = 6 << 10;
+
   final String key;
   final Inbox inbox = new Inbox();
 
@@ -42,6 +46,12 @@ final class EntityHandle {
 
   /** True while {@link Wakeups} owes it a turn; guarded by that. */
   boolean isAsleep;
+
+  /** The estimated heap of the loaded entity; set by {@link #weighs}. */
+  volatile long bytes;
+
+  /** The sum of {@link #bytes} over all live entities. */
+  private final AtomicLong totalBytes;
 
   volatile long parked;
   volatile List<Dot> cameTooLate = List.of();
@@ -76,8 +86,23 @@ final class EntityHandle {
   volatile boolean leaving;
 
   EntityHandle(String key) {
+    this(key, new AtomicLong());
+  }
+
+  EntityHandle(String key, AtomicLong totalBytes) {
     this.key = key;
+    this.totalBytes = totalBytes;
     this.usedAt = System.nanoTime();
+    weighs(BASE_BYTES);
+  }
+
+  /**
+   * Records the estimated heap of the entity, including {@link #BASE_BYTES} and the events that it
+   * keeps. Called by the actor, and by the registry once the actor has stopped.
+   */
+  void weighs(long estimate) {
+    totalBytes.addAndGet(estimate - bytes);
+    bytes = estimate;
   }
 
   /** Returns the idle time in nanoseconds. */

@@ -61,6 +61,9 @@ interface EntityHost {
   /** Sets whether an entity gets frontier updates immediately rather than periodically. */
   void waitsForFrontier(EntityHandle slot, boolean waits);
 
+  /** Returns how many bytes of events that are not final one entity may keep in memory now. */
+  long tailBytes();
+
   /** Returns the executor for blocking database calls. */
   Executor blocking();
 

@@ -15,6 +15,7 @@ import dev.converge.pekko.entity.Stretch.Place;
 import dev.converge.pekko.entity.Stretch.Wanted;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
@@ -62,7 +63,11 @@ public final class EntityRuntime implements EntityHost {
   /** The pause in large commits after which a load counts as ended. */
   private static final Duration QUIET = Duration.ofMillis(40);
 
+  private static final long MIN_TAIL_BYTES = 16 << 10;
+  private static final long MAX_TAIL_BYTES = 8 << 20;
+
   private final EntityEnvironment parts;
+  private final MemoryBudget budget;
   private final Map<String, EntityType<?, ?, ?>> types;
   private final EntityEnvironment.Settings settings;
   private final Executor blocking;
@@ -88,6 +93,7 @@ public final class EntityRuntime implements EntityHost {
       Map<String, EntityType<?, ?, ?>> types,
       EntityEnvironment.Settings settings) {
     this.parts = parts;
+    this.budget = MemoryBudget.of(system.settings().config());
     this.types = new TreeMap<>(types);
     this.settings = settings;
     this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
@@ -427,6 +433,17 @@ public final class EntityRuntime implements EntityHost {
     } else {
       directory.waiting.remove(slot);
     }
+  }
+
+  /** Returns the node's memory budget. */
+  MemoryBudget budget() {
+    return budget;
+  }
+
+  @Override
+  public long tailBytes() {
+    long each = budget.bytes(MemoryBudget.Share.EVENTS) / Math.max(1, directory.unsettled);
+    return Math.max(MIN_TAIL_BYTES, Math.min(MAX_TAIL_BYTES, each));
   }
 
   @Override

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -115,6 +116,12 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
     /** The entities whose checkpoints are being replaced, and which therefore write none. */
     final Set<String> refolding = ConcurrentHashMap.newKeySet();
+
+    /** The estimated heap of all live entities. */
+    final AtomicLong bytes = new AtomicLong();
+
+    /** The number of live entities with unsettled events, as of the last sweep. */
+    volatile int unsettled;
 
     final InFlightCounts underway = new InFlightCounts();
 
@@ -246,7 +253,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   }
 
   private EntityHandle wake(String key) {
-    EntityHandle slot = new EntityHandle(key);
+    EntityHandle slot = new EntityHandle(key, directory.bytes);
     live.put(key, slot);
     directory.slots.put(key, slot);
     ActorRef<EntityMsg> actor = getContext().spawnAnonymous(entities.apply(key, slot));
@@ -267,7 +274,9 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
   private Behavior<Msg> onSweep(Sweep sweep) {
     Frontier frontier = sweep.frontier().get();
+    int unsettled = 0;
     for (EntityHandle slot : directory.slots.values()) {
+      unsettled += slot.unsettled != null ? 1 : 0;
       if (slot.leaving) {
         continue;
       }
@@ -277,6 +286,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
         slot.frontierMoved(frontier);
       }
     }
+    directory.unsettled = unsettled;
     return this;
   }
 
@@ -288,6 +298,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     directory.slots.remove(slot.key, slot);
     directory.waiting.remove(slot);
     slot.inbox.close();
+    slot.weighs(0);
     if (slot.leaving) {
       leaving--;
     }

@@ -1,0 +1,57 @@
+package dev.converge.pekko.memory;
+
+import com.typesafe.config.Config;
+
+/**
+ * The heap that a node may fill with data that it could also do without, divided into fixed shares.
+ * The rest of the heap is for requests in progress and for the garbage collector. Immutable.
+ *
+ * @param bytes the whole budget
+ */
+public record MemoryBudget(long bytes) {
+  /** The setting that overrides the default; 0 selects the default. */
+  public static final String SETTING = "converge.memory.budget";
+
+  /** A use of memory with its own limit. */
+  public enum Share {
+    /** The states and actors of live entities. */
+    ENTITIES(30),
+    /** The events that live entities keep because they are not final yet. */
+    EVENTS(20),
+    /** Data that is kept only to avoid reading or computing it again. */
+    CACHES(15),
+    /** The sessions of devices and streams. */
+    SESSIONS(20),
+    /** Requests and messages that wait to be processed or sent. */
+    QUEUES(15);
+
+    private final int percent;
+
+    Share(int percent) {
+      this.percent = percent;
+    }
+  }
+
+  /** Validates the size. */
+  public MemoryBudget {
+    if (bytes <= 0) {
+      throw new IllegalArgumentException("the memory budget must be positive, not " + bytes);
+    }
+  }
+
+  /** Returns the default budget: half of this JVM's maximum heap. */
+  public static MemoryBudget ofHeap() {
+    return new MemoryBudget(Runtime.getRuntime().maxMemory() / 2);
+  }
+
+  /** Returns the budget that a node's or an actor system's settings ask for. */
+  public static MemoryBudget of(Config settings) {
+    long bytes = settings.hasPath(SETTING) ? settings.getBytes(SETTING) : 0;
+    return bytes == 0 ? ofHeap() : new MemoryBudget(bytes);
+  }
+
+  /** Returns the size of a share in bytes. */
+  public long bytes(Share share) {
+    return bytes / 100 * share.percent;
+  }
+}
