@@ -17,6 +17,7 @@ import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.StoredCheckpoint;
 import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.threads.Backlog;
 import dev.converge.pekko.wire.EventRecord;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -356,6 +357,11 @@ public final class Entities {
   /** See {@link EntityMaintenance#mayCompactTo}. */
   boolean mayCompactTo(String key, StoredCheckpoint checkpoint) {
     return care.mayCompactTo(key, checkpoint);
+  }
+
+  /** Returns the unanswered commands and reads, for the node's admission control. */
+  public Backlog backlog() {
+    return hosting.backlog();
   }
 
   /** Returns the entities' interface to membership, for {@link Replication#start}. */

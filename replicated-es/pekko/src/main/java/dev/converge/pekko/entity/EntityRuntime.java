@@ -20,6 +20,7 @@ import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.CheckpointStore;
+import dev.converge.pekko.threads.Backlog;
 import dev.converge.pekko.trace.WriteTraces;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventRecord;
@@ -68,6 +69,7 @@ public final class EntityRuntime implements EntityHost {
 
   private final EntityEnvironment parts;
   private final MemoryBudget budget;
+  private final Backlog backlog = new Backlog();
   private final Map<String, EntityType<?, ?, ?>> types;
   private final EntityEnvironment.Settings settings;
   private final Executor blocking;
@@ -242,6 +244,11 @@ public final class EntityRuntime implements EntityHost {
   /** Returns the services that the node's entities depend on. */
   EntityEnvironment parts() {
     return parts;
+  }
+
+  /** Returns the commands and reads that entities have not answered yet. */
+  public Backlog backlog() {
+    return backlog;
   }
 
   DispatchProgress handedOut() {

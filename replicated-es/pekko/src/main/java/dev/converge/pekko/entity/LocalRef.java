@@ -429,10 +429,15 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
   private <A, B> CompletionStage<B> give(
       EntityMsg.Work work, CompletableFuture<A> answer, Deadline deadline) {
     hosting.give(key, work);
+    hosting.backlog().add(1);
     return (CompletionStage<B>)
         answer
             .orTimeout(deadline.left().toMillis(), TimeUnit.MILLISECONDS)
-            .handle((value, error) -> known(value, error, "there is no answer", deadline));
+            .handle(
+                (value, error) -> {
+                  hosting.backlog().finish(1);
+                  return known(value, error, "there is no answer", deadline);
+                });
   }
 
   private <A> A known(
