@@ -21,15 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.apache.pekko.japi.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * <tr><td>any</td><td>failure of the journal, a damaged row, too many rows</td><td>stopped</td></tr>
  * </table>
  */
-public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
+final class EntityActor<C, E, S> implements Mailbox.Actor {
   private static final Logger LOG = LoggerFactory.getLogger(EntityActor.class);
 
   private final EntityKind<C, E, S> kind;
@@ -76,6 +70,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
 
   private boolean loading;
   private boolean stopping;
+  private boolean hasStopped;
 
   /** The write in progress, or null. */
   private @Nullable Storing<C, E, S> storing;
@@ -95,13 +90,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
   /** A batch being written, and the tail that the entity needs before it can continue. */
   private record Storing<C, E, S>(Batch<C, E, S> batch, @Nullable TailWanted tail) {}
 
-  private EntityActor(
-      ActorContext<EntityMsg> context,
-      EntityType<C, E, S> type,
-      String id,
-      EntityHost host,
-      EntityHandle slot) {
-    super(context);
+  private EntityActor(EntityType<C, E, S> type, String id, EntityHost host, EntityHandle slot) {
     this.entity = type.factory().apply(id);
     this.kind = EntityKind.of(type, entity);
     this.id = id;
@@ -117,6 +106,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
 
   private void load() {
     read(
+        host.log().mayHave(key) ? host.blocking() : Runnable::run,
         () -> {
           if (host.log().isErased(key)) {
             throw erased();
@@ -129,18 +119,15 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     return EntityRuntime.erased(host.log(), key);
   }
 
-  /** Returns the actor of an entity. */
-  static <C, E, S> Behavior<EntityMsg> create(
+  /** Returns the actor of an entity; null if its type's code fails, see {@code slot.reason}. */
+  static <C, E, S> Mailbox.@Nullable Actor create(
       EntityType<C, E, S> type, String id, EntityHost host, EntityHandle slot) {
-    return Behaviors.setup(
-        context -> {
-          try {
-            return new EntityActor<>(context, type, id, host, slot);
-          } catch (Throwable e) {
-            slot.reason = codeFailed(slot.key, host, e);
-            return Behaviors.stopped();
-          }
-        });
+    try {
+      return new EntityActor<>(type, id, host, slot);
+    } catch (Throwable e) {
+      slot.reason = codeFailed(slot.key, host, e);
+      return null;
+    }
   }
 
   /**
@@ -162,44 +149,49 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     return new EntityUnavailableException(message, failure);
   }
 
-  /** Keeps errors of the type's code from Pekko, which would end the JVM. */
-  private <M> Function<M, Behavior<EntityMsg>> contained(Function<M, Behavior<EntityMsg>> handler) {
-    return message -> {
-      try {
-        return handler.apply(message);
-      } catch (Throwable e) {
-        return stop(codeFailed(key, host, e));
+  @Override
+  public boolean receive(EntityMsg message) {
+    try {
+      if (message instanceof EntityMsg.WorkCame) {
+        onWork();
+      } else if (message instanceof EntityMsg.Stored stored) {
+        onStored(stored);
+      } else if (message instanceof EntityMsg.FrontierMoved) {
+        onFrontierMoved();
+      } else if (message instanceof EntityMsg.Loaded loaded) {
+        onLoaded(loaded);
+      } else if (message instanceof EntityMsg.TailRead read) {
+        onTailRead(read);
+      } else if (message instanceof EntityMsg.ReadFailed failed) {
+        onReadFailed(failed.error());
+      } else if (message instanceof EntityMsg.Stop) {
+        onStop();
       }
-    };
+    } catch (Throwable e) {
+      // An error of the type's code must not reach Pekko's dispatcher, which would end the JVM.
+      stop(codeFailed(key, host, e));
+    }
+    return !hasStopped;
   }
 
   @Override
-  public Receive<EntityMsg> createReceive() {
-    return newReceiveBuilder()
-        .onMessage(EntityMsg.WorkCame.class, contained(came -> onWork()))
-        .onMessage(EntityMsg.Stored.class, contained(this::onStored))
-        .onMessage(EntityMsg.FrontierMoved.class, contained(moved -> onFrontierMoved()))
-        .onMessage(EntityMsg.Loaded.class, contained(this::onLoaded))
-        .onMessage(EntityMsg.TailRead.class, contained(this::onTailRead))
-        .onMessage(EntityMsg.ReadFailed.class, failed -> onReadFailed(failed.error()))
-        .onMessage(EntityMsg.Stop.class, contained(stop -> onStop()))
-        .onSignal(PostStop.class, signal -> onPostStop())
-        .build();
+  public boolean awaitsJournal() {
+    return loading || storing != null;
   }
 
-  private Behavior<EntityMsg> onPostStop() {
+  @Override
+  public void stopped() {
     endMinting();
     host.waitsForFrontier(slot, false);
-    return this;
   }
 
-  private Behavior<EntityMsg> onReadFailed(Throwable failure) {
+  private void onReadFailed(Throwable failure) {
     boolean isStorage =
         failure instanceof JournalException
             || failure instanceof UnreadableException
             || failure instanceof EntityUnavailableException
             || host.log().isErased(key);
-    return stop(isStorage ? reason(failure) : codeFailed(key, host, failure));
+    stop(isStorage ? reason(failure) : codeFailed(key, host, failure));
   }
 
   private RuntimeException reason(Throwable failure) {
@@ -223,45 +215,45 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
   }
 
   /** Ends this actor by its own decision; what is in the inbox is dealt with by the registry. */
-  private Behavior<EntityMsg> stop(@Nullable RuntimeException why) {
+  private void stop(@Nullable RuntimeException why) {
     stopping = true;
     slot.reason = why;
-    getContext().getSelf().tell(new EntityMsg.Stop());
-    return this;
+    slot.tell(new EntityMsg.Stop());
   }
 
-  private void read(Supplier<EntityMsg> read) {
+  private void read(Executor executor, Supplier<EntityMsg> read) {
     loading = true;
-    CompletableFuture.supplyAsync(read, host.blocking())
+    CompletableFuture.supplyAsync(read, executor)
         .exceptionally(error -> new EntityMsg.ReadFailed(Failures.cause(error)))
-        .thenAccept(getContext().getSelf()::tell);
+        .thenAccept(slot::tell);
   }
 
   @SuppressWarnings("unchecked") // from the archive of this entity
-  private Behavior<EntityMsg> onLoaded(EntityMsg.Loaded loaded) {
+  private void onLoaded(EntityMsg.Loaded loaded) {
     loading = false;
     EntityMemory<S, E> memory = (EntityMemory<S, E>) loaded.memory();
     live = new LiveEntity<>(kind, id, entity, memory, host.clock(), host::level);
     checkpointing.loaded(memory);
     tellFolded(memory);
     slot.changed = true;
-    return onWork();
+    onWork();
   }
 
   /** Decides all waiting work in order, stores it in one batch, and then answers. */
-  private Behavior<EntityMsg> onWork() {
+  private void onWork() {
     LiveEntity<C, E, S> present = live;
     if (present == null || loading || stopping || storing != null) {
-      return this;
+      return;
     }
     if (host.log().isErased(key)) {
-      return stop(erased());
+      stop(erased());
+      return;
     }
     Frontier frontier = host.frontier();
     List<EntityMsg.Work> batch = slot.takeWork();
     if (!takeRows(present)) {
       slot.backlog = batch;
-      return this;
+      return;
     }
     Batch<C, E, S> commit = new Batch<>(key, present, publishing);
     TailWanted wanted = null;
@@ -282,13 +274,14 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
         slot.backlog = new ArrayList<>(batch.subList(i, batch.size()));
       }
       if (present.isSpoiled()) {
-        return reload(batch, i);
+        reload(batch, i);
+        return;
       }
     }
     if (commit.events().isEmpty()) {
       endMinting();
       end(present, commit, frontier, wanted);
-      return this;
+      return;
     }
     slot.committing = batch.subList(0, batch.size() - slot.backlog.size());
     storing = new Storing<>(commit, wanted);
@@ -301,9 +294,8 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
             (done, error) -> {
               Throwable cause = error == null ? null : Failures.cause(error);
               span.accept(cause);
-              getContext().getSelf().tell(new EntityMsg.Stored(cause));
+              slot.tell(new EntityMsg.Stored(cause));
             });
-    return this;
   }
 
   /**
@@ -313,16 +305,15 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
    *
    * @param failed the index of the command, which has been answered
    */
-  private Behavior<EntityMsg> reload(List<EntityMsg.Work> batch, int failed) {
+  private void reload(List<EntityMsg.Work> batch, int failed) {
     endMinting();
     slot.backlog = batch;
     batchLimit = failed + 1;
     live = null;
     load();
-    return this;
   }
 
-  private Behavior<EntityMsg> onStored(EntityMsg.Stored stored) {
+  private void onStored(EntityMsg.Stored stored) {
     endMinting();
     slot.inbox.unattended();
     Storing<C, E, S> under = storing;
@@ -330,19 +321,22 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     storing = null;
     Throwable failure = stored.error();
     if (under == null || present == null) {
-      return this;
+      return;
     }
     if (failure != null) {
       slot.fenced = failure instanceof FencedException;
       slot.reason = reason(failure);
-      return Behaviors.stopped();
+      hasStopped = true;
+      return;
     }
     slot.committing = List.of();
     Frontier after = host.frontier();
     // Own rows are in the inbox by now, with their places.
     takeRows(present);
     end(present, under.batch(), after, under.tail());
-    return stopping ? onStop() : this;
+    if (stopping) {
+      onStop();
+    }
   }
 
   private void endMinting() {
@@ -381,7 +375,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
         && !loading
         && (!slot.inbox.isEmpty() || slot.inbox.hasRows() || !slot.backlog.isEmpty())
         && slot.inbox.mustTell()) {
-      getContext().getSelf().tell(new EntityMsg.WorkCame());
+      slot.tell(new EntityMsg.WorkCame());
     }
   }
 
@@ -391,6 +385,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     if (waits != waitsForFrontier) {
       waitsForFrontier = waits;
       slot.isWatched = waits || kind.type().escalates();
+      slot.isAwaited = waits;
       host.waitsForFrontier(slot, waits);
     }
   }
@@ -483,7 +478,7 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     }
   }
 
-  private Behavior<EntityMsg> onFrontierMoved() {
+  private void onFrontierMoved() {
     slot.frontierTold.set(false);
     LiveEntity<C, E, S> present = live;
     if (present != null && !loading && !stopping && storing == null) {
@@ -493,7 +488,6 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
         watchFrontier();
       }
     }
-    return this;
   }
 
   /**
@@ -528,15 +522,15 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
   }
 
   private void loadTail(List<TailWanted> wanted) {
-    read(() -> new EntityMsg.TailRead(archive.tail(wanted)));
+    read(host.blocking(), () -> new EntityMsg.TailRead(archive.tail(wanted)));
   }
 
   @SuppressWarnings("unchecked") // from the archive of this entity
-  private Behavior<EntityMsg> onTailRead(EntityMsg.TailRead read) {
+  private void onTailRead(EntityMsg.TailRead read) {
     loading = false;
     LiveEntity<C, E, S> present = live;
     if (present == null) {
-      return this;
+      return;
     }
     try {
       EntityStorage.Tail<S, E> tail = (EntityStorage.Tail<S, E>) read.tail();
@@ -544,14 +538,15 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
       checkpointing.restored();
     } catch (TailNeededException e) {
       loadTail(present.needs(new TailWanted(e.needed(), null)));
-      return this;
+      return;
     } catch (UnreadableException e) {
-      return stop(reason(e));
+      stop(reason(e));
+      return;
     } catch (IllegalArgumentException e) {
       withoutTail(present, e);
     }
     // At once: a frontier that came first would let the tail go again.
-    return onWork();
+    onWork();
   }
 
   /** Handles a required tail that the journal no longer has. */
@@ -583,15 +578,15 @@ public final class EntityActor<C, E, S> extends AbstractBehavior<EntityMsg> {
     }
   }
 
-  private Behavior<EntityMsg> onStop() {
+  private void onStop() {
     stopping = true;
     if (storing != null) {
-      return this; // until it is known what became of that
+      return; // until it is known what became of that
     }
     slot.clean = true;
     if (live != null && slot.reason == null && !loading && heldRows.isEmpty()) {
       checkpointing.leaves(live.memory());
     }
-    return Behaviors.stopped();
+    hasStopped = true;
   }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.pekko.actor.typed.ActorRef;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +30,7 @@ final class EntityHandle {
   /** True while a frontier notification has been sent but not yet processed. */
   final AtomicBoolean frontierTold = new AtomicBoolean();
 
-  private volatile @Nullable ActorRef<EntityMsg> actor;
+  private volatile @Nullable Consumer<EntityMsg> actor;
 
   /** The frontier progress that the entity waits for, or null. */
   volatile @Nullable Unsettled unsettled;
@@ -43,6 +43,15 @@ final class EntityHandle {
 
   /** True if new rows matter at once: to a waiter, a subscriber, or the list of conflicts. */
   volatile boolean isWatched;
+
+  /** True while a caller waits for a condition or subscribes to changes. */
+  volatile boolean isAwaited;
+
+  /**
+   * The requests since {@link EvictionOrder} last reset the count, up to the number that matters to
+   * it. A lost update costs at most a reload.
+   */
+  volatile int uses;
 
   /** True while {@link Wakeups} owes it a turn; guarded by that. */
   boolean isAsleep;
@@ -85,6 +94,12 @@ final class EntityHandle {
 
   volatile boolean leaving;
 
+  /** The {@link #bytes} at the time when the entity was told to leave. */
+  long leavingBytes;
+
+  /** Null until the actor is started. */
+  @Nullable Mailbox mailbox;
+
   EntityHandle(String key) {
     this(key, new AtomicLong());
   }
@@ -93,7 +108,6 @@ final class EntityHandle {
     this.key = key;
     this.totalBytes = totalBytes;
     this.usedAt = System.nanoTime();
-    weighs(BASE_BYTES);
   }
 
   /**
@@ -124,6 +138,10 @@ final class EntityHandle {
   boolean give(EntityMsg.Work work) {
     CompletableFuture<?> answer = work.answer();
     asked.add(answer);
+    int used = uses;
+    if (used < EvictionOrder.USES_TO_KEEP) {
+      uses = used + 1;
+    }
     switch (inbox.add(work)) {
       case CLOSED -> {
         asked.remove(answer);
@@ -153,28 +171,23 @@ final class EntityHandle {
     return work;
   }
 
-  void started(ActorRef<EntityMsg> ref) {
-    actor = ref;
-  }
-
-  boolean isActor(ActorRef<EntityMsg> ref) {
-    return ref.equals(actor);
+  void started(Consumer<EntityMsg> mailbox) {
+    actor = mailbox;
   }
 
   /** Tells the actor, if it is there; what is in the inbox it looks at when it starts. */
   void tell(EntityMsg message) {
-    ActorRef<EntityMsg> ref = actor;
-    if (ref != null) {
-      ref.tell(message);
+    Consumer<EntityMsg> mailbox = actor;
+    if (mailbox != null) {
+      mailbox.accept(message);
     }
   }
 
   /** Tells the actor that there is something in the inbox, unless it knows. */
   void wake() {
     usedAt = System.nanoTime();
-    ActorRef<EntityMsg> ref = actor;
-    if (ref != null && inbox.mustTell()) {
-      ref.tell(new EntityMsg.WorkCame());
+    if (actor != null && inbox.mustTell()) {
+      tell(new EntityMsg.WorkCame());
     }
   }
 

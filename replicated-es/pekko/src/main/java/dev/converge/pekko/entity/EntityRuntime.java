@@ -16,6 +16,7 @@ import dev.converge.pekko.entity.Stretch.Wanted;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.pekko.memory.MemoryBudget.Share;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
@@ -41,7 +42,6 @@ import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
@@ -104,10 +104,12 @@ public final class EntityRuntime implements EntityHost {
         new Wakeups(
             CompletableFuture.delayedExecutor(QUIET.toMillis(), TimeUnit.MILLISECONDS, executor));
     this.whole = new WholeEntities(this::nanoTime, OldEvents.SPACING, blocking);
+    // An entity's weight includes its events.
+    long bytes = budget.bytes(Share.ENTITIES) + budget.bytes(Share.EVENTS);
+    Registry.Limits limits = new Registry.Limits(settings.maxLive(), bytes, settings.idleTime());
     this.registry =
         system.systemActorOf(
-            Registry.create(
-                this::behaviour, this::unseen, settings.maxLive(), settings.idleTime(), directory),
+            Registry.create(this::actor, this::unseen, limits, directory),
             "entities",
             Props.empty());
     this.conflicts = new ConflictWatch(this);
@@ -153,7 +155,7 @@ public final class EntityRuntime implements EntityHost {
     return handedOut.frontier();
   }
 
-  private Behavior<EntityMsg> behaviour(String key, EntityHandle slot) {
+  private Mailbox.@Nullable Actor actor(String key, EntityHandle slot) {
     EntityType<?, ?, ?> type = types.get(Keys.typeOf(key));
     if (type == null) {
       throw new IllegalStateException("no entity type for '" + key + "'");
@@ -449,7 +451,7 @@ public final class EntityRuntime implements EntityHost {
 
   @Override
   public long tailBytes() {
-    long each = budget.bytes(MemoryBudget.Share.EVENTS) / Math.max(1, directory.unsettled);
+    long each = budget.bytes(Share.EVENTS) / Math.max(1, directory.unsettled.size());
     return Math.max(MIN_TAIL_BYTES, Math.min(MAX_TAIL_BYTES, each));
   }
 

@@ -6,14 +6,16 @@ import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -21,6 +23,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -33,6 +36,9 @@ import org.slf4j.LoggerFactory;
  * The local registry: finds the live actor of a key, wakes it if there is none, lets idle ones go.
  * Knows nothing of other nodes, so it works whatever the cluster does.
  *
+ * <p>Idle entities are evicted in the {@link EvictionOrder} while memory is over its limit. Busy
+ * ones cannot be, so only a limited number of cold entities start at once and the others wait.
+ *
  * <p>While an entity is leaving memory, what comes for it waits and wakes it again. When one stops
  * by a failure, everybody who waits for its answer is told why; one whose journal is damaged stays
  * down until it is repaired.
@@ -43,24 +49,54 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   /** The most messages queued for an entity that is leaving memory; further ones are refused. */
   private static final int MAX_WAITING = 1_000;
 
-  /** The most entities examined when looking for one to evict. */
-  private static final int MAX_LOOKS = 100;
+  /** The number of entities that may load at once even while memory is over its limit. */
+  private static final int MIN_ARRIVING = 8;
 
-  private final BiFunction<String, EntityHandle, Behavior<EntityMsg>> entities;
+  /** The most busy entities passed in one search for memory to free. */
+  private static final int MAX_BUSY = 100;
+
+  private final BiFunction<String, EntityHandle, Mailbox.@Nullable Actor> entities;
   private final Consumer<String> unseen;
-  private final int maxLive;
-  private final long idleNanos;
+  private final Limits limits;
   private final Directory directory;
+  private final ActorRef<Msg> self;
+  private final Executor executor;
 
-  /** The directory's entities, least recently accessed first. */
-  private final LinkedHashMap<String, EntityHandle> live = new LinkedHashMap<>(16, 0.75f, true);
+  /** The started entities that are not leaving. */
+  private final EvictionOrder order;
+
+  /** The entities that have work, and wait for memory before their actor starts. */
+  private final Set<EntityHandle> deferred = new LinkedHashSet<>();
+
+  /** The started entities that are still loading or storing for their first requests. */
+  private final AtomicInteger arriving = new AtomicInteger();
+
+  /** True while a {@link Balance} message is on its way. */
+  private final AtomicBoolean balanceTold = new AtomicBoolean();
+
+  private volatile boolean hasDeferred;
+
+  /** The part of the directory's bytes that is about to be freed. */
+  private volatile long leavingBytes;
 
   private final List<CompletableFuture<Done>> stopping = new ArrayList<>();
 
   /** The repairs that wait for their entity to leave memory. */
   private final List<Repaired> repairs = new ArrayList<>();
 
-  private int leaving;
+  /**
+   * The limits of live entities.
+   *
+   * @param maxLive their number
+   * @param bytes their estimated heap
+   * @param idleTime after so long without work an entity leaves memory
+   */
+  record Limits(int maxLive, long bytes, Duration idleTime) {
+    /** Returns about how many small entities fit. */
+    int capacity() {
+      return (int) Math.min(maxLive, bytes / EntityHandle.BASE_BYTES);
+    }
+  }
 
   /** A message to the registry. */
   public sealed interface Msg {}
@@ -101,7 +137,10 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
    */
   public record StopAll(CompletableFuture<Done> done) implements Msg {}
 
-  private record Stopped(EntityHandle slot, ActorRef<EntityMsg> actor) implements Msg {}
+  private record Stopped(EntityHandle slot) implements Msg {}
+
+  /** Memory is over its limit, or a deferred entity may be able to start. */
+  private record Balance() implements Msg {}
 
   /** A shared view of the live entities. Thread-safe. */
   public static final class Directory {
@@ -120,8 +159,8 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     /** The estimated heap of all live entities. */
     final AtomicLong bytes = new AtomicLong();
 
-    /** The number of live entities with unsettled events, as of the last sweep. */
-    volatile int unsettled;
+    /** The live entities that have something to do when the frontier moves. */
+    final Set<EntityHandle> unsettled = ConcurrentHashMap.newKeySet();
 
     final InFlightCounts underway = new InFlightCounts();
 
@@ -136,33 +175,31 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
   private Registry(
       ActorContext<Msg> context,
-      BiFunction<String, EntityHandle, Behavior<EntityMsg>> entities,
+      BiFunction<String, EntityHandle, Mailbox.@Nullable Actor> entities,
       Consumer<String> unseen,
-      int maxLive,
-      Duration idleTime,
+      Limits limits,
       Directory directory) {
     super(context);
     this.entities = entities;
     this.unseen = unseen;
-    this.maxLive = maxLive;
-    this.idleNanos = idleTime.toNanos();
+    this.limits = limits;
     this.directory = directory;
+    this.self = context.getSelf();
+    this.executor = context.getExecutionContext();
+    this.order = new EvictionOrder(limits.capacity());
   }
 
   /**
    * Returns a registry that makes the actor of a key, with its slot, by {@code entities}.
    *
    * @param unseen is told of an entity that stopped before it had taken in all of its rows
-   * @param idleTime after so long without work an entity leaves memory
    */
   static Behavior<Msg> create(
-      BiFunction<String, EntityHandle, Behavior<EntityMsg>> entities,
+      BiFunction<String, EntityHandle, Mailbox.@Nullable Actor> entities,
       Consumer<String> unseen,
-      int maxLive,
-      Duration idleTime,
+      Limits limits,
       Directory directory) {
-    return Behaviors.setup(
-        context -> new Registry(context, entities, unseen, maxLive, idleTime, directory));
+    return Behaviors.setup(context -> new Registry(context, entities, unseen, limits, directory));
   }
 
   @Override
@@ -172,14 +209,17 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
         .onMessage(Replaced.class, this::onReplaced)
         .onMessage(Sweep.class, this::onSweep)
         .onMessage(Stopped.class, this::onStopped)
+        .onMessage(Balance.class, this::onBalance)
         .onMessage(Repaired.class, this::onRepaired)
         .onMessage(StopAll.class, this::onStopAll)
+        .onSignal(PostStop.class, signal -> onPostStop())
         .build();
   }
 
   private Behavior<Msg> onDeliver(Deliver deliver) {
     deliver(deliver.key(), deliver.message());
     directory.underway.arrived(deliver.key());
+    balance();
     return this;
   }
 
@@ -192,7 +232,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       }
       return;
     }
-    EntityHandle slot = live.get(key);
+    EntityHandle slot = directory.slot(key);
     if (slot == null) {
       String damage = directory.damaged.get(key);
       if (damage != null) {
@@ -205,7 +245,9 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
         return;
       }
       if (!makeRoom()) {
-        refuse(work, "all " + maxLive + " entities that may be in memory are busy; try again");
+        refuse(
+            work,
+            "all " + limits.maxLive() + " entities that may be in memory are busy; try again");
         return;
       }
       slot = wake(key);
@@ -221,45 +263,129 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     }
   }
 
-  /** Lets the least recently asked of those go that nobody waits for. */
+  /** Makes room for one more entity under the limit by number. */
   private boolean makeRoom() {
-    if (live.size() - leaving < maxLive) {
-      return true;
+    return order.size() + deferred.size() < limits.maxLive()
+        || evict(order.victim(Integer.MAX_VALUE));
+  }
+
+  private Behavior<Msg> onBalance(Balance balance) {
+    balanceTold.set(false);
+    balance();
+    return this;
+  }
+
+  /** Evicts what exceeds the limits, and starts the deferred entities that fit. */
+  private void balance() {
+    boolean hasEvicted = true;
+    while (hasEvicted) {
+      hasEvicted = evict(order.surplus()) || (isOverLimit() && evict(order.victim(MAX_BUSY)));
     }
-    // Most work does not pass here, so the order of the map is not that of the work.
-    EntityHandle longest = null;
-    Iterator<EntityHandle> slots = live.values().iterator();
-    List<EntityHandle> looked = new ArrayList<>();
-    while (looked.size() < MAX_LOOKS && slots.hasNext()) {
-      EntityHandle slot = slots.next();
-      looked.add(slot);
-      if (!slot.leaving
-          && slot.isIdle()
-          && (longest == null || slot.idleNanos() > longest.idleNanos())) {
-        longest = slot;
-      }
+    // Before the count is read: an entity that lowers it later then asks for another call.
+    hasDeferred = !deferred.isEmpty();
+    Iterator<EntityHandle> next = deferred.iterator();
+    while (next.hasNext() && mayStart()) {
+      start(next.next());
+      next.remove();
     }
-    looked.forEach(slot -> live.get(slot.key)); // others come first next time
-    if (longest != null) {
-      leave(longest);
+    hasDeferred = !deferred.isEmpty();
+  }
+
+  private boolean isOverLimit() {
+    return directory.bytes.get() - leavingBytes > limits.bytes();
+  }
+
+  private boolean mayStart() {
+    int count = arriving.get();
+    return count < MIN_ARRIVING || (count < limits.capacity() / 4 && !isOverLimit());
+  }
+
+  private boolean evict(@Nullable EntityHandle victim) {
+    if (victim != null) {
+      leave(victim);
     }
-    return longest != null;
+    return victim != null;
   }
 
   private void leave(EntityHandle slot) {
+    order.remove(slot);
     slot.leaving = true;
-    leaving++;
-    slot.tell(new EntityMsg.Stop());
+    slot.leavingBytes = slot.bytes;
+    countLeaving(slot.leavingBytes);
+    if (slot.mailbox == null) {
+      deferred.remove(slot);
+      slot.clean = true;
+      self.tell(new Stopped(slot));
+    } else {
+      slot.tell(new EntityMsg.Stop());
+    }
   }
 
+  @SuppressWarnings("NonAtomicVolatileUpdate") // only this actor writes it
+  private void countLeaving(long bytes) {
+    leavingBytes += bytes;
+  }
+
+  /** Creates the slot of an entity; {@link #balance} starts its actor. */
   private EntityHandle wake(String key) {
     EntityHandle slot = new EntityHandle(key, directory.bytes);
-    live.put(key, slot);
     directory.slots.put(key, slot);
-    ActorRef<EntityMsg> actor = getContext().spawnAnonymous(entities.apply(key, slot));
-    slot.started(actor);
-    getContext().watchWith(actor, new Stopped(slot, actor));
+    deferred.add(slot);
     return slot;
+  }
+
+  private void start(EntityHandle slot) {
+    arriving.incrementAndGet();
+    order.add(slot);
+    slot.weighs(EntityHandle.BASE_BYTES);
+    Mailbox mailbox = new Mailbox(executor, () -> entities.apply(slot.key, slot), new Turns(slot));
+    slot.mailbox = mailbox;
+    slot.started(mailbox::tell);
+    mailbox.start();
+  }
+
+  /** The bookkeeping after each turn of one entity; runs on that entity's turn. */
+  private final class Turns implements Mailbox.Listener {
+    private final EntityHandle slot;
+    private boolean isArriving = true;
+    private boolean isUnsettled;
+
+    Turns(EntityHandle slot) {
+      this.slot = slot;
+    }
+
+    @Override
+    public void turnEnded(boolean awaitsJournal) {
+      if (isUnsettled != (slot.changed || slot.unsettled != null)) {
+        isUnsettled = !isUnsettled;
+        if (isUnsettled) {
+          directory.unsettled.add(slot);
+        } else {
+          directory.unsettled.remove(slot);
+        }
+      }
+      // An entity in constant use always awaits the journal, and must not hold up the cold ones.
+      boolean hasArrived = (!awaitsJournal || slot.uses >= EvictionOrder.USES_TO_KEEP) && arrive();
+      if (((hasArrived && hasDeferred) || (!awaitsJournal && isOverLimit()))
+          && balanceTold.compareAndSet(false, true)) {
+        self.tell(new Balance());
+      }
+    }
+
+    private boolean arrive() {
+      boolean wasArriving = isArriving;
+      if (wasArriving) {
+        isArriving = false;
+        arriving.decrementAndGet();
+      }
+      return wasArriving;
+    }
+
+    @Override
+    public void stopped() {
+      arrive();
+      self.tell(new Stopped(slot));
+    }
   }
 
   private Behavior<Msg> onReplaced(Replaced replaced) {
@@ -274,34 +400,25 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
   private Behavior<Msg> onSweep(Sweep sweep) {
     Frontier frontier = sweep.frontier().get();
-    int unsettled = 0;
-    for (EntityHandle slot : directory.slots.values()) {
-      unsettled += slot.unsettled != null ? 1 : 0;
-      if (slot.leaving) {
-        continue;
-      }
-      if (slot.idleNanos() > idleNanos && slot.isIdle()) {
-        leave(slot);
-      } else {
+    order.expire(limits.idleTime().toNanos(), this::leave);
+    balance();
+    for (EntityHandle slot : directory.unsettled) {
+      if (!slot.leaving) {
         slot.frontierMoved(frontier);
       }
     }
-    directory.unsettled = unsettled;
     return this;
   }
 
   private Behavior<Msg> onStopped(Stopped stopped) {
     EntityHandle slot = stopped.slot();
-    if (!live.remove(slot.key, slot)) {
-      return this;
-    }
     directory.slots.remove(slot.key, slot);
+    directory.unsettled.remove(slot);
     directory.waiting.remove(slot);
     slot.inbox.close();
     slot.weighs(0);
-    if (slot.leaving) {
-      leaving--;
-    }
+    order.remove(slot);
+    countLeaving(-slot.leavingBytes);
     RuntimeException reason = slot.reason;
     boolean goesOn = slot.fenced || (slot.clean && reason == null);
     List<EntityMsg.Work> again = goesOn ? unanswered(slot) : List.of();
@@ -339,7 +456,8 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       deliver(slot.key, work);
       directory.underway.arrived(slot.key);
     }
-    if (live.isEmpty()) {
+    balance();
+    if (directory.slots.isEmpty()) {
       stopping.forEach(done -> done.complete(Done.getInstance()));
     }
     return this;
@@ -369,7 +487,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   }
 
   private Behavior<Msg> onRepaired(Repaired repaired) {
-    EntityHandle slot = live.get(repaired.key());
+    EntityHandle slot = directory.slot(repaired.key());
     if (slot == null) {
       endRepair(repaired);
       return this;
@@ -389,9 +507,19 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
   private Behavior<Msg> onStopAll(StopAll stop) {
     stopping.add(stop.done());
-    new HashMap<>(live).values().stream().filter(slot -> !slot.leaving).forEach(this::leave);
-    if (live.isEmpty()) {
+    directory.slots.values().stream().filter(slot -> !slot.leaving).forEach(this::leave);
+    if (directory.slots.isEmpty()) {
       stop.done().complete(Done.getInstance());
+    }
+    return this;
+  }
+
+  /** Stops the entities with the actor system. */
+  private Behavior<Msg> onPostStop() {
+    for (EntityHandle slot : directory.slots.values()) {
+      if (slot.mailbox != null) {
+        slot.mailbox.abort();
+      }
     }
     return this;
   }

@@ -96,6 +96,14 @@ public interface ReplicaLog {
   List<LogRow> entityRows(String key, long afterPosition, int maxRows);
 
   /**
+   * Returns false only if no row and no checkpoint of an entity is stored; reading them then does
+   * not block. Answers from memory.
+   */
+  default boolean mayHave(String key) {
+    return true;
+  }
+
+  /**
    * Returns whether an entity is erased: a record of that, or a row without contents, is committed
    * here. From memory. From then on no row of it that is read here has contents, and writes of it
    * fail with an {@link ErasedException}.

@@ -25,7 +25,7 @@ class WakeupsTest {
     List<EntityHandle> all = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       all.add(new EntityHandle("notes|" + i));
-      all.get(i).started(actors.getRef());
+      all.get(i).started(actors.getRef()::tell);
     }
     return all;
   }
