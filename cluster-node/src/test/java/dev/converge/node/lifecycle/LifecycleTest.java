@@ -12,8 +12,6 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -31,7 +29,6 @@ class LifecycleTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @Execution(ExecutionMode.CONCURRENT) // only if JUnit's parallel execution is enabled
   @MethodSource("seeds")
   void everyNodeAndDeviceFollowsTheNaiveFold(long seed, @TempDir Path folder) throws Exception {
     play(seed, folder, () -> DatabaseConfig.DEFAULT);
