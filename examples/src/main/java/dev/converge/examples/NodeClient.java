@@ -21,9 +21,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The HTTP API of one node. Calls are asynchronous and fail with a {@link NodeException} where the
- * node answers with an error. A call that the node has not taken (status 503, connection refused)
- * is tried again for some seconds; one whose outcome is unknown is not, because an operation such
- * as an increment would then count twice.
+ * node answers with an error. A call that the node has not taken (status 429 or 503, connection
+ * refused) is tried again for some seconds; one whose outcome is unknown is not, because an
+ * operation such as an increment would then count twice.
  *
  * <p>Immutable and thread-safe.
  */
@@ -99,7 +99,7 @@ public final class NodeClient {
             (response, failure) -> {
               boolean untaken =
                   failure == null
-                      ? response.statusCode() == 503
+                      ? response.statusCode() == 503 || response.statusCode() == 429
                       : cause(failure) instanceof ConnectException;
               if (untaken && tries > 1) {
                 long pause = failure == null ? pauseSeconds(response) : 1;

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Three servers that answer as nodes do, in this JVM: an operation is taken at once by every server
@@ -31,7 +32,7 @@ public final class FakeCluster implements AutoCloseable {
     REMOVE_WINS,
     /** Every hundredth write reaches only the server that took it. */
     LOSES_WRITES,
-    /** Every tenth command is answered with 503 the first time. */
+    /** Every tenth command is answered with 429 or 503 the first time. */
     BUSY
   }
 
@@ -40,6 +41,8 @@ public final class FakeCluster implements AutoCloseable {
       int number, String key, String kind, String element, int by, Set<Integer> seen) {}
 
   private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final AtomicInteger refusals = new AtomicInteger();
 
   private final Fault fault;
   private final List<HttpServer> servers = new ArrayList<>();
@@ -81,7 +84,7 @@ public final class FakeCluster implements AutoCloseable {
       String method = exchange.getRequestMethod();
       if (fault == Fault.BUSY && method.equals("POST") && isBusy()) {
         exchange.getResponseHeaders().add("Retry-After", "1");
-        exchange.sendResponseHeaders(503, -1);
+        exchange.sendResponseHeaders(refusals.getAndIncrement() % 2 == 0 ? 429 : 503, -1);
         return;
       }
       Object answer = answer(node, method, path, body);

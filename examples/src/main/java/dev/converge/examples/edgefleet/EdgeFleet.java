@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -88,12 +90,24 @@ public final class EdgeFleet implements ExampleMain {
     ScheduledThreadPoolExecutor thread =
         new ScheduledThreadPoolExecutor(1, new ThreadPoolExecutor.DiscardPolicy());
     thread.setRemoveOnCancelPolicy(true);
+    // The sockets have their own thread. On the devices' thread, an answer would queue behind all
+    // other devices several times, and reach its device only after that has given up.
+    ExecutorService network =
+        new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            new ThreadPoolExecutor.DiscardPolicy());
     try (ExampleCluster cluster = where.open(spec.commandLine().getOut())) {
       List<URI> nodes = cluster.nodes().stream().map(NodeClient::url).toList();
-      HttpClient http = HttpClient.newBuilder().executor(thread).build();
+      HttpClient http = HttpClient.newBuilder().executor(network).build();
       boolean isGood = connect(new FleetDevice.Shared(nodes, http, thread, tally)) && write();
       TimeUnit.SECONDS.sleep(stay);
       Map<String, Integer> errors = tally.errors();
+      int lost = tally.lost.get();
+      say(String.format(Locale.ROOT, "Connections lost: %,d", lost));
       say(
           String.format(
               Locale.ROOT, "Errors: %,d", errors.values().stream().mapToInt(count -> count).sum()));
@@ -101,9 +115,10 @@ public final class EdgeFleet implements ExampleMain {
           .limit(10)
           .forEach(error -> say("  " + error.getValue() + " times: " + error.getKey()));
       teams.forEach(Team::disconnect);
-      return isGood && errors.isEmpty() ? 0 : 1;
+      return isGood && lost == 0 && errors.isEmpty() ? 0 : 1;
     } finally {
       thread.shutdownNow();
+      network.shutdownNow();
     }
   }
 

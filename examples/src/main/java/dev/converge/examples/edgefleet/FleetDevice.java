@@ -128,6 +128,7 @@ final class FleetDevice {
         shared.tally().error(synced.error());
       }
     } else if (socket != null && effect instanceof Effect.Close) {
+      shared.tally().lost.incrementAndGet();
       socket.close();
     } else if (socket != null && effect instanceof Effect.Send send) {
       socket.send(send.frame());

@@ -18,6 +18,9 @@ final class Tally {
   /** The times that a gateway asked a device to slow down. */
   final AtomicLong slowed = new AtomicLong();
 
+  /** The connections that failed, or that a device or its gateway closed. */
+  final AtomicInteger lost = new AtomicInteger();
+
   private final List<Long> latencies = new ArrayList<>();
   private final Map<String, Integer> errors = new TreeMap<>();
 

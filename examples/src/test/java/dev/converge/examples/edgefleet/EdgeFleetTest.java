@@ -44,6 +44,7 @@ class EdgeFleetTest {
           .contains(
               "Confirmed: 200 of 200 writes",
               "Equal: 10 of 10 devices have all that their team wrote",
+              "Connections lost: 0",
               "Errors: 0");
       assertThat(run.exit()).isZero();
     } finally {
