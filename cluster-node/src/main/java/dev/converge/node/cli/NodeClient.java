@@ -13,18 +13,22 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLHandshakeException;
 
 /** Speaks to a node's HTTP API, and says in words what went wrong. */
 final class NodeClient {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration CONNECT = Duration.ofSeconds(3);
+  private static final long NO_RETRY = -1;
 
   private final Duration limit;
   private final HttpClient client;
@@ -128,7 +132,36 @@ final class NodeClient {
   private <T> CompletableFuture<HttpResponse<T>> sent(
       HttpRequest.Builder request, HttpResponse.BodyHandler<T> body) {
     token.ifPresent(who -> request.header("Authorization", "Bearer " + who));
-    return client.sendAsync(request.timeout(limit).build(), body);
+    return attempt(request.timeout(limit).build(), body, System.nanoTime() + limit.toNanos());
+  }
+
+  /** Repeats a request that was refused with 429, which has done nothing, while there is time. */
+  private <T> CompletableFuture<HttpResponse<T>> attempt(
+      HttpRequest request, HttpResponse.BodyHandler<T> body, long deadline) {
+    AtomicLong pause = new AtomicLong(NO_RETRY);
+    return client
+        .sendAsync(
+            request,
+            head -> {
+              pause.set(retryAfterNanos(head, deadline));
+              return pause.get() == NO_RETRY ? body.apply(head) : BodySubscribers.replacing(null);
+            })
+        .thenCompose(
+            response ->
+                pause.get() == NO_RETRY
+                    ? CompletableFuture.completedFuture(response)
+                    : new CompletableFuture<Boolean>()
+                        .completeOnTimeout(true, pause.get(), TimeUnit.NANOSECONDS)
+                        .thenCompose(later -> attempt(request, body, deadline)));
+  }
+
+  private static long retryAfterNanos(HttpResponse.ResponseInfo head, long deadline) {
+    return head.headers()
+        .firstValue("Retry-After")
+        .filter(seconds -> head.statusCode() == 429 && seconds.matches("[1-9]\\d{0,3}"))
+        .map(seconds -> TimeUnit.SECONDS.toNanos(Long.parseLong(seconds)))
+        .filter(pause -> pause < deadline - System.nanoTime())
+        .orElse(NO_RETRY);
   }
 
   private static Answer answer(int status, byte[] body) {

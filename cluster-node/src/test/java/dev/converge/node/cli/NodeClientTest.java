@@ -1,0 +1,42 @@
+package dev.converge.node.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.converge.node.json.Json;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class NodeClientTest {
+  @ParameterizedTest
+  @CsvSource({"429, 1, 204, 2", "429, 600, 429, 1", "503, 1, 503, 1"})
+  void onlyARequestThatHasDoneNothingIsRepeatedAndOnlyWithinTheTimeLimit(
+      int firstStatus, String retryAfter, int status, int attempts) throws Exception {
+    AtomicInteger requests = new AtomicInteger();
+    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            exchange.getRequestBody().readAllBytes();
+            exchange.getResponseHeaders().add("Retry-After", retryAfter);
+            exchange.sendResponseHeaders(requests.incrementAndGet() == 1 ? firstStatus : 204, -1);
+          }
+        });
+    server.start();
+    try {
+      NodeClient client =
+          new NodeClient(Duration.ofSeconds(60), Optional.empty(), Optional.empty());
+      URI node = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+      assertThat(client.post(node, "/v1/data", Json.object()).status()).isEqualTo(status);
+      assertThat(requests).hasValue(attempts);
+    } finally {
+      server.stop(0);
+    }
+  }
+}
