@@ -51,6 +51,20 @@ groups:
         annotations:
           summary: "{{ $value }} requests wait at {{ $labels.instance }}; from 3,072 on they are refused"
           runbook: docs/http.md#limits
+      - alert: ConvergeOverloaded
+        expr: sum by (instance) (rate(converge_admission_refused_total[5m])) > 0.1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} is overloaded and refuses {{ $value | humanize }} requests a second"
+          runbook: docs/operations.md#a-node-is-overloaded
+      - alert: ConvergeGatewayOverloaded
+        expr: sum by (instance) (rate(converge_sync_deferred_total[5m])) > 0.1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} keeps deferring the work of devices"
+          runbook: docs/operations.md#a-node-is-overloaded
       - alert: ConvergeStreamsNearLimit
         expr: converge_http_streams > 0.85 * 4096   # converge.http.max-streams
         for: 5m
@@ -113,8 +127,8 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "nothing became final at {{ $labels.instance }} for {{ $value | humanizeDuration }}"
-          runbook: docs/operations.md#a-region-is-cut-off
+          summary: "nothing became final at {{ $labels.instance }} for {{ $value | humanizeDuration }}, so its journal grows on disk: bring the missing node back, or retire it"
+          runbook: docs/operations.md#the-journal-grows-while-a-node-is-away
       - alert: ConvergeReplicaGone
         expr: |
           converge_replica_promise_age_seconds > 172800

@@ -61,6 +61,22 @@ tests:
         exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
   - interval: 1m
     input_series:
+      - { series: 'converge_admission_refused_total{reason="queue-time",instance="bad"}', values: '0+600x30' }
+      - { series: 'converge_admission_refused_total{reason="queue-time",instance="good"}', values: '0x20 600x10' }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ConvergeOverloaded",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
+      - { series: 'converge_sync_deferred_total{what="writes",instance="bad"}', values: '0+600x30' }
+      - { series: 'converge_sync_deferred_total{what="writes",instance="good"}', values: '0x20 600x10' }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ConvergeGatewayOverloaded",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
       - { series: 'converge_http_streams{instance="bad"}', values: '4000x30' }
       - { series: 'converge_http_streams{instance="good"}', values: '100x30' }
     promql_expr_test:

@@ -39,6 +39,7 @@ import dev.converge.pekko.connection.AddressExchange;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.membership.Replicas;
+import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.peer.ArteryPeerTransport;
 import dev.converge.pekko.peer.PeerStatus;
 import dev.converge.pekko.peer.PeerTransport;
@@ -316,6 +317,7 @@ final class NodeWiring {
             hosted,
             HttpApi.conflicts(entities),
             metrics,
+            MemoryBudget.of(system.settings().config()),
             system.executionContext()::execute,
             ended);
     parts.add("edge", edge::close);

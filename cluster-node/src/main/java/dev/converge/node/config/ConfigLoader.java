@@ -161,6 +161,9 @@ public final class ConfigLoader {
     long maxBody =
         httpSection.bytes("max-body", KIB, 256 * MIB, "must be a size from 1 KiB to 256 MiB");
     HttpAccess access = HttpAccess.of(httpSection);
+    // Only validated here: admission control reads it from the actor system's settings.
+    httpSection.duration(
+        "max-queue-time", Duration.ZERO, Duration.ofMinutes(1), "must be a duration from 0s to 1m");
     httpSection.finish();
 
     Section remoteSection = converge.section("remote");

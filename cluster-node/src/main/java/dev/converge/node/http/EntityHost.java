@@ -8,6 +8,7 @@ import dev.converge.pekko.Erasure;
 import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.threads.Backlog;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -33,6 +34,9 @@ interface EntityHost {
   /** Returns whether an entity is erased, without accessing the database. */
   boolean isErased(EntityType<?, ?, ?> type, String id);
 
+  /** Returns the node's unfinished work. */
+  Backlog backlog();
+
   static EntityHost of(Entities entities) {
     return new EntityHost() {
       @Override
@@ -43,6 +47,11 @@ interface EntityHost {
       @Override
       public List<String> ids(EntityType<?, ?, ?> type, String prefix, String after, int limit) {
         return entities.ids(type, prefix, after, limit);
+      }
+
+      @Override
+      public Backlog backlog() {
+        return entities.backlog();
       }
 
       @Override

@@ -12,6 +12,7 @@ import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.WriteLevel;
 import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.pekko.threads.Failures;
 import io.opentelemetry.context.Context;
@@ -143,6 +144,7 @@ final class EntityWrites {
           "the commands of a batch have keys of their own, in the field 'key'; the header"
               + " 'Idempotency-Key' would be that of all");
     }
+    boolean isLocal = how.options().level() instanceof WriteLevel.Local && how.session().isEmpty();
     Map<String, CompletableFuture<Done>> lastOf = new HashMap<>();
     List<CompletableFuture<Done>> results = new ArrayList<>();
     for (JsonNode each : Batches.of(call, "commands", MAX_BATCH)) {
@@ -150,6 +152,11 @@ final class EntityWrites {
       String id = each.path("id").asText();
       CompletableFuture<?> before =
           lastOf.getOrDefault(id, CompletableFuture.completedFuture(null));
+      if (isLocal && !before.isDone()) {
+        // A command behind another to its entity is queued work that the entity does not see yet.
+        entities.backlog().add(1);
+        before = before.whenComplete((done, error) -> entities.backlog().handOver(1));
+      }
       CompletableFuture<Done> result =
           before
               .thenCompose(

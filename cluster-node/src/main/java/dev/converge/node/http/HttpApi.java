@@ -99,6 +99,12 @@ public final class HttpApi {
     AccessGuard access = AccessGuard.of(config, edge.map(Edge::registry));
     StreamWatch watch = new StreamWatch(access, system);
     Connections connections = new Connections(limits, metrics.http(), watch);
+    AdmissionControl admission =
+        new AdmissionControl(
+            system.settings().config(),
+            entities.backlog(),
+            metrics.http(),
+            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     Materializer materializer = Materializer.matFromSystem(system.classicSystem());
     new StreamRoutes(store, host, hosted, connections, materializer).addTo(router);
     new NodeRoutes(cluster, hosted.names(), ready, drain).addTo(router, config.faultsEnabled());
@@ -114,8 +120,9 @@ public final class HttpApi {
               edge.get().gateway(),
               connections,
               config.edge().maxConnections(),
+              admission.bytes(),
               metrics.sync(),
-              materializer)
+              system)
           .addTo(router);
       new RecordingRoutes(edge.get().recorder(), watch).addTo(router);
       new DeviceRoutes(edge.get(), hosted, config.edge().enrollers()).addTo(router);
@@ -132,6 +139,7 @@ public final class HttpApi {
             new Audit(config.access().audit()),
             connections,
             new RequestSpans(telemetry, config.tracing().showsIds()),
+            admission,
             limits.underWay());
     return new HttpApi(server, access, connections, edge.map(Edge::gateway), blocking);
   }

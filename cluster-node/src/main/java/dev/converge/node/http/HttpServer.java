@@ -2,6 +2,7 @@ package dev.converge.node.http;
 
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.http.listener.HttpListener;
+import dev.converge.node.load.ByteLimit;
 import dev.converge.node.metrics.HttpMetrics;
 import dev.converge.node.security.access.Principal;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
@@ -45,6 +47,7 @@ public final class HttpServer {
   private final Audit audit;
   private final Connections connections;
   private final RequestSpans spans;
+  private final AdmissionControl admission;
   private final int maxUnderWay;
   private final RequestBody bodies;
   private final HttpListener listener;
@@ -66,6 +69,7 @@ public final class HttpServer {
       Audit audit,
       Connections connections,
       RequestSpans spans,
+      AdmissionControl admission,
       int maxUnderWay) {
     this.system = system;
     this.router = router;
@@ -75,6 +79,7 @@ public final class HttpServer {
     this.audit = audit;
     this.connections = connections;
     this.spans = spans;
+    this.admission = admission;
     this.maxUnderWay = maxUnderWay;
     this.bodies =
         new RequestBody(
@@ -104,6 +109,7 @@ public final class HttpServer {
   private static final class Visit {
     private volatile Router.@Nullable Match match;
     private volatile @Nullable Principal who;
+    private volatile AdmissionControl.@Nullable Ticket ticket;
   }
 
   private CompletionStage<HttpResponse> handle(HttpRequest request) {
@@ -128,7 +134,9 @@ public final class HttpServer {
               .admit(request, match, who -> visit.who = who)
               .handle(
                   (who, error) ->
-                      error == null ? answer(request, match, who, others) : refused(request, error))
+                      error == null
+                          ? answer(request, match, who, visit, others)
+                          : refused(request, error))
               .thenCompose(Function.identity());
     } catch (RuntimeException e) {
       answer = refused(request, e);
@@ -141,6 +149,10 @@ public final class HttpServer {
         .whenComplete(
             (response, error) -> {
               underWay.decrementAndGet();
+              AdmissionControl.Ticket ticket = visit.ticket;
+              if (ticket != null) {
+                ticket.close();
+              }
               int status = error == null ? response.status().intValue() : 500;
               long nanos = System.nanoTime() - start;
               Router.Match match = visit.match;
@@ -158,15 +170,16 @@ public final class HttpServer {
   }
 
   private CompletionStage<HttpResponse> answer(
-      HttpRequest request, Router.Match match, Principal who, int others) {
+      HttpRequest request, Router.Match match, Principal who, Visit visit, int others) {
     Map<String, String> query;
+    AdmissionControl.Ticket ticket;
     try {
-      if (others >= maxUnderWay && !PROBES.contains(match.route().pattern())) {
-        throw Problem.tooMany(maxUnderWay + " requests are under way at this node already");
-      }
+      checkUnderWay(match.route(), others);
       query = query(request);
       checkContentType(request);
       run.check(request);
+      ticket = admission.admit(request, match.route(), query);
+      visit.ticket = ticket;
     } catch (RuntimeException e) {
       return refused(request, e);
     }
@@ -176,14 +189,36 @@ public final class HttpServer {
                 request,
                 match.route(),
                 () -> match.handler().handle(new Call(request, match.path(), query, body, who)));
-    CompletableFuture<byte[]> body = bodies.read(request).toCompletableFuture();
-    CompletionStage<HttpResponse> answer =
-        body.isDone()
-            ? body.thenCompose(handler)
-            // Told where: a stage of Scala's goes to the JDK's pool by itself, which on two
-            // processors starts a thread for each request.
-            : body.thenComposeAsync(handler, system.executionContext());
-    return answer.thenApply(response -> connections.answer(request, who, response));
+    CompletableFuture<byte[]> body = bodies.read(request, ticket::reserve).toCompletableFuture();
+    boolean isHere = body.isDone();
+    return body.thenCompose(
+            bytes -> {
+              Supplier<CompletionStage<HttpResponse>> handling =
+                  () -> {
+                    try {
+                      return handler.apply(bytes);
+                    } finally {
+                      ticket.handled();
+                    }
+                  };
+              if (isHere && bytes.length <= ByteLimit.SMALL) {
+                return handling.get();
+              }
+              // Parsing a batch would hold up the probes and refusals of other connections.
+              ticket.queued(bytes.length);
+              return CompletableFuture.supplyAsync(handling, system.executionContext())
+                  .thenCompose(Function.identity());
+            })
+        .thenApply(response -> connections.answer(request, who, response));
+  }
+
+  private void checkUnderWay(Router.Route route, int others) {
+    if (others >= maxUnderWay
+        && route.access() != Access.NODE
+        && !PROBES.contains(route.pattern())) {
+      metrics.overloaded("requests");
+      throw Problem.tooMany(maxUnderWay + " requests are under way at this node already");
+    }
   }
 
   private static Problem noAnswer() {

@@ -129,6 +129,19 @@ final class OpenApi {
     if (operation.method().equals("GET") && responses.path("200").at(JSON_CONTENT).isObject()) {
       responses.putObject("304").put("description", "It is what If-None-Match names");
     }
+    if (operation.path().startsWith("/v1/")) {
+      ObjectNode refusal =
+          responses
+              .putObject("429")
+              .put("description", "Overloaded or over a limit; nothing was done");
+      refusal
+          .putObject("headers")
+          .putObject("Retry-After")
+          .put("description", "Seconds to wait")
+          .putObject("schema")
+          .put("type", "integer");
+      content(refusal, "application/problem+json", Schemas.named("Problem"));
+    }
     ObjectNode problem = responses.putObject("default").put("description", "A problem (RFC 9457)");
     content(problem, "application/problem+json", Schemas.named("Problem"));
   }

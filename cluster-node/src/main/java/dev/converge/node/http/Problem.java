@@ -137,6 +137,14 @@ final class Problem extends RuntimeException {
     return new Problem(ProblemType.TOO_MANY_REQUESTS, detail).withHeader(RETRY_SOON);
   }
 
+  /** Returns the problem for a request that admission control refused. */
+  static Problem overloaded(String cause, long retryAfterSeconds) {
+    return new Problem(
+            ProblemType.OVERLOADED,
+            cause + "; nothing was done. Retry after the time in Retry-After, or at another node")
+        .withHeader(RawHeader.create("Retry-After", Long.toString(retryAfterSeconds)));
+  }
+
   /** Maps an error to the problem that the client sees. */
   static Problem of(Throwable error) {
     Throwable e = Failures.cause(error);

@@ -47,6 +47,8 @@ enum ProblemType {
   KEY_REUSED(422, "Key used before"),
   UPGRADE_REQUIRED(426, "Upgrade required"),
   TOO_MANY_REQUESTS(429, "Too many requests"),
+  /** Admission control refused the request; nothing was done. */
+  OVERLOADED(429, "Overloaded"),
   INTERNAL(500, "Internal error"),
   CODE_FAILED(500, "The entity's own code failed"),
   /** Written by a newer node, in a way that this one does not know. */

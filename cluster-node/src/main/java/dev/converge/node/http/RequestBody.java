@@ -1,5 +1,6 @@
 package dev.converge.node.http;
 
+import dev.converge.node.http.listener.HttpListener;
 import dev.converge.pekko.threads.Failures;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongPredicate;
 import java.util.zip.GZIPInputStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
@@ -15,6 +17,7 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
+import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -29,50 +32,82 @@ final class RequestBody {
   /** The most bytes read from a body that is being discarded. */
   private static final long DROPPED = 64L << 20;
 
-  private final ActorSystem<?> system;
+  private final Materializer materializer;
   private final long max;
 
   /** Reads bodies of up to {@code max} bytes, before and after they are unpacked. */
   RequestBody(ActorSystem<?> system, long max) {
-    this.system = system;
     this.max = max;
+    this.materializer = HttpListener.materializer(system.classicSystem());
   }
 
-  /** Returns the whole body. Fails with a {@link Problem}. */
-  CompletionStage<byte[]> read(HttpRequest request) {
-    return bytes(request, max).thenApply(bytes -> unpacked(request, bytes));
+  /**
+   * Returns the whole body. Fails with a {@link Problem}.
+   *
+   * @param reserve is given the size so far, and returns whether there is memory for it
+   */
+  CompletionStage<byte[]> read(HttpRequest request, LongPredicate reserve) {
+    return bytes(request, max, reserve)
+        .thenApply(
+            bytes -> {
+              byte[] body = unpacked(request, bytes);
+              if (!reserve.test(body.length)) {
+                throw noMemory();
+              }
+              return body;
+            });
   }
 
   /** Completes when the client has sent the body, or has had its time. */
   CompletionStage<?> drop(HttpRequest request) {
-    return bytes(request, 0).handle((none, error) -> true);
+    return bytes(request, 0, size -> true).handle((none, error) -> true);
   }
 
-  private CompletionStage<ByteString> bytes(HttpRequest request, long kept) {
+  private CompletionStage<ByteString> bytes(HttpRequest request, long kept, LongPredicate reserve) {
+    Received received = new Received(kept, reserve);
     if (request.entity() instanceof HttpEntity.Strict whole) {
-      return checked(whole.getData(), whole.getData().size(), kept);
+      return received.add(whole.getData()).result();
     }
-    long[] size = {0};
     return request
         .entity()
         .withSizeLimit(max + DROPPED)
         .getDataBytes()
         .completionTimeout(TIME)
-        .runFold(
-            ByteString.emptyByteString(),
-            (all, part) -> {
-              size[0] += part.size();
-              return size[0] > kept ? ByteString.emptyByteString() : all.concat(part);
-            },
-            system)
+        .runFold(received, Received::add, materializer)
         .exceptionallyCompose(error -> CompletableFuture.failedFuture(problem(error)))
-        .thenCompose(all -> checked(all, size[0], kept));
+        .thenCompose(Received::result);
   }
 
-  private CompletionStage<ByteString> checked(ByteString bytes, long size, long kept) {
-    return size > kept
-        ? CompletableFuture.failedFuture(tooLarge())
-        : CompletableFuture.completedFuture(bytes);
+  /** The part of a body that has arrived; only its size once it is too large or has no room. */
+  private final class Received {
+    private final long kept;
+    private final LongPredicate reserve;
+    private ByteString bytes = ByteString.emptyByteString();
+    private long size;
+    private boolean isDiscarded;
+
+    Received(long kept, LongPredicate reserve) {
+      this.kept = kept;
+      this.reserve = reserve;
+    }
+
+    Received add(ByteString part) {
+      size += part.size();
+      isDiscarded = isDiscarded || size > kept || !reserve.test(size);
+      bytes = isDiscarded ? ByteString.emptyByteString() : bytes.concat(part);
+      return this;
+    }
+
+    CompletionStage<ByteString> result() {
+      return isDiscarded
+          ? CompletableFuture.failedFuture(size > kept ? tooLarge() : noMemory())
+          : CompletableFuture.completedFuture(bytes);
+    }
+  }
+
+  private static Problem noMemory() {
+    return Problem.overloaded(
+        "the request bodies in flight fill their share of converge.memory.budget", 1);
   }
 
   private Throwable problem(Throwable error) {

@@ -9,8 +9,10 @@ import dev.converge.pekko.EntitiesStatus;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.TypesStatus;
+import dev.converge.pekko.membership.ReplicasStatus;
 import dev.converge.pekko.peer.LinkReport;
 import dev.converge.pekko.peer.PeerStatus;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * {@code GET /v1/status}: a node's links, lag and alarms in one document. It names the entities
@@ -25,6 +28,9 @@ import java.util.function.Supplier;
  */
 final class StatusRoutes {
   private static final int ALARMS_OF_A_KIND = 20;
+
+  /** Longer than a restart or a rolling upgrade holds finality back. */
+  private static final Duration FINALITY_ALARM = Duration.ofMinutes(5);
 
   private final Supplier<CompletionStage<NodeState>> states;
   private final Supplier<Set<String>> cutOff;
@@ -91,7 +97,7 @@ final class StatusRoutes {
     return node.set("alarms", alarms(state, scopes));
   }
 
-  private static ArrayNode alarms(NodeState state, Scopes scopes) {
+  private ArrayNode alarms(NodeState state, Scopes scopes) {
     ArrayNode alarms = Json.array();
     EntitiesStatus entities = state.entities();
     addEntities(alarms, "damaged", entities.damaged(), scopes);
@@ -99,6 +105,10 @@ final class StatusRoutes {
     addEntities(alarms, "differing", entities.differing(), scopes);
     addEntities(alarms, "too-late", entities.cameTooLate(), scopes);
     addEntities(alarms, "parked", entities.parked(), scopes);
+    state
+        .replicas()
+        .filter(set -> set.finalityLagMillis() > FINALITY_ALARM.toMillis())
+        .ifPresent(set -> add(alarms, "journal-growing", journalGrowing(set)));
     if (scopes.isAll()) { // The texts of these may name any entity.
       new TreeMap<>(entities.hookFailures())
           .entrySet().stream()
@@ -110,6 +120,17 @@ final class StatusRoutes {
       }
     }
     return alarms;
+  }
+
+  private String journalGrowing(ReplicasStatus set) {
+    String awaited =
+        set.heldBackBy().stream().map(names::display).collect(Collectors.joining(", "));
+    return "nothing has become final for "
+        + Duration.ofMillis(set.finalityLagMillis()).toMinutes()
+        + " minutes"
+        + (awaited.isEmpty() ? "" : " (waiting for " + awaited + ")")
+        + ", so the journal cannot be compacted and grows on disk. Start or reconnect the missing"
+        + " nodes, or retire those that are gone for good with ./converge retire";
   }
 
   private static void addEntities(

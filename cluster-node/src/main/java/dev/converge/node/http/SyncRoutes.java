@@ -3,10 +3,12 @@ package dev.converge.node.http;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.Compression;
+import dev.converge.node.load.ByteLimit;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.sync.Gateway;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.StreamSupport;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -14,7 +16,6 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.AcceptEncoding;
 import org.apache.pekko.http.javadsl.model.headers.ContentEncoding;
 import org.apache.pekko.http.javadsl.model.headers.HttpEncodings;
-import org.apache.pekko.stream.Materializer;
 
 /**
  * {@code /v1/sync}: messages of devices by POST, over a WebSocket, or as Server-Sent Events; see
@@ -39,14 +40,15 @@ final class SyncRoutes {
       Gateway gateway,
       Connections connections,
       int maxConnections,
+      ByteLimit bytes,
       SyncMetrics metrics,
-      Materializer materializer) {
+      ActorSystem<?> system) {
     this.gateway = gateway;
     this.connections = connections;
     this.maxConnections =
         (int) Math.min(maxConnections, Runtime.getRuntime().maxMemory() / HEAP_EACH);
     this.metrics = metrics;
-    this.sockets = new SyncSocket(gateway, connections, metrics, materializer);
+    this.sockets = new SyncSocket(gateway, connections, bytes, metrics, system);
     this.events = new SyncEvents(gateway, metrics);
   }
 

@@ -7,6 +7,8 @@ import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Compression;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.node.http.listener.HttpListener;
+import dev.converge.node.load.ByteLimit;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.sync.Gateway;
@@ -15,9 +17,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -46,17 +50,33 @@ final class SyncSocket {
   private static final Message STOPS =
       TextMessage.create(new String(FrameCodec.write(List.of(Gateway.STOPS)), UTF_8));
 
+  private static final byte[] NO_MEMORY =
+      FrameCodec.write(
+          List.of(
+              Frame.Problem.passing(
+                  Frame.Problem.OVERLOADED,
+                  "the messages in flight fill their share of converge.memory.budget",
+                  1_000)));
+
   private final Gateway gateway;
   private final Connections connections;
   private final SyncMetrics metrics;
+  private final ByteLimit bytes;
+  private final Executor workers;
   private final Materializer materializer;
 
   SyncSocket(
-      Gateway gateway, Connections connections, SyncMetrics metrics, Materializer materializer) {
+      Gateway gateway,
+      Connections connections,
+      ByteLimit bytes,
+      SyncMetrics metrics,
+      ActorSystem<?> system) {
     this.gateway = gateway;
     this.connections = connections;
     this.metrics = metrics;
-    this.materializer = materializer;
+    this.bytes = bytes;
+    this.workers = system.executionContext();
+    this.materializer = HttpListener.materializer(system.classicSystem());
   }
 
   /** Finds a token among the subprotocols, the only header that a browser's WebSocket can set. */
@@ -85,18 +105,13 @@ final class SyncSocket {
         gateway.link(Optional.ofNullable(call.query().get("session")), call.who(), "websocket");
     Flow<Message, Message, NotUsed> flow =
         Flow.<Message>create()
+            .mapAsync(1, message -> submit(link, message))
             .watchTermination(
                 (none, ended) -> {
                   StreamEnd.then(ended, link::close);
                   return none;
                 })
-            .mapAsync(1, this::whole)
-            .mapAsyncUnordered(
-                AT_ONCE,
-                message -> {
-                  metrics.bytes("up", "sent", message.size());
-                  return link.answer(message.toArray());
-                })
+            .mapAsyncUnordered(AT_ONCE - 1, answer -> answer) // one more waits in the stage before
             .merge(pushes(link).map(FrameCodec::write), true)
             .map(answer -> message(answer, link.takesGzip()));
     return upgrade.handleMessagesWith(
@@ -111,13 +126,38 @@ final class SyncSocket {
         .filterNot(List::isEmpty);
   }
 
-  /** Collects a message; of one that is too large, just enough for the gateway to say so. */
-  private CompletionStage<ByteString> whole(Message message) {
+  /**
+   * Receives a message and passes it to the gateway, on a thread that serves no connections.
+   * Completes, with the future answer, once the next message may follow.
+   */
+  private CompletionStage<CompletionStage<byte[]>> submit(SyncLink link, Message message) {
+    ByteLimit.Reservation reservation = bytes.reservation();
+    return whole(message, reservation)
+        .thenApplyAsync(
+            whole -> {
+              if (whole.isEmpty()) {
+                metrics.problem(Frame.Problem.OVERLOADED);
+                return completedFuture(NO_MEMORY);
+              }
+              metrics.bytes("up", "sent", whole.get().size());
+              return link.answer(whole.get().toArray());
+            },
+            workers)
+        .whenComplete((answer, error) -> reservation.release());
+  }
+
+  /**
+   * Collects a message; of one that is too large, just enough for the gateway to say so. Empty if
+   * there is no memory for it.
+   */
+  private CompletionStage<Optional<ByteString>> whole(
+      Message message, ByteLimit.Reservation reservation) {
     if (message.isStrict()) {
       return completedFuture(
-          message.isText()
-              ? ByteString.fromString(message.asTextMessage().getStrictText())
-              : message.asBinaryMessage().getStrictData());
+          Optional.of(
+              message.isText()
+                  ? ByteString.fromString(message.asTextMessage().getStrictText())
+                  : message.asBinaryMessage().getStrictData()));
     }
     Source<ByteString, ?> pieces =
         message.isText()
@@ -127,8 +167,11 @@ final class SyncSocket {
     return pieces
         .completionTimeout(MESSAGE_TIME)
         .runFold(
-            ByteString.emptyByteString(),
-            (all, piece) -> all.size() > limit ? all : all.concat(piece),
+            Optional.of(ByteString.emptyByteString()),
+            (received, piece) ->
+                received
+                    .map(all -> all.size() > limit ? all : all.concat(piece))
+                    .filter(all -> reservation.growTo(all.size())),
             materializer);
   }
 

@@ -1,9 +1,13 @@
 package dev.converge.node.metrics;
 
+import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Unit;
+import java.util.List;
+import java.util.function.LongSupplier;
 
 /** Counts, statuses and latencies of HTTP requests. Thread-safe; O(1) a request. */
 public final class HttpMetrics {
@@ -14,6 +18,10 @@ public final class HttpMetrics {
   private final Gauge underWay;
   private final Gauge connections;
   private final Gauge streams;
+  private final Counter admitted;
+  private final Counter overloaded;
+  private volatile LongSupplier backlog = () -> 0;
+  private volatile LongSupplier bodyBytes = () -> 0;
 
   /** Metrics that {@code registry} tells. */
   public HttpMetrics(PrometheusRegistry registry) {
@@ -42,6 +50,45 @@ public final class HttpMetrics {
             .name("converge_http_streams")
             .help("Open streams of changes: Server-Sent Events and WebSockets.")
             .register(registry);
+    this.admitted =
+        Counter.builder()
+            .name("converge_admission_admitted")
+            .help("Requests for data that admission control let in.")
+            .register(registry);
+    this.overloaded =
+        Counter.builder()
+            .name("converge_admission_refused")
+            .help("Requests refused with 429 because the node was overloaded, by the limit.")
+            .labelNames("reason")
+            .register(registry);
+    List.of("queue-time", "memory", "requests").forEach(overloaded::initLabelValues);
+    GaugeWithCallback.builder()
+        .name("converge_admission_backlog")
+        .help("Commands and reads that are queued or running, without waits for other nodes.")
+        .callback(value -> value.call((double) backlog.getAsLong()))
+        .register(registry);
+    GaugeWithCallback.builder()
+        .name("converge_admission_body")
+        .unit(Unit.BYTES)
+        .help("Estimated heap of the request bodies in flight.")
+        .callback(value -> value.call((double) bodyBytes.getAsLong()))
+        .register(registry);
+  }
+
+  /** Sets the sources of the gauges of admission control. */
+  public void admissionFrom(LongSupplier pendingWork, LongSupplier reservedBytes) {
+    backlog = pendingWork;
+    bodyBytes = reservedBytes;
+  }
+
+  /** Counts a request for data that was admitted. */
+  public void admitted() {
+    admitted.inc();
+  }
+
+  /** Counts a request that was refused because of overload. */
+  public void overloaded(String reason) {
+    overloaded.labelValues(reason).inc();
   }
 
   /** Adjusts the number of open connections. */

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
@@ -37,6 +38,9 @@ public final class SyncMetrics {
   private final Histogram behind;
   private final Set<String> tenants = new HashSet<>();
   private volatile Supplier<List<Backlog>> backlogs = List::of;
+  private volatile LongSupplier inFlight = () -> 0;
+  private volatile LongSupplier sessionBytes = () -> 0;
+  private final Counter deferred;
   private final Counter verdicts;
   private final Counter problems;
   private final Histogram latency;
@@ -55,6 +59,24 @@ public final class SyncMetrics {
             .help("Writes of devices, by what has become of them.")
             .labelNames("is")
             .register(registry);
+    this.deferred =
+        Counter.builder()
+            .name("converge_sync_deferred")
+            .help("Writes, requests for states and sessions that a busy gateway has put off.")
+            .labelNames("what")
+            .register(registry);
+    List.of("writes", "reads", "sessions").forEach(deferred::initLabelValues);
+    GaugeWithCallback.builder()
+        .name("converge_sync_in_flight")
+        .help("Writes and reads of devices that are queued or running.")
+        .callback(value -> value.call((double) inFlight.getAsLong()))
+        .register(registry);
+    GaugeWithCallback.builder()
+        .name("converge_sync_session")
+        .unit(Unit.BYTES)
+        .help("Estimated heap of the sessions of devices, without their connections.")
+        .callback(value -> value.call((double) sessionBytes.getAsLong()))
+        .register(registry);
     this.problems =
         Counter.builder()
             .name("converge_sync_problems")
@@ -220,5 +242,16 @@ public final class SyncMetrics {
   /** Counts a message that was answered with a problem. */
   public void problem(String code) {
     problems.labelValues(code).inc();
+  }
+
+  /** Sets the sources of the gauges of the gateway's load. */
+  public void loadFrom(LongSupplier work, LongSupplier bytesOfSessions) {
+    inFlight = work;
+    sessionBytes = bytesOfSessions;
+  }
+
+  /** Counts {@code writes}, {@code reads} or {@code sessions} that were put off. */
+  public void deferred(String what, int count) {
+    deferred.labelValues(what).inc(count);
   }
 }

@@ -74,7 +74,6 @@ final class Admission {
 
   private static final Duration PAUSE = Duration.ofMillis(50);
   private static final long SOON = 1_000;
-  private static final long PARTS_BYTES = 64 << 20;
 
   /** The rule of a refusal because the type's code threw on this write. */
   private static final String CODE_FAILED = "code-failed";
@@ -93,11 +92,17 @@ final class Admission {
    * Creates the admission for the devices of a node.
    *
    * @param earlier how long a write waits for others of the device on which it was made
+   * @param partsBytes the memory for commands that arrive in pieces
    */
   Admission(
-      NodeSide node, DeviceTypes types, Limits limits, Conflicts conflicts, Duration earlier) {
+      NodeSide node,
+      DeviceTypes types,
+      Limits limits,
+      Conflicts conflicts,
+      Duration earlier,
+      long partsBytes) {
     this.earlier = earlier;
-    this.parts = new PartStore(limits.item(), Math.max(PARTS_BYTES, limits.item()), node::now);
+    this.parts = new PartStore(limits.item(), Math.max(partsBytes, limits.item()), node::now);
     this.node = node;
     this.types = types;
     this.limits = limits;

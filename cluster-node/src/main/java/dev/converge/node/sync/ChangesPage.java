@@ -8,13 +8,18 @@ import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.sync.EncodedStates.Encoded;
+import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.threads.Failures;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,7 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One {@code changes} frame in the making: first the entities that the device names as behind, then
- * those of a listing, until the frame is full. Used by one thread after the other.
+ * those of a listing, until the frame is full or a busy gateway runs out of time. Used by one
+ * thread after the other.
  */
 final class ChangesPage {
   private static final Logger LOG = LoggerFactory.getLogger(ChangesPage.class);
@@ -33,6 +39,8 @@ final class ChangesPage {
   /** The usual bytes of an item beside its id and state. */
   private static final int ENVELOPE = 64;
 
+  private final long deadline;
+  private final BooleanSupplier isBusy;
   private final EncodedStates states;
   private final OpenSession open;
   private final Checkpoint from;
@@ -43,6 +51,7 @@ final class ChangesPage {
   private final List<EntityState> items = new ArrayList<>();
   private int next;
   private long size;
+  private boolean isCutShort;
 
   ChangesPage(
       EncodedStates states,
@@ -50,7 +59,11 @@ final class ChangesPage {
       Checkpoint from,
       Wanted behind,
       Listing listing,
-      int room) {
+      int room,
+      Duration patience,
+      BooleanSupplier isBusy) {
+    this.deadline = System.nanoTime() + patience.toNanos();
+    this.isBusy = isBusy;
     this.states = states;
     this.open = open;
     this.from = from;
@@ -69,15 +82,52 @@ final class ChangesPage {
     for (String key : keys.subList(next, Math.min(keys.size(), next + AT_ONCE))) {
       reads.add(states.latest(key, open.with(session -> session.hasCode(Keys.typeOf(key)))));
     }
-    return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
+    CompletableFuture<Void> all = CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new));
+    return all.handle((done, error) -> true)
+        .completeOnTimeout(false, deadline - System.nanoTime(), TimeUnit.NANOSECONDS)
         .thenCompose(
-            done -> {
-              for (int i = 0; i < reads.size() && !isFull(); i++) {
-                String key = keys.get(next++);
-                reads.get(i).join().ifPresent(state -> add(key, state));
+            isDone -> {
+              if (mustCutShort(all)) {
+                take(reads);
+                isCutShort = !isFull();
+                return completedFuture(this);
               }
-              return fill();
+              return all.thenCompose(
+                  done -> {
+                    take(reads);
+                    return fill();
+                  });
             });
+  }
+
+  /**
+   * Returns whether reads are late or have failed because of overload. The device then keeps its
+   * session; a failure at an idle gateway sends it to another one instead.
+   */
+  private boolean mustCutShort(CompletableFuture<Void> reads) {
+    Throwable error = reads.handle((done, e) -> e).getNow(null);
+    Throwable cause = error == null ? null : Failures.cause(error);
+    boolean isLate =
+        cause == null
+            ? System.nanoTime() - deadline >= 0
+            : cause instanceof EntityUnavailableException;
+    return cause instanceof ReadDeferredException || (isLate && isBusy.getAsBoolean());
+  }
+
+  /** Adds the states up to the first that is missing. */
+  private void take(List<CompletableFuture<Optional<Encoded>>> reads) {
+    for (CompletableFuture<Optional<Encoded>> read : reads) {
+      if (isFull() || !read.isDone() || read.isCompletedExceptionally()) {
+        return;
+      }
+      String key = keys.get(next++);
+      read.join().ifPresent(state -> add(key, state));
+    }
+  }
+
+  /** Returns whether the gateway was too busy to make any progress. */
+  boolean isDeferred() {
+    return isCutShort && next == 0;
   }
 
   /**
@@ -130,13 +180,13 @@ final class ChangesPage {
 
   /** Returns the frame. {@code upTo} is the token that holds after the last page. */
   Frame.Changes frame(long ask, SessionToken upTo, long finalTo) {
-    String last = next < keys.size() ? keys.get(next - 1) : end;
+    String last = next < keys.size() ? keys.get(Math.max(0, next - 1)) : end;
     Checkpoint reached;
     if (last == null) {
       // Not what other gateways have sent beyond that: of an entity that the device wants since a
       // moment ago they had nothing to send, and it has not come here.
       reached = new Checkpoint(upTo, null);
-    } else if (next < behind.keys().size()) {
+    } else if (next < behind.keys().size() || (isCutShort && next == behind.keys().size())) {
       reached = from;
     } else {
       reached =

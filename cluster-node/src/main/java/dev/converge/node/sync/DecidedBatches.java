@@ -16,7 +16,9 @@ final class DecidedBatches {
   /** Far more than a device sends within the time of a batch. */
   private static final int MOST = 100;
 
-  private record Batch(long until, CompletableFuture<Frame.Verdicts> result) {}
+  private static final int VERDICT_BYTES = 100;
+
+  private record Batch(long until, int writes, CompletableFuture<Frame.Verdicts> result) {}
 
   private final Map<Long, Batch> batches = new HashMap<>();
   private long highest = -1;
@@ -36,7 +38,9 @@ final class DecidedBatches {
       batches
           .values()
           .removeIf(batch -> (isFull || batch.until() < now) && batch.result().isDone());
-      Batch before = batches.putIfAbsent(write.batch(), new Batch(write.until(), result));
+      Batch before =
+          batches.putIfAbsent(
+              write.batch(), new Batch(write.until(), write.items().size(), result));
       if (before != null) {
         return before.result();
       }
@@ -57,6 +61,11 @@ final class DecidedBatches {
               result.complete(verdicts);
             });
     return result;
+  }
+
+  /** Returns the estimated heap of the verdicts that are kept. */
+  synchronized long bytes() {
+    return batches.values().stream().mapToLong(Batch::writes).sum() * VERDICT_BYTES;
   }
 
   private synchronized void forget(long batch) {

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * The way down: finds the states that a device lacks. Changed entities are looked up in memory,
@@ -32,19 +33,29 @@ final class Downstream {
   private final EncodedStates states;
   private final SyncMetrics metrics;
   private final Pace pace;
+  private final BooleanSupplier isBusy;
 
   Downstream(
-      NodeSide node, DeviceTypes types, RecentChanges recent, SyncMetrics metrics, Pace pace) {
+      NodeSide node,
+      DeviceTypes types,
+      RecentChanges recent,
+      EncodedStates states,
+      SyncMetrics metrics,
+      Pace pace,
+      BooleanSupplier isBusy) {
     this.node = node;
     this.types = types;
     this.recent = recent;
-    this.states = new EncodedStates(node, types, recent);
+    this.states = states;
     this.metrics = metrics;
     this.pace = pace;
+    this.isBusy = isBusy;
   }
 
   /**
-   * Answers as soon as there is news, or the delay is over. Fails if an entity cannot be read now.
+   * Answers as soon as there is news, or the delay is over. A busy gateway answers with a part of
+   * the news, or none, and says that there is more. Fails if an entity cannot be read for another
+   * reason.
    *
    * @throws IllegalArgumentException if the checkpoint is none
    */
@@ -60,9 +71,19 @@ final class Downstream {
   private CompletionStage<Frame.Changes> poll(
       OpenSession open, Frame.Got got, Checkpoint from, long until) {
     Wanted want = open.with(GatewaySession::want);
+    long began = System.nanoTime();
     return page(open, want, got, from)
         .thenCompose(
-            changes -> {
+            page -> {
+              Frame.Changes changes = page.changes();
+              if (page.isDeferred()) {
+                return afterDeferral(began)
+                    .thenCompose(
+                        later ->
+                            until - System.nanoTime() > 0 && !open.hasNews()
+                                ? poll(open, got, from, until)
+                                : completedFuture(changes));
+              }
               if (!changes.more()) {
                 open.activity().behind(0);
               }
@@ -87,7 +108,17 @@ final class Downstream {
             });
   }
 
-  private CompletionStage<Frame.Changes> page(
+  private CompletionStage<Boolean> afterDeferral(long began) {
+    metrics.deferred("reads", 1);
+    long left = began + pace.deferral().toNanos() - System.nanoTime();
+    return left <= 0
+        ? completedFuture(true)
+        : new CompletableFuture<Boolean>().completeOnTimeout(true, left, TimeUnit.NANOSECONDS);
+  }
+
+  private record Page(Frame.Changes changes, boolean isDeferred) {}
+
+  private CompletionStage<Page> page(
       OpenSession open, Wanted want, Frame.Got got, Checkpoint from) {
     Wanted behind = Wanted.of(got.behind());
     Checkpoint.Page page = from.page();
@@ -109,8 +140,11 @@ final class Downstream {
     int room = got.room() == 0 ? pace.size() : Math.min(got.room(), pace.size());
     return changed
         .thenCombine(all(lacking, after), Listing::and)
-        .thenCompose(listing -> new ChangesPage(states, open, from, behind, listing, room).fill())
-        .thenApply(filled -> filled.frame(got.ask(), upTo, finalTo));
+        .thenCompose(
+            listing ->
+                new ChangesPage(states, open, from, behind, listing, room, pace.patience(), isBusy)
+                    .fill())
+        .thenApply(filled -> new Page(filled.frame(got.ask(), upTo, finalTo), filled.isDeferred()));
   }
 
   private CompletionStage<Listing> changed(VersionVector place, Wanted want, String after) {

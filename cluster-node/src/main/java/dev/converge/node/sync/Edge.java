@@ -15,6 +15,7 @@ import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.Replicas;
+import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.threads.Worker;
 import java.time.Duration;
 import java.util.Collection;
@@ -29,8 +30,10 @@ import java.util.concurrent.Executor;
  * so a node without devices pays nothing for them. Thread-safe.
  */
 public final class Edge implements AutoCloseable {
-  /** The entities whose last change is kept in memory. */
+  /** The most entities whose last change is kept in memory, and the estimated heap of each. */
   private static final int RECENT = 100_000;
+
+  private static final int RECENT_BYTES = 350;
 
   private static final Duration TICK = Duration.ofSeconds(5);
 
@@ -69,6 +72,7 @@ public final class Edge implements AutoCloseable {
       Collection<HostedType<?, ?, ?>> types,
       Conflicts conflicts,
       SyncMetrics metrics,
+      MemoryBudget budget,
       Executor executor,
       CompletableFuture<Throwable> ended) {
     this.entities = entities;
@@ -84,12 +88,26 @@ public final class Edge implements AutoCloseable {
     NodeSide node = new ThisNode();
     worker = new Worker("edge", 2, ended);
     heldBefore = log.held();
-    recent = new RecentChanges(RECENT, heldBefore, executor);
+    GatewayMemory memory = new GatewayMemory(budget);
+    recent =
+        new RecentChanges(
+            (int) Math.min(RECENT, 1 + memory.recentChanges() / RECENT_BYTES),
+            heldBefore,
+            executor);
     index = new IndexFollower(config.dataDir(), log, metrics, ended);
     registry = new DeviceRegistry(entities, log, worker);
     gateway =
         new Gateway(
-            config.name(), node, recent, types, limits, conflicts, metrics, Pace.USUAL, edge);
+            config.name(),
+            node,
+            recent,
+            types,
+            limits,
+            conflicts,
+            metrics,
+            Pace.USUAL,
+            edge,
+            memory);
     relay = new RoomRelay(config.name(), gateway.rooms(), peers, node::now, executor);
     directory =
         new DeviceDirectory(

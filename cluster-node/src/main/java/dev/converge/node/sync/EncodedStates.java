@@ -41,9 +41,6 @@ final class EncodedStates {
   private static final Logger LOG = LoggerFactory.getLogger(EncodedStates.class);
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
-  /** The estimated heap of each of the two caches. */
-  private static final long CACHE_BYTES = 32 << 20;
-
   /** A patch of a smaller state saves less than its token costs. */
   private static final int PATCH_FROM = 200;
 
@@ -67,27 +64,35 @@ final class EncodedStates {
   private final DeviceTypes types;
   private final RecentChanges recent;
 
-  // Expires soon, since a repair changes a state without a commit.
-  private final Cache<Name, Read> reads =
-      Caffeine.newBuilder()
-          .executor(Runnable::run)
-          .expireAfterWrite(Duration.ofSeconds(10))
-          .maximumWeight(CACHE_BYTES)
-          .<Name, Read>weigher((name, read) -> heap(read.size()))
-          .build();
+  private final Throttle throttle;
+  private final Cache<Name, Read> reads;
+  private final Cache<Version, Encoded> versions;
 
-  private final Cache<Version, Encoded> versions =
-      Caffeine.newBuilder()
-          .executor(Runnable::run)
-          .expireAfterAccess(Duration.ofMinutes(30))
-          .maximumWeight(CACHE_BYTES)
-          .<Version, Encoded>weigher((version, state) -> heap(state.size()))
-          .build();
-
-  EncodedStates(NodeSide node, DeviceTypes types, RecentChanges recent) {
+  EncodedStates(
+      NodeSide node,
+      DeviceTypes types,
+      RecentChanges recent,
+      Throttle throttle,
+      GatewayMemory memory) {
     this.node = node;
     this.types = types;
     this.recent = recent;
+    this.throttle = throttle;
+    // Expires soon, since a repair changes a state without a commit.
+    this.reads =
+        Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .expireAfterWrite(Duration.ofSeconds(10))
+            .maximumWeight(memory.latestStates())
+            .<Name, Read>weigher((name, read) -> heap(read.size()))
+            .build();
+    this.versions =
+        Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .expireAfterAccess(Duration.ofMinutes(30))
+            .maximumWeight(memory.patchBases())
+            .<Version, Encoded>weigher((version, state) -> heap(state.size()))
+            .build();
   }
 
   private static int heap(int jsonBytes) {
@@ -96,7 +101,8 @@ final class EncodedStates {
 
   /**
    * Returns an entity with all that was committed before the call; empty if its journal is damaged
-   * here, or there is no such type.
+   * here, or there is no such type. Fails with {@link ReadDeferredException} if the gateway is too
+   * busy.
    *
    * @param code whether the state is wanted as the bytes of its codec
    */
@@ -114,8 +120,9 @@ final class EncodedStates {
     }
     VersionVector at = recent.upTo();
     CompletableFuture<Optional<Encoded>> result =
-        read(type, Keys.idOf(key), ReadLevel.session(SessionToken.of(at)), code)
-            .thenApply(Optional::of)
+        throttle
+            .run(1, () -> read(type, Keys.idOf(key), ReadLevel.session(SessionToken.of(at)), code))
+            .thenApply(state -> Optional.of(state.orElseThrow(ReadDeferredException::new)))
             .exceptionallyCompose(error -> skipIfDamaged(key, error))
             .exceptionallyCompose(error -> skipIfCodeFailed(key, error))
             .toCompletableFuture();

@@ -12,6 +12,7 @@ import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.config.LowestClients;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.load.ByteLimit;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.recording.Exchanged;
 import dev.converge.node.security.access.Principal;
@@ -28,8 +29,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -78,22 +81,44 @@ public final class Gateway implements AutoCloseable {
       Conflicts conflicts,
       SyncMetrics metrics,
       Pace pace,
-      EdgeConfig config) {
+      EdgeConfig config,
+      GatewayMemory memory) {
     this.name = name;
     this.node = node;
     this.types = new DeviceTypes(types);
     this.limits = limits;
     this.lowestClients = config.lowestClients();
-    Admission admission = new Admission(node, this.types, limits, conflicts, pace.earlier());
+    Admission admission =
+        new Admission(node, this.types, limits, conflicts, pace.earlier(), memory.parts());
+    LongSupplier millis = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    Throttle writes = new Throttle(millis);
+    Throttle reads = new Throttle(millis);
     this.upstream =
         new Upstream(
-            node, admission, new Quotas(config.writesPerMinute(), config.bytesPerDay()), metrics);
-    this.downstream = new Downstream(node, this.types, recent, metrics, pace);
+            node,
+            admission,
+            new Quotas(config.writesPerMinute(), config.bytesPerDay()),
+            writes,
+            new ByteLimit(memory.writes()),
+            metrics);
+    this.downstream =
+        new Downstream(
+            node,
+            this.types,
+            recent,
+            new EncodedStates(node, this.types, recent, reads, memory),
+            metrics,
+            pace,
+            () -> reads.isBusy() || writes.isBusy());
     this.metrics = metrics;
     this.sessions =
         new Sessions(
-            Math.max(LEAST_SESSIONS, 2 * config.maxConnections()), rooms, metrics::sessions);
+            Math.max(LEAST_SESSIONS, 2 * config.maxConnections()),
+            memory,
+            rooms,
+            metrics::sessions);
     metrics.backlogsFrom(this::backlogs);
+    metrics.loadFrom(() -> writes.pending() + (long) reads.pending(), sessions::bytes);
   }
 
   /** A message on its way through. Used by one thread after the other. */
@@ -106,6 +131,9 @@ public final class Gateway implements AutoCloseable {
 
     /** The name in the session, or in a hello that was turned away; empty without either. */
     private String device = "";
+
+    /** The bytes of the unpacked message. */
+    private int size;
 
     private Exchange(Principal who, Consumer<OpenSession> onHello) {
       this.who = who;
@@ -169,6 +197,7 @@ public final class Gateway implements AutoCloseable {
     try {
       byte[] json = Compression.unpack(message, limits.message());
       metrics.bytes("up", "raw", json.length);
+      exchange.size = json.length;
       frames = FrameCodec.read(json, limits);
     } catch (FrameProblem e) {
       exchange.answer.add(e.problem());
@@ -245,7 +274,7 @@ public final class Gateway implements AutoCloseable {
     }
     Work work = open.with(session -> session.take(frame));
     if (work instanceof Work.Run run) {
-      return upstream.write(open, run.write());
+      return upstream.write(open, run.write(), exchange.size);
     }
     if (work instanceof Work.Send send) {
       upstream.watch(open);
@@ -275,7 +304,12 @@ public final class Gateway implements AutoCloseable {
       return refusal.get();
     }
     OpenSession open = exchange.session;
-    if (open != null && open.device().equals(hello.device())) {
+    boolean isRepeat = open != null && open.device().equals(hello.device());
+    if (!sessions.makeRoom(isRepeat ? open : null, hello, now)) {
+      metrics.deferred("sessions", 1);
+      return Sessions.FULL;
+    }
+    if (open != null && isRepeat) {
       open.hello(hello, now);
     } else {
       open = sessions.begin(exchange.who, record, hello, now);

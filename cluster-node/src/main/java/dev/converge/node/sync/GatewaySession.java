@@ -1,5 +1,6 @@
 package dev.converge.node.sync;
 
+import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
@@ -21,7 +22,13 @@ import org.jspecify.annotations.Nullable;
 final class GatewaySession {
   private static final int MOST_BASES = 128;
 
+  /** Estimates of heap: a session, and each id, condition, base or write that it holds. */
+  private static final int SESSION_BYTES = 3_000;
+
+  private static final int ENTRY_BYTES = 250;
+
   private Frame.Hello hello;
+  private long helloBytes;
   private Wanted want;
 
   /** The tokens of the states sent last, by key, the latest at the end. */
@@ -51,6 +58,7 @@ final class GatewaySession {
   /** Creates a session that begins with {@code hello}. */
   GatewaySession(Frame.Hello hello) {
     this.hello = hello;
+    this.helloBytes = bytes(hello);
     this.want = Wanted.of(hello.want());
   }
 
@@ -86,9 +94,32 @@ final class GatewaySession {
         .orElse(null);
   }
 
+  /** Returns the estimated heap of a new session. O(ids). */
+  static long bytes(Frame.Hello hello) {
+    long bytes = (long) SESSION_BYTES + hello.client().length();
+    for (String type : hello.types().keySet()) {
+      bytes += ENTRY_BYTES / 2 + type.length();
+    }
+    for (Filter filter : hello.want()) {
+      String prefix = filter.prefix();
+      bytes += ENTRY_BYTES + (prefix == null ? 0 : 2L * prefix.length());
+      bytes += filter.where().isEmpty() ? 0 : 10L * filter.where().toString().length();
+      for (String id : filter.ids()) {
+        bytes += ENTRY_BYTES + 2L * id.length();
+      }
+    }
+    return bytes;
+  }
+
+  /** Returns the estimated heap of this session. O(1). */
+  long bytes() {
+    return helloBytes + (long) ENTRY_BYTES * (bases.size() + unsafe.size() + news.size());
+  }
+
   /** Replaces the set of entities that the device wants. */
   void hello(Frame.Hello again) {
     hello = again;
+    helloBytes = bytes(again);
     want = Wanted.of(again.want());
   }
 

@@ -61,6 +61,11 @@ final class OpenSession {
     return batches;
   }
 
+  /** Returns the estimated heap of the session, without its connection. */
+  long bytes() {
+    return with(GatewaySession::bytes) + batches.bytes();
+  }
+
   /** Is true while somebody waits for a majority to have the session's writes. */
   AtomicBoolean isWatched() {
     return isWatched;

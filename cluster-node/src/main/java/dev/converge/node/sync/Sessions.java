@@ -6,6 +6,7 @@ import dev.converge.edge.protocol.Frame;
 import dev.converge.node.security.access.Principal;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,16 +18,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The sessions that a gateway knows. One ends when its device has said nothing for five minutes, or
- * when there are too many: the device then begins anew. Thread-safe.
+ * when there are too many or their memory is needed: the device then begins anew. Thread-safe.
  */
 final class Sessions {
   static final Frame.Problem UNKNOWN =
       Frame.Problem.of(Frame.Problem.HELLO_FIRST, "this gateway does not know the session");
 
+  static final Frame.Problem FULL =
+      Frame.Problem.passing(
+          Frame.Problem.OVERLOADED,
+          "the sessions at this gateway fill their share of converge.memory.budget; use another"
+              + " gateway, or raise the heap",
+          5_000);
+
+  private static final int ENDED_BYTES = 600;
   private static final long SILENCE = Duration.ofMinutes(5).toMillis();
 
   private final SecureRandom random = new SecureRandom();
   private final int most;
+  private final long capacity;
   private final Rooms rooms;
   private final IntConsumer count;
 
@@ -36,14 +46,18 @@ final class Sessions {
   /** The last session that has ended, by device. */
   private final Cache<String, Activity> ended;
 
-  Sessions(int most, Rooms rooms, IntConsumer count) {
+  /** The estimated heap of the open sessions: their last measure, and the hellos since. */
+  private long bytes;
+
+  Sessions(int most, GatewayMemory memory, Rooms rooms, IntConsumer count) {
     this.most = most;
+    this.capacity = memory.sessions();
     this.rooms = rooms;
     this.count = count;
     this.ended =
         Caffeine.newBuilder()
             .executor(Runnable::run)
-            .maximumSize(most)
+            .maximumSize(Math.min(most, memory.endedSessions() / ENDED_BYTES))
             .expireAfterWrite(Duration.ofDays(7))
             .build();
   }
@@ -58,6 +72,46 @@ final class Sessions {
               && found.who().device().equals(who.device())
           ? found
           : null;
+    }
+  }
+
+  /**
+   * Reserves memory for a hello, if need be by ending sessions whose devices are offline. Those
+   * that are online stay: they would come back at once and displace others.
+   *
+   * @param replaced the session in which the hello is repeated; null for a new session
+   * @return false if there is no room
+   */
+  boolean makeRoom(@Nullable OpenSession replaced, Frame.Hello hello, long now) {
+    long more =
+        GatewaySession.bytes(hello)
+            - (replaced == null ? 0 : GatewaySession.bytes(replaced.hello()));
+    if (reserve(more, replaced)) {
+      return true;
+    }
+    for (OpenSession session : all()) {
+      if (!session.activity().isOnline(now)) {
+        end(session, UNKNOWN);
+        if (reserve(more, replaced)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private boolean reserve(long more, @Nullable OpenSession replaced) {
+    synchronized (open) {
+      boolean isAlone = open.size() <= (replaced == null ? 0 : 1);
+      boolean fits = more <= 0 || bytes + more <= capacity || isAlone;
+      bytes += fits ? more : 0;
+      return fits;
+    }
+  }
+
+  long bytes() {
+    synchronized (open) {
+      return bytes;
     }
   }
 
@@ -80,8 +134,11 @@ final class Sessions {
   }
 
   void end(OpenSession session, Frame.Problem why) {
+    long freed = session.bytes();
     synchronized (open) {
-      open.remove(session.id());
+      if (open.remove(session.id()) != null) {
+        bytes = Math.max(0, bytes - freed);
+      }
       count.accept(open.size());
     }
     session.activity().disconnected();
@@ -101,6 +158,29 @@ final class Sessions {
       Activity activity = session.activity();
       if (now - activity.lastSeen() > SILENCE || (!activity.isOnline(now) && rooms.has(session))) {
         end(session, UNKNOWN);
+      }
+    }
+    trim(now);
+  }
+
+  /**
+   * Measures the sessions, which grow while their writes wait for a majority, and ends some if they
+   * exceed their memory: first those that are offline, then the largest.
+   */
+  private void trim(long now) {
+    record Measured(OpenSession session, boolean isOnline, long bytes) {}
+    List<Measured> measured = new ArrayList<>();
+    all()
+        .forEach(one -> measured.add(new Measured(one, one.activity().isOnline(now), one.bytes())));
+    synchronized (open) {
+      bytes = measured.stream().mapToLong(Measured::bytes).sum();
+    }
+    if (bytes() > capacity) {
+      measured.sort(
+          Comparator.comparing(Measured::isOnline).thenComparingLong(one -> -one.bytes()));
+      // The last one stays, like a session that begins alone.
+      for (int i = 0; i < measured.size() - 1 && bytes() > capacity; i++) {
+        end(measured.get(i).session(), UNKNOWN);
       }
     }
   }

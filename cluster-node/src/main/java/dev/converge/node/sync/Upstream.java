@@ -5,14 +5,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
+import dev.converge.node.load.ByteLimit;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.pekko.SessionToken;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -22,9 +21,6 @@ import java.util.stream.Stream;
 final class Upstream {
   private static final Duration SAFE_LIMIT = Duration.ofSeconds(30);
 
-  /** Writes that wait for a node which is cut off must not keep the others out for longer. */
-  private static final long LONGEST_TURN = 2_000;
-
   private static final long SHORTEST_PAUSE = 1_000;
   private static final int SMALL_BATCH = 50;
 
@@ -32,24 +28,37 @@ final class Upstream {
   private final Admission admission;
   private final Quotas quotas;
   private final SyncMetrics metrics;
-  private final WriteThrottle throttle =
-      new WriteThrottle(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+  private final Throttle throttle;
+  private final ByteLimit bytes;
 
-  Upstream(NodeSide node, Admission admission, Quotas quotas, SyncMetrics metrics) {
+  Upstream(
+      NodeSide node,
+      Admission admission,
+      Quotas quotas,
+      Throttle throttle,
+      ByteLimit bytes,
+      SyncMetrics metrics) {
     this.node = node;
     this.admission = admission;
     this.quotas = quotas;
+    this.throttle = throttle;
+    this.bytes = bytes;
     this.metrics = metrics;
   }
 
-  /** Answers with the verdicts, behind a {@code slow} if writes were put off. */
-  CompletionStage<List<Frame>> write(OpenSession open, Frame.Write write) {
+  /**
+   * Answers with the verdicts, behind a {@code slow} if writes were put off.
+   *
+   * @param size the bytes of the batch's message
+   */
+  CompletionStage<List<Frame>> write(OpenSession open, Frame.Write write, int size) {
     return open.batches()
         .once(
             write,
             node.now(),
             isRepeat ->
-                run(open, write, isRepeat).thenApply(verdicts -> decided(open, write, verdicts)))
+                run(open, write, size, isRepeat)
+                    .thenApply(verdicts -> decided(open, write, verdicts)))
         .thenApply(
             verdicts ->
                 verdicts.items().stream()
@@ -76,27 +85,25 @@ final class Upstream {
    * stays undecided.
    */
   private CompletionStage<List<Verdict>> run(
-      OpenSession open, Frame.Write write, boolean isRepeat) {
+      OpenSession open, Frame.Write write, int size, boolean isRepeat) {
     List<WriteItem> items = write.items();
+    ByteLimit.Reservation reservation = bytes.reservation();
+    if (!reservation.growTo(size)) {
+      return completedFuture(deferred(items, isRepeat));
+    }
     return throttle
-        .acquire(items.size())
-        .thenCompose(
-            isAdmitted -> {
-              if (!isAdmitted) {
-                return completedFuture(
-                    putOff(
-                        items,
-                        isRepeat ? Verdict.UNDECIDED : Frame.Problem.OVERLOADED,
-                        "the gateway is busy",
-                        throttle.pause(items.size())));
-              }
-              CompletableFuture<Void> turn = new CompletableFuture<>();
-              var unused =
-                  turn.completeOnTimeout(null, LONGEST_TURN, TimeUnit.MILLISECONDS)
-                      .thenRun(() -> throttle.release(items.size()));
-              return withinQuota(open, write, isRepeat)
-                  .whenComplete((verdicts, error) -> turn.complete(null));
-            });
+        .run(items.size(), () -> withinQuota(open, write, isRepeat))
+        .whenComplete((verdicts, error) -> reservation.release())
+        .thenApply(verdicts -> verdicts.orElseGet(() -> deferred(items, isRepeat)));
+  }
+
+  private List<Verdict> deferred(List<WriteItem> items, boolean isRepeat) {
+    metrics.deferred("writes", items.size());
+    return putOff(
+        items,
+        isRepeat ? Verdict.UNDECIDED : Frame.Problem.OVERLOADED,
+        "the gateway is busy",
+        throttle.pause(items.size()));
   }
 
   private CompletionStage<List<Verdict>> withinQuota(

@@ -7,7 +7,7 @@
  *
  * <pre>
  * Sessions, SyncLink   what each device has said, and its socket or stream
- * Upstream             WriteThrottle, Quotas, then Admission: commands to entities, and verdicts
+ * Upstream             Throttle, Quotas, then Admission: commands to entities, and verdicts
  * Downstream           states since a Checkpoint, found by RecentChanges or the ScopeIndex
  * EncodedStates        states and patches, made once for all devices
  * Rooms, RoomRelay     presence with cursors, across nodes

@@ -19,6 +19,7 @@ import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.threads.Backlog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +56,12 @@ final class FakeEntities implements EntityHost {
   List<EntityKey> conflicted = List.of();
   RepairReport repair = new RepairReport("counter", "c", 4, List.of(), List.of());
   final SubmissionPublisher<EntityAnswer<?>> changes = new SubmissionPublisher<>();
+  private final Backlog backlog = new Backlog();
+
+  @Override
+  public Backlog backlog() {
+    return backlog;
+  }
 
   @Override
   public ReplicaNames names() {

@@ -6,6 +6,7 @@ import dev.converge.node.config.AccessConfig.AuditLevel;
 import dev.converge.node.config.HttpAccess;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.metrics.HttpMetrics;
+import dev.converge.pekko.threads.Backlog;
 import io.opentelemetry.api.OpenTelemetry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -19,6 +20,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
@@ -28,6 +30,11 @@ final class Listening implements AutoCloseable {
 
   final URI url;
   final Connections connections;
+  final Backlog backlog = new Backlog();
+
+  /** The clock of admission control. */
+  final AtomicLong millis = new AtomicLong();
+
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final ActorSystem<Void> system;
   private final HttpServer server;
@@ -73,6 +80,7 @@ final class Listening implements AutoCloseable {
             audit,
             connections,
             new RequestSpans(OpenTelemetry.noop(), false),
+            new AdmissionControl(system.settings().config(), backlog, metrics, millis::get),
             limits.underWay());
   }
 

@@ -3,6 +3,7 @@ package dev.converge.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.cluster.ClusterView;
@@ -13,7 +14,9 @@ import dev.converge.node.security.access.Scopes;
 import dev.converge.pekko.EntitiesStatus;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.TypesStatus;
+import dev.converge.pekko.membership.ReplicasStatus;
 import dev.converge.pekko.peer.LinkReport;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,6 +78,56 @@ class StatusRoutesTest {
       assertThat(requests.call("GET", "/v1/status", "").body().get("alarms"))
           .hasToString(
               "[{\"kind\":\"damaged\",\"detail\":\"row 3\",\"type\":\"cart\",\"id\":\"mine/1\"}]");
+    }
+  }
+
+  @Test
+  void anAlarmSaysThatTheJournalGrowsOnceANodeHasBeenAwayForMinutes() throws Exception {
+    assertThat(alarmsAfter(Duration.ofMinutes(4))).noneMatch(text -> text.contains("journal"));
+    assertThat(alarmsAfter(Duration.ofMinutes(90)))
+        .filteredOn(text -> text.contains("journal"))
+        .singleElement()
+        .asString()
+        .contains("90 minutes", "waiting for b", "grows on disk", "./converge retire");
+  }
+
+  private static List<String> alarmsAfter(Duration absence) throws Exception {
+    ReplicaId away = ReplicaId.of("b");
+    ReplicasStatus set =
+        new ReplicasStatus(
+            SELF,
+            0,
+            "active",
+            null,
+            List.of(),
+            HybridTimestamp.ZERO,
+            absence.toMillis(),
+            List.of(away),
+            List.of(),
+            List.of(),
+            List.of());
+    NodeState state =
+        new NodeState(
+            SELF,
+            true,
+            STATE.cluster(),
+            STATE.held(),
+            ENTITIES,
+            0,
+            0,
+            Map.of(),
+            List.of(),
+            Optional.of(set),
+            Optional.empty(),
+            STATE.types());
+    Router router = new Router();
+    new StatusRoutes(
+            () -> CompletableFuture.completedFuture(state),
+            Set::of,
+            new ReplicaNames(List.of(SELF, away)))
+        .addTo(router);
+    try (Requests requests = new Requests(router)) {
+      return requests.call("GET", "/v1/status", "").body().findValuesAsText("detail");
     }
   }
 }

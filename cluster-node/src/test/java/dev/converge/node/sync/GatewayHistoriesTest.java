@@ -19,6 +19,7 @@ import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.OpenConflict;
+import dev.converge.pekko.memory.MemoryBudget;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -130,6 +131,11 @@ class GatewayHistoriesTest {
 
     private Gateway gateway(SimulatedNode node) {
       node.commitIsSlow = () -> happens(trouble / 2);
+      node.readGate =
+          () ->
+              happens(trouble)
+                  ? CompletableFuture.failedFuture(new ReadDeferredException())
+                  : CompletableFuture.allOf();
       return new Gateway(
           node.name(),
           node,
@@ -138,8 +144,14 @@ class GatewayHistoriesTest {
           Limits.DEFAULT,
           NO_CONFLICTS,
           metrics,
-          new Pace(Duration.ZERO, 1 + random.nextInt(50), 1 + random.nextInt(4)),
-          EdgeConfig.DEFAULT);
+          new Pace(
+              Duration.ZERO,
+              1 + random.nextInt(50),
+              1 + random.nextInt(4),
+              Duration.ofDays(1),
+              Duration.ZERO),
+          EdgeConfig.DEFAULT,
+          new GatewayMemory(MemoryBudget.ofHeap()));
     }
 
     private void want(SimulatedPhone phone) {

@@ -6,6 +6,7 @@ import dev.converge.edge.protocol.Frame;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
+import dev.converge.pekko.memory.MemoryBudget;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -15,7 +16,8 @@ import org.junit.jupiter.api.Test;
 
 class RoomsTest {
   private final Rooms rooms = new Rooms();
-  private final Sessions sessions = new Sessions(1_000, rooms, count -> {});
+  private final Sessions sessions =
+      new Sessions(1_000, new GatewayMemory(MemoryBudget.ofHeap()), rooms, count -> {});
 
   private OpenSession session(String device) {
     return sessions.begin(

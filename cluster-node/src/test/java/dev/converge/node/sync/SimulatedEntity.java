@@ -123,6 +123,10 @@ final class SimulatedEntity implements EntityRef<Tag, Tag, List<String>> {
   @Override
   public CompletionStage<EntityAnswer<List<String>>> get(
       ReadLevel level, @Nullable Duration limit) {
+    return node.readGate.get().thenCompose(now -> read(level));
+  }
+
+  private CompletionStage<EntityAnswer<List<String>>> read(ReadLevel level) {
     try {
       if (level instanceof ReadLevel.Session session) {
         requireHere(session.token());

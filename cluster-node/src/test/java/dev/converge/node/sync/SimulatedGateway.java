@@ -6,6 +6,7 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.sync.TagsType.Tag;
+import dev.converge.pekko.memory.MemoryBudget;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.function.LongSupplier;
 
 /** A gateway on one simulated node that has the type {@code tags}. */
 public final class SimulatedGateway {
-  private final SimulatedNode node;
+  final SimulatedNode node;
   public final Gateway gateway;
 
   public SimulatedGateway() {
@@ -21,6 +22,10 @@ public final class SimulatedGateway {
   }
 
   SimulatedGateway(LongSupplier millis) {
+    this(millis, MemoryBudget.ofHeap(), Pace.USUAL);
+  }
+
+  SimulatedGateway(LongSupplier millis, MemoryBudget budget, Pace pace) {
     node = new SimulatedNode("node-1", millis, new ArrayList<>());
     gateway =
         new Gateway(
@@ -31,8 +36,9 @@ public final class SimulatedGateway {
             Limits.DEFAULT,
             GatewayHistoriesTest.NO_CONFLICTS,
             new SyncMetrics(new PrometheusRegistry()),
-            Pace.USUAL,
-            EdgeConfig.DEFAULT);
+            pace,
+            EdgeConfig.DEFAULT,
+            new GatewayMemory(budget));
   }
 
   /** Changes an entity. */

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** A gateway's node, without threads: replicas of entities, and a log of its own. */
 final class SimulatedNode implements NodeSide {
@@ -39,6 +40,9 @@ final class SimulatedNode implements NodeSide {
 
   /** Decides whether a command is committed only after its caller has given up. */
   BooleanSupplier commitIsSlow = () -> false;
+
+  /** Completes when a read may run. */
+  Supplier<CompletableFuture<Void>> readGate = CompletableFuture::allOf;
 
   private final ReplicaId id;
   private final LongSupplier time;

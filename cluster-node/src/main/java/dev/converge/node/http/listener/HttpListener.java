@@ -1,5 +1,6 @@
 package dev.converge.node.http.listener;
 
+import dev.converge.pekko.threads.Materializers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +21,7 @@ import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.scaladsl.Http;
 import org.apache.pekko.http.scaladsl.settings.ServerSettings;
 import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
 import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
 import org.apache.pekko.stream.javadsl.BidiFlow;
@@ -36,11 +38,13 @@ import scala.Option;
  * builder does the same, but has no place for {@link TlsStage}. Thread-safe.
  */
 public final class HttpListener {
-  private final ActorSystem system;
+  private static final String DISPATCHER = "converge-http-dispatcher";
+
   private final Function<HttpRequest, CompletionStage<HttpResponse>> handler;
   private final IntConsumer connections;
   private final BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> protocol;
   private final Attributes lateCancellation;
+  private final Materializer materializer;
   private final Set<ExchangeStage> open = ConcurrentHashMap.newKeySet();
   private final Tcp.ServerBinding binding;
   private volatile @Nullable Duration stoppingWithin;
@@ -61,12 +65,12 @@ public final class HttpListener {
       Function<HttpRequest, CompletionStage<HttpResponse>> handler,
       IntConsumer connections) {
     ServerSettings settings = ServerSettings.apply(system.settings().config());
-    this.system = system;
     this.handler = handler;
     this.connections = connections;
     this.protocol =
         http(system, settings, tls.isPresent()).atop(encryption(tls)).atop(idleTimeout(settings));
     // Pekko's layer relies on this: a cancellation must not overtake the last answer.
+    this.materializer = materializer(system);
     this.lateCancellation =
         Attributes.apply(
             new Attributes.CancellationStrategy(
@@ -84,9 +88,19 @@ public final class HttpListener {
                 Optional.empty())
             .mapAsyncUnordered(settings.maxConnections(), this::serve)
             .to(Sink.ignore())
-            .run(system)
+            .run(materializer)
             .toCompletableFuture()
             .join();
+  }
+
+  /**
+   * Creates a materializer on the threads of connections. They are not those of entities, so that
+   * probes and refusals do not queue behind commands.
+   */
+  public static Materializer materializer(ActorSystem system) {
+    return system.dispatchers().hasDispatcher(DISPATCHER)
+        ? Materializers.on(system, DISPATCHER)
+        : Materializer.matFromSystem(system);
   }
 
   /** Returns the layer of the Scala API, as only that can be told that the scheme is https. */
@@ -130,7 +144,7 @@ public final class HttpListener {
         .join(protocol)
         .join(socket.flow())
         .addAttributes(lateCancellation)
-        .run(system);
+        .run(materializer);
     return exchanges
         .ended()
         .whenComplete(

@@ -1,5 +1,6 @@
 package dev.converge.pekko.connection;
 
+import dev.converge.pekko.threads.Materializers;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.apache.pekko.io.Inet;
 import org.apache.pekko.io.TcpSO;
 import org.apache.pekko.stream.ActorAttributes;
 import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.TLSClosing;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -27,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param clientHost the local address to connect from; empty for any
  * @param tls how connections are encrypted; empty for not at all
  */
-record Sockets(ActorSystem system, String clientHost, Optional<ConnectionTls> tls) {
+record Sockets(
+    ActorSystem system, Materializer materializer, String clientHost, Optional<ConnectionTls> tls) {
   /** Pekko's own threads: signs of life must not wait for what users' actors do. */
   static final String THREADS = "pekko.actor.internal-dispatcher";
 
@@ -35,6 +38,10 @@ record Sockets(ActorSystem system, String clientHost, Optional<ConnectionTls> tl
   private static final List<Inet.SocketOption> OPTIONS = List.of(TcpSO.tcpNoDelay(true));
   private static final Pattern ADDRESS = Pattern.compile("[^\\s/]{1,255}:[0-9]{1,5}");
   private static final int WAITING = 100;
+
+  Sockets(ActorSystem system, String clientHost, Optional<ConnectionTls> tls) {
+    this(system, Materializers.on(system, THREADS), clientHost, tls);
+  }
 
   /** Connects to an address; the stage hears of it if that fails. */
   void open(String address, SocketStage stage) {
@@ -44,7 +51,7 @@ record Sockets(ActorSystem system, String clientHost, Optional<ConnectionTls> tl
         connection(check(address), from)
             .join(Flow.fromGraph(stage))
             .addAttributes(ON_THREADS)
-            .run(system);
+            .run(materializer);
   }
 
   private Flow<ByteString, ByteString, ?> connection(
@@ -74,8 +81,8 @@ record Sockets(ActorSystem system, String clientHost, Optional<ConnectionTls> tl
   Tcp.ServerBinding listen(String host, int port, Supplier<@Nullable SocketStage> stages) {
     try {
       return incoming(host, port)
-          .to(Sink.foreach(connection -> connection.handleWith(flow(stages.get()), system)))
-          .run(system)
+          .to(Sink.foreach(connection -> connection.handleWith(flow(stages.get()), materializer)))
+          .run(materializer)
           .toCompletableFuture()
           .join();
     } catch (CompletionException e) {

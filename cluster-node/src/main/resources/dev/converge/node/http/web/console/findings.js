@@ -16,6 +16,7 @@ const ALARMS = {
   differing: ['has the same events as a peer, but another state', 'operations.html#nodes-differ'],
   'too-late': ['got events behind final ones', 'operations.html#nodes-differ'],
   parked: ['has events that are too new', 'operations.html#upgrading'],
+  'journal-growing': ['The journal grows', 'operations.html#the-journal-grows-while-a-node-is-away'],
   hook: ['A hook of final events fails', 'operations.html#a-hook-fails'],
   'link-contradiction': ['contradicts the log', 'operations.html#a-link-reports-a-fault'],
   'link-damaged': ['sent a row that arrived damaged', 'operations.html#a-link-reports-a-fault'],

@@ -1,0 +1,68 @@
+package dev.converge.node.load;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A limit on the heap that messages in flight take together. Thread-safe; O(1). */
+public final class ByteLimit {
+  /** The estimated heap for each byte of a message: the bytes and their parsed form. */
+  public static final int HEAP_PER_BYTE = 3;
+
+  /**
+   * Messages of up to this size are counted but never refused, so that large ones cannot keep them
+   * out. The limits on connections bound their number.
+   */
+  public static final int SMALL = 4 << 10;
+
+  private final long capacity;
+  private final AtomicLong used = new AtomicLong();
+
+  /** Creates a limit of {@code capacity} bytes of heap. */
+  public ByteLimit(long capacity) {
+    this.capacity = capacity;
+  }
+
+  /** Returns the estimated heap that is reserved now. */
+  public long used() {
+    return used.get();
+  }
+
+  /** Returns an empty reservation for one message. */
+  public Reservation reservation() {
+    return new Reservation();
+  }
+
+  /** The share of one message, which grows as its bytes arrive. Thread-safe. */
+  public final class Reservation {
+    private long heap;
+
+    private Reservation() {}
+
+    /**
+     * Reserves heap for a message of {@code size} bytes. A message that is alone always fits, so
+     * that none is refused for ever.
+     *
+     * @return false if there is no room; nothing is reserved any more then
+     */
+    public synchronized boolean growTo(long size) {
+      long more = size * HEAP_PER_BYTE - heap;
+      if (more <= 0) {
+        return true;
+      }
+      heap += more;
+      long all = used.addAndGet(more);
+      if (all <= capacity || all == heap || size <= SMALL) {
+        return true;
+      }
+      release();
+      return false;
+    }
+
+    /** Returns the reserved heap to the limit. Idempotent. */
+    public synchronized void release() {
+      if (heap > 0) {
+        used.addAndGet(-heap);
+        heap = 0;
+      }
+    }
+  }
+}

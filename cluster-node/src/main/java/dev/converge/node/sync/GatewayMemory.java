@@ -1,0 +1,38 @@
+package dev.converge.node.sync;
+
+import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.pekko.memory.MemoryBudget.Share;
+
+/** The gateway's parts of the node's memory budget, in bytes of heap. */
+record GatewayMemory(MemoryBudget budget) {
+  long sessions() {
+    return budget.bytes(Share.SESSIONS) / 8 * 5;
+  }
+
+  /** Returns the part for what operators see of sessions that have ended. */
+  long endedSessions() {
+    return budget.bytes(Share.SESSIONS) / 8;
+  }
+
+  /** Returns the part for large commands that arrive in pieces. */
+  long parts() {
+    return budget.bytes(Share.SESSIONS) / 4;
+  }
+
+  /** Returns the part for batches that are queued or running; the rest of the share is HTTP's. */
+  long writes() {
+    return budget.bytes(Share.QUEUES) / 3;
+  }
+
+  long latestStates() {
+    return budget.bytes(Share.CACHES) / 8;
+  }
+
+  long patchBases() {
+    return budget.bytes(Share.CACHES) / 4;
+  }
+
+  long recentChanges() {
+    return budget.bytes(Share.CACHES) / 4;
+  }
+}

@@ -1,0 +1,164 @@
+package dev.converge.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.engine.fold.EventContext;
+import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.json.Fields;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.Effect;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ReplicatedEntity;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A real node whose command handlers block every thread that entities have. */
+class OverloadOverHttpTest {
+  private static final Duration LIMIT = Duration.ofSeconds(40);
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static final Semaphore GATE = new Semaphore(0);
+
+  @TempDir static Path folder;
+  private static URI url;
+  private static ConvergeNode node;
+
+  record Add(boolean blocks) {}
+
+  private static final class Tally extends ReplicatedEntity<Add, Add, Integer> {
+    @Override
+    public Integer emptyState() {
+      return 0;
+    }
+
+    @Override
+    public Effect<Add> onCommand(Integer state, Add add) {
+      if (add.blocks()) {
+        GATE.acquireUninterruptibly();
+      }
+      return Effect.persist(add);
+    }
+
+    @Override
+    public Integer onEvent(Integer state, Add add, EventContext context) {
+      return state + 1;
+    }
+  }
+
+  private record Served(EntityType<Add, Add, Integer> type)
+      implements HostedType<Add, Add, Integer> {
+    @Override
+    public Add command(String name, Fields fields) {
+      return new Add(name.equals("block"));
+    }
+
+    @Override
+    public JsonNode state(Integer state) {
+      return Json.tree(state);
+    }
+
+    @Override
+    public JsonNode event(Add event) {
+      return Json.tree(event.blocks());
+    }
+  }
+
+  @BeforeAll
+  static void start() throws Exception {
+    int port = FreePorts.row(2, new Random());
+    url = URI.create("http://127.0.0.1:" + port);
+    node =
+        ConvergeNode.builder(NodeConfig.builder("a").dataDir(folder).ports(port, port + 1).build())
+            .serve(new Served(EntityType.of("tally", Tally::new)))
+            .start();
+  }
+
+  @AfterAll
+  static void stop() {
+    GATE.release(1_000_000);
+    node.stop();
+  }
+
+  private static CompletableFuture<HttpResponse<String>> post(String path, String body) {
+    return HTTP.sendAsync(
+        HttpRequest.newBuilder(url.resolve("/v1/entities/tally" + path))
+            .POST(BodyPublishers.ofString(body.replace('\'', '"')))
+            .build(),
+        BodyHandlers.ofString());
+  }
+
+  private static HttpResponse<String> get(String path) throws Exception {
+    return HTTP.send(
+        HttpRequest.newBuilder(url.resolve(path)).timeout(LIMIT).build(), BodyHandlers.ofString());
+  }
+
+  private static String batch(int size, String command, IntFunction<String> id) {
+    return IntStream.range(0, size)
+        .mapToObj(i -> "{'id':'" + id.apply(i) + "','body':{'command':'" + command + "'}}")
+        .collect(Collectors.joining(",", "{'commands':[", "]}"));
+  }
+
+  private static double metric(String name) throws Exception {
+    return get("/metrics")
+        .body()
+        .lines()
+        .filter(line -> line.startsWith(name + " "))
+        .mapToDouble(line -> Double.parseDouble(line.substring(name.length() + 1)))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
+  void anOverloadedNodeRefusesCommandsAnswersProbesAndLosesNothing() throws Exception {
+    List<CompletableFuture<HttpResponse<String>>> admitted = new ArrayList<>();
+    for (int i = 0; i < 16; i++) {
+      admitted.add(post("?timeout=60s", batch(200, "block", n -> "blocked-" + n % 100)));
+    }
+    List<CompletableFuture<HttpResponse<String>>> singles = new ArrayList<>();
+    await()
+        .atMost(LIMIT)
+        .until(
+            () -> {
+              singles.add(post("/single?timeout=60s", "{'command':'add'}"));
+              return singles.stream().anyMatch(one -> one.isDone() && isRefusal(one.join()));
+            });
+    assertThat(get("/health/ready").statusCode()).isEqualTo(200);
+    assertThat(get("/v1/status").statusCode()).isEqualTo(200);
+    assertThat(metric("converge_admission_refused_total{reason=\"queue-time\"}")).isPositive();
+
+    GATE.release(16 * 200);
+    long batches = admitted.stream().filter(one -> !isRefusal(one.join())).count();
+    long added = singles.stream().filter(one -> !isRefusal(one.join())).count();
+    assertThat(get("/v1/entities/tally/single").body()).contains("\"state\":" + added + ",");
+    assertThat(get("/v1/entities/tally/blocked-7").body())
+        .contains("\"state\":" + 2 * batches + ",");
+    await().atMost(LIMIT).until(() -> metric("converge_admission_backlog") == 0);
+  }
+
+  private static boolean isRefusal(HttpResponse<String> response) {
+    assertThat(response.statusCode()).as(response.body()).isIn(200, 429);
+    return response.statusCode() == 429;
+  }
+}

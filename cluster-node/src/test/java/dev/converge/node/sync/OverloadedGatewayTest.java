@@ -1,0 +1,166 @@
+package dev.converge.node.sync;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.Limits;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteName;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.Role;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.memory.MemoryBudget;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** A gateway whose entities answer when the test says so, with 1 MB for sessions. */
+class OverloadedGatewayTest {
+  private static final Duration SHORT = Duration.ofMillis(50);
+
+  private long now = 1_000_000;
+  private final SimulatedGateway simulated =
+      new SimulatedGateway(
+          () -> now,
+          new MemoryBudget(8_000_000),
+          new Pace(Duration.ZERO, Pace.USUAL.size(), 1_000, SHORT, SHORT));
+
+  private CompletableFuture<Frame> ask(@Nullable String session, Frame frame) {
+    return simulated
+        .gateway
+        .answer(
+            Optional.ofNullable(session),
+            Principal.anybody(Role.WRITE),
+            FrameCodec.write(List.of(frame)))
+        .thenApply(answer -> FrameCodec.read(answer, Limits.DEFAULT).get(0))
+        .toCompletableFuture()
+        .orTimeout(30, TimeUnit.SECONDS);
+  }
+
+  private Frame hello(String device, Filter want) {
+    return ask(
+            null,
+            new Frame.Hello(
+                1,
+                1,
+                device,
+                "r",
+                "test",
+                Map.of("tags", 1),
+                List.of(want),
+                new TreeSet<>(),
+                0,
+                0,
+                0,
+                0))
+        .join();
+  }
+
+  private String session(String device, Filter want) {
+    return ((Frame.Welcome) hello(device, want)).sync();
+  }
+
+  private CompletableFuture<Frame> got(String session, @Nullable String from) {
+    return ask(session, new Frame.Got(1, from, List.of(), 0));
+  }
+
+  private static Filter ids(String prefix, int count) {
+    return Filter.of(
+        "tags", IntStream.range(0, count).mapToObj(i -> prefix + i).toArray(String[]::new));
+  }
+
+  /** Has devices ask for more entities than the gateway reads at once. */
+  private List<CompletableFuture<Frame>> flood() {
+    List<CompletableFuture<Frame>> answers = new ArrayList<>();
+    for (int device = 0; device < 20; device++) {
+      String prefix = "flood-" + device + "-";
+      IntStream.range(0, 50).forEach(i -> simulated.write(prefix + i));
+    }
+    for (int device = 0; device < 20; device++) {
+      answers.add(got(session("d" + device, Filter.all("tags", "flood-" + device + "-")), null));
+    }
+    return answers;
+  }
+
+  @Test
+  void aBusyGatewayAnswersWithoutStatesAndTheDeviceLosesNone() {
+    List.of("a", "b", "c").forEach(id -> simulated.write("mine-" + id));
+    String session = session("phone", Filter.all("tags", "mine-"));
+    CompletableFuture<Void> entities = new CompletableFuture<>();
+    AtomicInteger reads = new AtomicInteger();
+    simulated.node.readGate =
+        () -> {
+          reads.incrementAndGet();
+          return entities;
+        };
+    List<CompletableFuture<Frame>> others = flood();
+    assertThat(reads).hasValueLessThan(20 * 50);
+
+    Frame.Changes deferred = (Frame.Changes) got(session, null).join();
+    assertThat(deferred.items()).isEmpty();
+    assertThat(deferred.more()).isTrue();
+    assertThat(others.get(others.size() - 1).join()).isInstanceOf(Frame.Changes.class);
+
+    entities.complete(null);
+    List<String> received = new ArrayList<>();
+    for (Frame.Changes page = deferred; page.more(); ) {
+      page = (Frame.Changes) got(session, page.from()).join();
+      page.items().stream().map(EntityState::id).forEach(received::add);
+    }
+    assertThat(received).containsExactly("mine-a", "mine-b", "mine-c");
+  }
+
+  @Test
+  void aGatewayThatCannotReadAlthoughItIsIdleSendsTheDeviceElsewhere() {
+    simulated.write("a");
+    simulated.node.readGate =
+        () -> CompletableFuture.failedFuture(new EntityUnavailableException("no database", null));
+    assertThat(got(session("phone", Filter.all("tags", "")), null).join())
+        .isInstanceOf(Frame.Problem.class);
+  }
+
+  @Test
+  void sessionsAreBoundedInBytesAndOnlyThoseOfOfflineDevicesMakeRoom() {
+    String first = session("first", ids("a", 2_500));
+    Frame.Problem refusal = (Frame.Problem) hello("second", ids("b", 2_500));
+    assertThat(refusal.code()).isEqualTo(Frame.Problem.OVERLOADED);
+    assertThat(refusal.after()).isPositive();
+    assertThat(hello("small", ids("c", 10))).isInstanceOf(Frame.Welcome.class);
+
+    now += Activity.ONLINE_FOR + 1;
+    assertThat(hello("second", ids("b", 2_500))).isInstanceOf(Frame.Welcome.class);
+    assertThat(got(first, null).join()).isEqualTo(Sessions.UNKNOWN);
+  }
+
+  @Test
+  void theLargestSessionEndsWhenSessionsOutgrowTheirMemory() {
+    String small = session("small", ids("a", 1));
+    String growing = session("growing", ids("b", 1));
+    Sessions sessions = simulated.gateway.sessions();
+    String place = SessionToken.EMPTY.text();
+    sessions.all().stream()
+        .filter(open -> open.id().equals(growing))
+        .forEach(
+            open ->
+                open.decided(
+                    IntStream.rangeClosed(1, 5_000)
+                        .mapToObj(n -> Verdict.applied(new WriteName("r", n), place))
+                        .toList()));
+
+    sessions.expire(now);
+    assertThat(sessions.all()).extracting(OpenSession::id).containsExactly(small);
+  }
+}
