@@ -126,7 +126,13 @@ final class EntityHandle {
 
   /** Returns whether the entity can leave memory, as no caller waits for it. */
   boolean isIdle() {
-    return asked.isEmpty() && inbox.isEmpty();
+    // A caller can have its answer, and ask for another entity, before the answer is removed here.
+    for (CompletableFuture<?> answer : asked) {
+      if (!answer.isDone()) {
+        return false;
+      }
+    }
+    return inbox.isEmpty();
   }
 
   /**

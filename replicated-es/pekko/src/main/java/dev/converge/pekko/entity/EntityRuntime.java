@@ -106,7 +106,7 @@ public final class EntityRuntime implements EntityHost {
     this.whole = new WholeEntities(this::nanoTime, OldEvents.SPACING, blocking);
     // An entity's weight includes its events.
     long bytes = budget.bytes(Share.ENTITIES) + budget.bytes(Share.EVENTS);
-    Registry.Limits limits = new Registry.Limits(settings.maxLive(), bytes, settings.idleTime());
+    Residents.Limits limits = new Residents.Limits(settings.maxLive(), bytes, settings.idleTime());
     this.registry =
         system.systemActorOf(
             Registry.create(this::actor, this::unseen, limits, directory),

@@ -4,18 +4,12 @@ import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -36,9 +30,6 @@ import org.slf4j.LoggerFactory;
  * The local registry: finds the live actor of a key, wakes it if there is none, lets idle ones go.
  * Knows nothing of other nodes, so it works whatever the cluster does.
  *
- * <p>Idle entities are evicted in the {@link EvictionOrder} while memory is over its limit. Busy
- * ones cannot be, so only a limited number of cold entities start at once and the others wait.
- *
  * <p>While an entity is leaving memory, what comes for it waits and wakes it again. When one stops
  * by a failure, everybody who waits for its answer is told why; one whose journal is damaged stays
  * down until it is repaired.
@@ -49,54 +40,14 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   /** The most messages queued for an entity that is leaving memory; further ones are refused. */
   private static final int MAX_WAITING = 1_000;
 
-  /** The number of entities that may load at once even while memory is over its limit. */
-  private static final int MIN_ARRIVING = 8;
-
-  /** The most busy entities passed in one search for memory to free. */
-  private static final int MAX_BUSY = 100;
-
-  private final BiFunction<String, EntityHandle, Mailbox.@Nullable Actor> entities;
   private final Consumer<String> unseen;
-  private final Limits limits;
+  private final int maxLive;
   private final Directory directory;
-  private final ActorRef<Msg> self;
-  private final Executor executor;
-
-  /** The started entities that are not leaving. */
-  private final EvictionOrder order;
-
-  /** The entities that have work, and wait for memory before their actor starts. */
-  private final Set<EntityHandle> deferred = new LinkedHashSet<>();
-
-  /** The started entities that are still loading or storing for their first requests. */
-  private final AtomicInteger arriving = new AtomicInteger();
-
-  /** True while a {@link Balance} message is on its way. */
-  private final AtomicBoolean balanceTold = new AtomicBoolean();
-
-  private volatile boolean hasDeferred;
-
-  /** The part of the directory's bytes that is about to be freed. */
-  private volatile long leavingBytes;
-
+  private final Residents residents;
   private final List<CompletableFuture<Done>> stopping = new ArrayList<>();
 
   /** The repairs that wait for their entity to leave memory. */
   private final List<Repaired> repairs = new ArrayList<>();
-
-  /**
-   * The limits of live entities.
-   *
-   * @param maxLive their number
-   * @param bytes their estimated heap
-   * @param idleTime after so long without work an entity leaves memory
-   */
-  record Limits(int maxLive, long bytes, Duration idleTime) {
-    /** Returns about how many small entities fit. */
-    int capacity() {
-      return (int) Math.min(maxLive, bytes / EntityHandle.BASE_BYTES);
-    }
-  }
 
   /** A message to the registry. */
   public sealed interface Msg {}
@@ -177,16 +128,31 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       ActorContext<Msg> context,
       BiFunction<String, EntityHandle, Mailbox.@Nullable Actor> entities,
       Consumer<String> unseen,
-      Limits limits,
+      Residents.Limits limits,
       Directory directory) {
     super(context);
-    this.entities = entities;
     this.unseen = unseen;
-    this.limits = limits;
+    this.maxLive = limits.maxLive();
     this.directory = directory;
-    this.self = context.getSelf();
-    this.executor = context.getExecutionContext();
-    this.order = new EvictionOrder(limits.capacity());
+    ActorRef<Msg> self = context.getSelf();
+    Residents.Owner owner =
+        new Residents.Owner() {
+          @Override
+          public Mailbox.@Nullable Actor actor(EntityHandle slot) {
+            return entities.apply(slot.key, slot);
+          }
+
+          @Override
+          public void stopped(EntityHandle slot) {
+            self.tell(new Stopped(slot));
+          }
+
+          @Override
+          public void needsBalance() {
+            self.tell(new Balance());
+          }
+        };
+    this.residents = new Residents(limits, directory, context.getExecutionContext(), owner);
   }
 
   /**
@@ -197,7 +163,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   static Behavior<Msg> create(
       BiFunction<String, EntityHandle, Mailbox.@Nullable Actor> entities,
       Consumer<String> unseen,
-      Limits limits,
+      Residents.Limits limits,
       Directory directory) {
     return Behaviors.setup(context -> new Registry(context, entities, unseen, limits, directory));
   }
@@ -219,7 +185,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   private Behavior<Msg> onDeliver(Deliver deliver) {
     deliver(deliver.key(), deliver.message());
     directory.underway.arrived(deliver.key());
-    balance();
+    residents.balance();
     return this;
   }
 
@@ -244,13 +210,11 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
         work.answer().completeExceptionally(new IncompatibleDataException(incompatibility, null));
         return;
       }
-      if (!makeRoom()) {
-        refuse(
-            work,
-            "all " + limits.maxLive() + " entities that may be in memory are busy; try again");
+      slot = residents.admit(key);
+      if (slot == null) {
+        refuse(work, "all " + maxLive + " entities that may be in memory are busy; try again");
         return;
       }
-      slot = wake(key);
     }
     if (!slot.leaving && slot.give(work)) {
       return;
@@ -263,145 +227,21 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     }
   }
 
-  /** Makes room for one more entity under the limit by number. */
-  private boolean makeRoom() {
-    return order.size() + deferred.size() < limits.maxLive()
-        || evict(order.victim(Integer.MAX_VALUE));
-  }
-
   private Behavior<Msg> onBalance(Balance balance) {
-    balanceTold.set(false);
-    balance();
+    residents.balanceAsAsked();
     return this;
-  }
-
-  /** Evicts what exceeds the limits, and starts the deferred entities that fit. */
-  private void balance() {
-    boolean hasEvicted = true;
-    while (hasEvicted) {
-      hasEvicted = evict(order.surplus()) || (isOverLimit() && evict(order.victim(MAX_BUSY)));
-    }
-    // Before the count is read: an entity that lowers it later then asks for another call.
-    hasDeferred = !deferred.isEmpty();
-    Iterator<EntityHandle> next = deferred.iterator();
-    while (next.hasNext() && mayStart()) {
-      start(next.next());
-      next.remove();
-    }
-    hasDeferred = !deferred.isEmpty();
-  }
-
-  private boolean isOverLimit() {
-    return directory.bytes.get() - leavingBytes > limits.bytes();
-  }
-
-  private boolean mayStart() {
-    int count = arriving.get();
-    return count < MIN_ARRIVING || (count < limits.capacity() / 4 && !isOverLimit());
-  }
-
-  private boolean evict(@Nullable EntityHandle victim) {
-    if (victim != null) {
-      leave(victim);
-    }
-    return victim != null;
-  }
-
-  private void leave(EntityHandle slot) {
-    order.remove(slot);
-    slot.leaving = true;
-    slot.leavingBytes = slot.bytes;
-    countLeaving(slot.leavingBytes);
-    if (slot.mailbox == null) {
-      deferred.remove(slot);
-      slot.clean = true;
-      self.tell(new Stopped(slot));
-    } else {
-      slot.tell(new EntityMsg.Stop());
-    }
-  }
-
-  @SuppressWarnings("NonAtomicVolatileUpdate") // only this actor writes it
-  private void countLeaving(long bytes) {
-    leavingBytes += bytes;
-  }
-
-  /** Creates the slot of an entity; {@link #balance} starts its actor. */
-  private EntityHandle wake(String key) {
-    EntityHandle slot = new EntityHandle(key, directory.bytes);
-    directory.slots.put(key, slot);
-    deferred.add(slot);
-    return slot;
-  }
-
-  private void start(EntityHandle slot) {
-    arriving.incrementAndGet();
-    order.add(slot);
-    slot.weighs(EntityHandle.BASE_BYTES);
-    Mailbox mailbox = new Mailbox(executor, () -> entities.apply(slot.key, slot), new Turns(slot));
-    slot.mailbox = mailbox;
-    slot.started(mailbox::tell);
-    mailbox.start();
-  }
-
-  /** The bookkeeping after each turn of one entity; runs on that entity's turn. */
-  private final class Turns implements Mailbox.Listener {
-    private final EntityHandle slot;
-    private boolean isArriving = true;
-    private boolean isUnsettled;
-
-    Turns(EntityHandle slot) {
-      this.slot = slot;
-    }
-
-    @Override
-    public void turnEnded(boolean awaitsJournal) {
-      if (isUnsettled != (slot.changed || slot.unsettled != null)) {
-        isUnsettled = !isUnsettled;
-        if (isUnsettled) {
-          directory.unsettled.add(slot);
-        } else {
-          directory.unsettled.remove(slot);
-        }
-      }
-      // An entity in constant use always awaits the journal, and must not hold up the cold ones.
-      boolean hasArrived = (!awaitsJournal || slot.uses >= EvictionOrder.USES_TO_KEEP) && arrive();
-      if (((hasArrived && hasDeferred) || (!awaitsJournal && isOverLimit()))
-          && balanceTold.compareAndSet(false, true)) {
-        self.tell(new Balance());
-      }
-    }
-
-    private boolean arrive() {
-      boolean wasArriving = isArriving;
-      if (wasArriving) {
-        isArriving = false;
-        arriving.decrementAndGet();
-      }
-      return wasArriving;
-    }
-
-    @Override
-    public void stopped() {
-      arrive();
-      self.tell(new Stopped(slot));
-    }
   }
 
   private Behavior<Msg> onReplaced(Replaced replaced) {
     directory.incompatible.clear();
-    for (EntityHandle slot : directory.slots.values()) {
-      if (!slot.leaving) {
-        leave(slot);
-      }
-    }
+    directory.slots.values().forEach(residents::leave);
     return this;
   }
 
   private Behavior<Msg> onSweep(Sweep sweep) {
     Frontier frontier = sweep.frontier().get();
-    order.expire(limits.idleTime().toNanos(), this::leave);
-    balance();
+    residents.expire();
+    residents.balance();
     for (EntityHandle slot : directory.unsettled) {
       if (!slot.leaving) {
         slot.frontierMoved(frontier);
@@ -412,13 +252,8 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
   private Behavior<Msg> onStopped(Stopped stopped) {
     EntityHandle slot = stopped.slot();
-    directory.slots.remove(slot.key, slot);
-    directory.unsettled.remove(slot);
-    directory.waiting.remove(slot);
+    residents.removed(slot);
     slot.inbox.close();
-    slot.weighs(0);
-    order.remove(slot);
-    countLeaving(-slot.leavingBytes);
     RuntimeException reason = slot.reason;
     boolean goesOn = slot.fenced || (slot.clean && reason == null);
     List<EntityMsg.Work> again = goesOn ? unanswered(slot) : List.of();
@@ -456,7 +291,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       deliver(slot.key, work);
       directory.underway.arrived(slot.key);
     }
-    balance();
+    residents.balance();
     if (directory.slots.isEmpty()) {
       stopping.forEach(done -> done.complete(Done.getInstance()));
     }
@@ -493,9 +328,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       return this;
     }
     repairs.add(repaired);
-    if (!slot.leaving) {
-      leave(slot);
-    }
+    residents.leave(slot);
     return this;
   }
 
@@ -507,7 +340,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
   private Behavior<Msg> onStopAll(StopAll stop) {
     stopping.add(stop.done());
-    directory.slots.values().stream().filter(slot -> !slot.leaving).forEach(this::leave);
+    directory.slots.values().forEach(residents::leave);
     if (directory.slots.isEmpty()) {
       stop.done().complete(Done.getInstance());
     }
@@ -516,11 +349,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
   /** Stops the entities with the actor system. */
   private Behavior<Msg> onPostStop() {
-    for (EntityHandle slot : directory.slots.values()) {
-      if (slot.mailbox != null) {
-        slot.mailbox.abort();
-      }
-    }
+    residents.abort();
     return this;
   }
 

@@ -1,0 +1,228 @@
+package dev.converge.pekko.entity;
+
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the live entities within their limits. Idle ones are evicted in the {@link EvictionOrder}
+ * while memory is over its limit. Busy ones cannot be, so only a limited number of cold entities
+ * start at once and the others wait. Confined to the {@link Registry}, except where stated.
+ */
+final class Residents {
+  /** The number of entities that may load at once even while memory is over its limit. */
+  private static final int MIN_ARRIVING = 8;
+
+  /** The most busy entities passed in one search for memory to free. */
+  private static final int MAX_BUSY = 100;
+
+  /**
+   * The limits of live entities.
+   *
+   * @param maxLive their number
+   * @param bytes their estimated heap
+   * @param idleTime after so long without work an entity leaves memory
+   */
+  record Limits(int maxLive, long bytes, Duration idleTime) {}
+
+  /** The registry's side. Called from any thread. */
+  interface Owner {
+    /** Creates an entity's actor; returns null if its type's code fails. */
+    Mailbox.@Nullable Actor actor(EntityHandle slot);
+
+    /** Asks for a call of {@link Residents#removed} and for the redelivery of the entity's work. */
+    void stopped(EntityHandle slot);
+
+    /** Asks for a call of {@link Residents#balanceAsAsked}. */
+    void needsBalance();
+  }
+
+  private final Limits limits;
+  private final Registry.Directory directory;
+  private final Executor executor;
+  private final Owner owner;
+  private final int maxArriving;
+
+  /** The started entities that are not leaving. */
+  private final EvictionOrder order;
+
+  /** The entities that have work, and wait for memory before their actor starts. */
+  private final Set<EntityHandle> deferred = new LinkedHashSet<>();
+
+  /** The started entities that are still loading or storing for their first requests. */
+  private final AtomicInteger arriving = new AtomicInteger();
+
+  private final AtomicBoolean isBalanceAsked = new AtomicBoolean();
+  private volatile boolean hasDeferred;
+
+  /** The part of the directory's bytes that is about to be freed. */
+  private volatile long leavingBytes;
+
+  Residents(Limits limits, Registry.Directory directory, Executor executor, Owner owner) {
+    this.limits = limits;
+    this.directory = directory;
+    this.executor = executor;
+    this.owner = owner;
+    long fit = limits.bytes() / EntityHandle.BASE_BYTES;
+    this.maxArriving = (int) Math.min(Integer.MAX_VALUE, fit / 4);
+    this.order = new EvictionOrder((int) Math.min(limits.maxLive(), fit));
+  }
+
+  /**
+   * Creates the slot of an entity; {@link #balance} starts its actor.
+   *
+   * @return null if the limit by number is reached and all entities are busy
+   */
+  @Nullable EntityHandle admit(String key) {
+    if (order.size() + deferred.size() >= limits.maxLive()
+        && !evict(order.victim(Integer.MAX_VALUE))) {
+      return null;
+    }
+    EntityHandle slot = new EntityHandle(key, directory.bytes);
+    directory.slots.put(key, slot);
+    deferred.add(slot);
+    return slot;
+  }
+
+  /** Evicts what exceeds the limits, and starts the deferred entities that fit. */
+  void balance() {
+    boolean hasEvicted = true;
+    while (hasEvicted) {
+      hasEvicted = evict(order.surplus()) || (isOverLimit() && evict(order.victim(MAX_BUSY)));
+    }
+    // Before the count is read: an entity that lowers it later then asks for another call.
+    hasDeferred = !deferred.isEmpty();
+    Iterator<EntityHandle> next = deferred.iterator();
+    while (next.hasNext() && mayStart()) {
+      start(next.next());
+      next.remove();
+    }
+    hasDeferred = !deferred.isEmpty();
+  }
+
+  void balanceAsAsked() {
+    isBalanceAsked.set(false);
+    balance();
+  }
+
+  /** Evicts entities that have been idle for too long. */
+  void expire() {
+    order.expire(limits.idleTime().toNanos(), this::leave);
+  }
+
+  private boolean isOverLimit() {
+    return directory.bytes.get() - leavingBytes > limits.bytes();
+  }
+
+  private boolean mayStart() {
+    int count = arriving.get();
+    return count < MIN_ARRIVING || (count < maxArriving && !isOverLimit());
+  }
+
+  private void start(EntityHandle slot) {
+    arriving.incrementAndGet();
+    order.add(slot);
+    slot.weighs(EntityHandle.BASE_BYTES);
+    Mailbox mailbox = new Mailbox(executor, () -> owner.actor(slot), new Turns(slot));
+    slot.mailbox = mailbox;
+    slot.started(mailbox::tell);
+    mailbox.start();
+  }
+
+  private boolean evict(@Nullable EntityHandle victim) {
+    if (victim != null) {
+      leave(victim);
+    }
+    return victim != null;
+  }
+
+  /** Tells an entity to leave memory, unless it has been told. */
+  void leave(EntityHandle slot) {
+    if (slot.leaving) {
+      return;
+    }
+    order.remove(slot);
+    slot.leaving = true;
+    slot.leavingBytes = slot.bytes;
+    countLeaving(slot.leavingBytes);
+    if (deferred.remove(slot)) {
+      slot.clean = true;
+      owner.stopped(slot);
+    } else {
+      slot.tell(new EntityMsg.Stop());
+    }
+  }
+
+  /** Forgets an entity whose actor has stopped. */
+  void removed(EntityHandle slot) {
+    directory.slots.remove(slot.key, slot);
+    directory.unsettled.remove(slot);
+    directory.waiting.remove(slot);
+    order.remove(slot);
+    slot.weighs(0);
+    countLeaving(-slot.leavingBytes);
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // only the registry writes it
+  private void countLeaving(long bytes) {
+    leavingBytes += bytes;
+  }
+
+  /** Stops all actors without waiting for their commits. */
+  void abort() {
+    for (EntityHandle slot : directory.slots.values()) {
+      if (slot.mailbox != null) {
+        slot.mailbox.abort();
+      }
+    }
+  }
+
+  /** The bookkeeping after each turn of one entity; runs on that entity's turn. */
+  private final class Turns implements Mailbox.Listener {
+    private final EntityHandle slot;
+    private boolean isArriving = true;
+    private boolean isUnsettled;
+
+    Turns(EntityHandle slot) {
+      this.slot = slot;
+    }
+
+    @Override
+    public void turnEnded(boolean awaitsJournal) {
+      if (isUnsettled != (slot.changed || slot.unsettled != null)) {
+        isUnsettled = !isUnsettled;
+        if (isUnsettled) {
+          directory.unsettled.add(slot);
+        } else {
+          directory.unsettled.remove(slot);
+        }
+      }
+      // An entity in constant use always awaits the journal, and must not hold up the cold ones.
+      boolean hasArrived = (!awaitsJournal || slot.uses >= EvictionOrder.USES_TO_KEEP) && arrive();
+      if (((hasArrived && hasDeferred) || (!awaitsJournal && isOverLimit()))
+          && isBalanceAsked.compareAndSet(false, true)) {
+        owner.needsBalance();
+      }
+    }
+
+    private boolean arrive() {
+      boolean wasArriving = isArriving;
+      if (wasArriving) {
+        isArriving = false;
+        arriving.decrementAndGet();
+      }
+      return wasArriving;
+    }
+
+    @Override
+    public void stopped() {
+      arrive();
+      owner.stopped(slot);
+    }
+  }
+}
