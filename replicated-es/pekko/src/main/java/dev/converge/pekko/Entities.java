@@ -16,6 +16,7 @@ import dev.converge.pekko.entity.MigrationCheck;
 import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.threads.Backlog;
 import dev.converge.pekko.wire.EventRecord;
@@ -111,6 +112,7 @@ public final class Entities {
       Collection<? extends EntityType<?, ?, ?>> types,
       Settings settings) {
     JournalBinding.of(system.classicSystem()).bind(database);
+    database.useBudget(MemoryBudget.of(system.settings().config()));
     return new Entities(system, parts, types, settings);
   }
 

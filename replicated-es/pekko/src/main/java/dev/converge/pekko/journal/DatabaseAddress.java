@@ -1,6 +1,7 @@
 package dev.converge.pekko.journal;
 
 import com.zaxxer.hikari.HikariConfig;
+import dev.converge.pekko.journal.database.CachingSqliteSource;
 import dev.converge.pekko.journal.database.WriteLock;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -172,6 +173,11 @@ public record DatabaseAddress(
     if (dialect == Dialect.H2) {
       config.setConnectionInitSql("SET LOCK_TIMEOUT " + millis);
     } else if (dialect == Dialect.SQLITE) {
+      config.setDataSource(
+          new CachingSqliteSource(
+              url, url.substring(SQLITE.length()), config.getDataSourceProperties()));
+      // Otherwise the driver runs a query after each insert.
+      config.addDataSourceProperty("jdbc.get_generated_keys", "false");
       config.addDataSourceProperty("journal_mode", "WAL");
       config.addDataSourceProperty("synchronous", flushed ? "FULL" : "NORMAL");
       config.addDataSourceProperty("busy_timeout", Long.toString(millis));

@@ -3,6 +3,7 @@ package dev.converge.pekko.journal;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,7 +30,7 @@ public final class EntityIndex {
   /** The number of rows that are turned into runs together. */
   static final int FULL = 16_384;
 
-  /** The number of entities whose runs are written in one commit. */
+  /** The least number of entities whose runs are written in one commit. */
   private static final int SLICE = 256;
 
   private volatile ConcurrentNavigableMap<String, Places> fresh = sorted();
@@ -37,6 +38,8 @@ public final class EntityIndex {
 
   /** A hash index of {@code fresh}, which spares the adding thread a search. */
   private final Map<String, Places> freshByKey = new HashMap<>();
+
+  private final StoredKeys keys = new StoredKeys();
 
   private int freshRows;
   private long freshTo;
@@ -110,6 +113,7 @@ public final class EntityIndex {
   void add(String key, long position) {
     Places places = freshByKey.get(key);
     if (places == null) {
+      keys.add(key);
       places = new Places();
       freshByKey.put(key, places);
       fresh.put(key, places);
@@ -129,8 +133,12 @@ public final class EntityIndex {
     writtenTo = null;
   }
 
-  /** Returns the slice to write with the next commit, if any; call {@link #written} afterwards. */
-  @Nullable Slice next() {
+  /**
+   * Returns the slice to write with the next commit, if any; call {@link #written} afterwards.
+   *
+   * @param rows the number of rows in that commit
+   */
+  @Nullable Slice next(int rows) {
     if (writtenTo == null) {
       if (freshRows < FULL) {
         return null;
@@ -143,11 +151,13 @@ public final class EntityIndex {
       freezingTo = freshTo;
       writtenTo = "";
     }
-    Map<String, long[]> runs = sorted();
+    // Faster than entities come, or the index would grow for as long as a bulk load lasts.
+    int size = Math.max(SLICE, 2 * rows);
+    Map<String, long[]> runs = new LinkedHashMap<>();
     boolean first = writtenTo.isEmpty();
     Iterator<Map.Entry<String, Places>> rest =
         freezing.tailMap(writtenTo, first).entrySet().iterator();
-    while (rest.hasNext() && runs.size() < SLICE) {
+    while (rest.hasNext() && runs.size() < size) {
       Map.Entry<String, Places> entity = rest.next();
       runs.put(entity.getKey(), entity.getValue().all());
     }
@@ -198,18 +208,26 @@ public final class EntityIndex {
     return Math.max(newest == null ? 0 : newest.last(), older == null ? 0 : older.last());
   }
 
-  /** Returns the first key from this one on with such rows; null if there is none. */
-  @Nullable String keyFrom(String from) {
+  /** Returns the first keys from this one on that have such rows, sorted. */
+  List<String> keysFrom(String from, int limit) {
     TreeSet<String> keys = new TreeSet<>(IdOrder.BY_CODE_POINT);
     for (ConcurrentNavigableMap<String, Places> part : List.of(fresh, freezing)) {
+      int found = 0;
       for (Map.Entry<String, Places> entity : part.tailMap(from, true).entrySet()) {
         if (entity.getValue().last() > 0) {
           keys.add(entity.getKey());
-          break;
+          if (++found == limit) {
+            break;
+          }
         }
       }
     }
-    return keys.isEmpty() ? null : keys.first();
+    return keys.stream().limit(limit).toList();
+  }
+
+  /** Returns the filter of all stored keys; {@link #add} keeps it up to date for rows. */
+  StoredKeys keys() {
+    return keys;
   }
 
   /** Forgets rows that were removed from the journal. */

@@ -87,7 +87,7 @@ final class EntityRuns {
       throws SQLException {
     List<long[]> parts = new ArrayList<>();
     int count = 0;
-    long next = start(connection, key, from);
+    long next = from <= 1 ? from : start(connection, key, from);
     try (PreparedStatement query = connection.prepareStatement(NEXT)) {
       while (count < limit && next <= to) {
         query.setString(1, key);

@@ -15,6 +15,7 @@ import dev.converge.pekko.journal.row.ExportCodec;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.row.Row;
 import dev.converge.pekko.journal.row.Snapshot;
+import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -61,6 +62,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   private final JournalTransfer transfer;
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
   private final ErasedEntities erased = new ErasedEntities();
+  private final StoredKeys keys;
   private final Eraser eraser;
   private final RowRepair repair;
   private final Compactor compactor;
@@ -97,6 +99,8 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     this.eraser = new Eraser(writing, reader, erased, ended);
     this.compactor = new Compactor(pool, writing, replicas, reader, snapshots, commits, index);
     this.space = SpaceReturn.start(writing);
+    this.keys = index.keys();
+    keys.read(pool);
   }
 
   /**
@@ -130,6 +134,11 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   /** Sets the clock that dates checkpoints; the default is the system clock. */
   public void useClock(LongSupplier millis) {
     wallMillis = millis;
+  }
+
+  /** Sets the budget that limits the journal's caches; the default is that of the heap. */
+  public void useBudget(MemoryBudget budget) {
+    keys.useBudget(budget);
   }
 
   /** Returns this replica's id, which lives as long as the database. */
@@ -217,7 +226,14 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   /** {@inheritDoc} A damaged row is as in {@link #log}. */
   @Override
   public List<LogRow> entityRows(String key, long afterPosition, int maxRows) {
-    return read("the rows of " + key, () -> reader.entityRows(key, afterPosition, maxRows));
+    return mayHave(key)
+        ? read("the rows of " + key, () -> reader.entityRows(key, afterPosition, maxRows))
+        : List.of();
+  }
+
+  @Override
+  public boolean mayHave(String key) {
+    return keys.mayHave(key);
   }
 
   @Override
@@ -292,7 +308,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
 
   /** Returns the checkpoints of an entity that can be read, newest first. */
   public List<StoredCheckpoint> checkpoints(String persistenceId) {
-    return isErased(persistenceId)
+    return isErased(persistenceId) || !mayHave(persistenceId)
         ? List.of()
         : read("the checkpoints of " + persistenceId, () -> snapshots.checkpoints(persistenceId));
   }
@@ -533,6 +549,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   /** Ends after the commit under way and closes the connections. */
   @Override
   public void close() {
+    keys.close();
     eraser.close();
     commits.close();
     space.close();

@@ -13,6 +13,8 @@ import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.row.StoredRow;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
@@ -26,6 +28,7 @@ import java.util.Map;
  */
 final class LogExport {
   private static final int ROWS = 500;
+  private static final int KEYS = 256;
 
   private final LogReader reader;
   private final Snapshots snapshots;
@@ -85,16 +88,19 @@ final class LogExport {
         page.fullFrom(log.getKey(), log.getValue());
       }
     }
+    Iterator<String> next = Collections.emptyIterator();
     while (true) {
       at = entity(page, at, maxBytes);
       if (page.size() >= maxBytes) {
         return new ReplicaLog.ExportPage(page.bytes(), at.bytes(), VersionVector.empty());
       }
-      List<String> next = reader.persistenceIds("", at.key(), 1);
-      if (next.isEmpty()) {
+      if (!next.hasNext()) {
+        next = reader.persistenceIds("", at.key(), KEYS).iterator();
+      }
+      if (!next.hasNext()) {
         return new ReplicaLog.ExportPage(page.bytes(), new byte[0], at.held());
       }
-      at = new Cursor(at.end(), at.held(), next.get(0), -1);
+      at = new Cursor(at.end(), at.held(), next.next(), -1);
     }
   }
 

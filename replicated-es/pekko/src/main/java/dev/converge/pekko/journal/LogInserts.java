@@ -1,7 +1,6 @@
 package dev.converge.pekko.journal;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.journal.database.KeptStatements;
 import dev.converge.pekko.journal.row.DependencyCodec;
 import dev.converge.pekko.journal.row.PositionedRow;
 import dev.converge.pekko.journal.row.ReplicaTable;
@@ -29,13 +28,11 @@ final class LogInserts {
   private static final String HOLDS =
       "UPDATE \"log_held\" SET \"next_lsn\" = ? WHERE \"origin\" = ?";
 
-  private final KeptStatements statements;
   private final ReplicaTable replicas;
   private final ErasedEntities erased;
   private final DependencyCodec afterForm = new DependencyCodec();
 
-  LogInserts(KeptStatements statements, ReplicaTable replicas, ErasedEntities erased) {
-    this.statements = statements;
+  LogInserts(ReplicaTable replicas, ErasedEntities erased) {
     this.replicas = replicas;
     this.erased = erased;
   }
@@ -67,8 +64,7 @@ final class LogInserts {
     }
     boolean events = false;
     boolean messages = false;
-    try (KeptStatements.Use use = statements.prepare(connection, INSERT)) {
-      PreparedStatement insert = use.statement();
+    try (PreparedStatement insert = connection.prepareStatement(INSERT)) {
       for (PositionedRow row : rows) {
         if (row.plain() != null) {
           messages = true;
@@ -166,16 +162,10 @@ final class LogInserts {
     }
   }
 
-  private void held(Connection connection, int origin, long next) throws SQLException {
-    try (KeptStatements.Use use = statements.prepare(connection, HOLDS)) {
-      use.statement().setLong(1, next);
-      use.statement().setInt(2, origin);
-      if (use.statement().executeUpdate() > 0) {
-        return;
-      }
-    }
-    run(
+  private static void held(Connection connection, int origin, long next) throws SQLException {
+    upsert(
         connection,
+        HOLDS,
         "INSERT INTO \"log_held\" (\"next_lsn\", \"origin\") VALUES (?, ?)",
         next,
         origin);

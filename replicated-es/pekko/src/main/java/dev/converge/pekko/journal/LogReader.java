@@ -20,7 +20,6 @@ import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.LongStream;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,10 +49,6 @@ final class LogReader {
   // Ordered by all columns of the index, or H2 reads and sorts all that is left, for each page.
   static final String LOG_ROWS =
       "\"origin\" = ? AND \"lsn\" > ? ORDER BY \"origin\", \"lsn\" LIMIT ?";
-
-  static final String NEXT_ID =
-      "SELECT \"persistence_id\" FROM \"entity_run\" WHERE \"persistence_id\" >= ?"
-          + " ORDER BY \"persistence_id\" LIMIT 1";
 
   private final Dialect dialect;
   private final DataSource source;
@@ -418,56 +413,10 @@ final class LogReader {
     }
   }
 
-  /**
-   * Returns the persistence ids of events or snapshots that start with {@code prefix} and come
-   * after {@code after}, in {@link IdOrder}. From one to the next by the index: O(limit · log
-   * rows), however many events they have.
-   */
+  /** See {@link PersistenceIds#list}. */
   List<String> persistenceIds(String prefix, String after, int limit) throws SQLException {
-    List<String> ids = new ArrayList<>();
-    String from = IdOrder.BY_CODE_POINT.compare(after, prefix) < 0 ? prefix : behind(after);
     try (Connection connection = source.getConnection()) {
-      while (ids.size() < limit) {
-        String next = nextId(connection, from);
-        if (next == null || !next.startsWith(prefix)) {
-          break;
-        }
-        ids.add(next);
-        from = behind(next);
-      }
-    }
-    return ids;
-  }
-
-  /**
-   * Returns the smallest possible id after {@code id}; a search with {@code >} would read all rows
-   * of {@code id}.
-   */
-  private static String behind(String id) {
-    return id + '\u0001';
-  }
-
-  private @Nullable String nextId(Connection connection, String from) throws SQLException {
-    String least = index.keyFrom(from);
-    for (String table : List.of("entity_run", "snapshot", "message_log")) {
-      String query = NEXT_ID.replace("entity_run", table);
-      try (PreparedStatement statement = connection.prepareStatement(query)) {
-        String found =
-            dialect == Dialect.H2
-                ? IdOrder.firstFrom(from, id -> idFrom(statement, id))
-                : idFrom(statement, from);
-        if (found != null && (least == null || IdOrder.BY_CODE_POINT.compare(found, least) < 0)) {
-          least = found;
-        }
-      }
-    }
-    return least;
-  }
-
-  private static @Nullable String idFrom(PreparedStatement query, String id) throws SQLException {
-    query.setString(1, id);
-    try (ResultSet rows = query.executeQuery()) {
-      return rows.next() ? rows.getString(1) : null;
+      return PersistenceIds.list(connection, dialect, index, prefix, after, limit);
     }
   }
 }

@@ -2,7 +2,6 @@ package dev.converge.pekko.journal;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.journal.database.KeptStatements;
 import dev.converge.pekko.journal.database.Timeline;
 import dev.converge.pekko.journal.database.WriteAccess;
 import dev.converge.pekko.journal.database.WriteLock;
@@ -63,7 +62,6 @@ final class LogTransaction {
   private final ReplicaTable replicas;
   private final LogReader reader;
   private final EntityIndex index;
-  private final KeptStatements statements;
   private final LogInserts inserts;
   private final ErasedEntities erased;
   private long owner;
@@ -119,8 +117,7 @@ final class LogTransaction {
     this.reader = reader;
     this.index = index;
     this.erased = erased;
-    this.statements = new KeptStatements(writing.dialect());
-    this.inserts = new LogInserts(statements, replicas, erased);
+    this.inserts = new LogInserts(replicas, erased);
     this.owner = claim.owner();
     this.known = claim.head();
     this.commits = claim.commits();
@@ -288,8 +285,10 @@ final class LogTransaction {
     if (batch.isEmpty(start)) {
       connection.rollback();
     } else {
+      batch.imported().forEach(row -> index.keys().add(row.key()));
+      batch.snapshots().forEach(snapshot -> index.keys().add(snapshot.persistenceId()));
       inserts.write(connection, start, batch);
-      EntityIndex.Slice slice = wentBack ? null : index.next();
+      EntityIndex.Slice slice = wentBack ? null : index.next(batch.rows().size());
       if (slice != null) {
         write(connection, slice);
       }
@@ -326,9 +325,8 @@ final class LogTransaction {
    * @param isNew whether the connection is, and may lead to another server
    */
   private LogHead lock(Connection connection, boolean isNew) throws SQLException {
-    try (KeptStatements.Use query =
-            statements.prepare(connection, writing.dialect().locking(LOCK));
-        ResultSet row = query.statement().executeQuery()) {
+    try (PreparedStatement query = connection.prepareStatement(writing.dialect().locking(LOCK));
+        ResultSet row = query.executeQuery()) {
       if (!row.next()) {
         throw lostRow();
       }
@@ -359,8 +357,7 @@ final class LogTransaction {
   }
 
   private void setHead(Connection connection, LogHead head) throws SQLException {
-    try (KeptStatements.Use use = statements.prepare(connection, SET_HEAD)) {
-      PreparedStatement update = use.statement();
+    try (PreparedStatement update = connection.prepareStatement(SET_HEAD)) {
       update.setLong(1, commits + 1);
       update.setLong(2, head.nextPosition());
       update.setLong(3, head.nextLsn());
@@ -435,8 +432,7 @@ final class LogTransaction {
     return wentBack;
   }
 
-  private void rollBack(Connection connection, Exception why) {
-    statements.forget();
+  private static void rollBack(Connection connection, Exception why) {
     try {
       connection.rollback();
     } catch (SQLException e) {

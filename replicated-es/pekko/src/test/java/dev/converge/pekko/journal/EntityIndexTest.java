@@ -31,7 +31,7 @@ class EntityIndexTest {
     long indexedTo = 0;
     int entities = 1 + random.nextInt(2_000);
     for (int commit = 0; commit < 2_000; commit++) {
-      EntityIndex.Slice slice = index.next();
+      EntityIndex.Slice slice = index.next(0);
       if (slice != null && random.nextInt(4) > 0) { // else the transaction was rolled back
         slice.runs().forEach((key, places) -> put(runs, key, places));
         index.written(slice);
@@ -95,13 +95,13 @@ class EntityIndexTest {
   void keys_with_rows_in_memory_are_found_in_their_order() {
     index.add("b", 1);
     index.add("d", 2);
-    assertThat(index.keyFrom("")).isEqualTo("b");
-    assertThat(index.keyFrom("c")).isEqualTo("d");
+    assertThat(index.keysFrom("", 1)).containsExactly("b");
+    assertThat(index.keysFrom("c", 1)).containsExactly("d");
     index.remove("d", Set.of(2L));
-    assertThat(index.keyFrom("c")).isNull();
+    assertThat(index.keysFrom("c", 1)).isEmpty();
     assertThat(index.highest("b")).isEqualTo(1);
     index.clear();
-    assertThat(index.keyFrom("")).isNull();
+    assertThat(index.keysFrom("", 1)).isEmpty();
   }
 
   @ParameterizedTest

@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.pekko.wire.LogRow;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,6 +85,30 @@ class EntityRunsTest {
     check();
     assertThat(place.number("SELECT COUNT(*) FROM \"entity_run\"")).isGreaterThan(ENTITIES);
     assertThat(database.persistenceIds("k", "", 1_000)).hasSize(ENTITIES);
+  }
+
+  @Test
+  void a_bulk_load_does_not_outrun_the_index_and_its_keys_are_known_after_a_start()
+      throws Exception {
+    while (stored < 3 * EntityIndex.FULL) {
+      List<LogRow> batch = new ArrayList<>();
+      for (int i = 0; i < 2_000; i++) {
+        batch.add(row(TWO, ++stored, "k" + stored));
+      }
+      await(database.store(batch));
+    }
+    assertThat(stored - place.number("SELECT \"indexed_to\" FROM \"log_head\""))
+        .as("rows indexed in memory only")
+        .isLessThan(2L * EntityIndex.FULL);
+    await(database.saveCheckpoint("only a checkpoint", 1, new byte[] {1}));
+    assertThat(database.checkpoints("only a checkpoint")).hasSize(1);
+
+    database.close();
+    database = place.open();
+    assertThat(database.entityRows("k9999", 0, 10)).as("while keys are being read").hasSize(1);
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !database.mayHave("new"));
+    assertThat(IntStream.rangeClosed(1, stored)).allMatch(i -> database.mayHave("k" + i));
+    assertThat(database.checkpoints("only a checkpoint")).hasSize(1);
   }
 
   @Test

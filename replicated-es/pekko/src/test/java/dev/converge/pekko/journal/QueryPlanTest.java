@@ -56,7 +56,7 @@ class QueryPlanTest {
             + " \"event_payload\") SELECT 'k' || MOD(X, 3), X, X'' FROM SYSTEM_RANGE(1, 3000)");
     assertThat(scanned(place, EntityRuns.START, "'k1'", "900")).isLessThanOrEqualTo(2);
     assertThat(scanned(place, EntityRuns.NEXT, "'k1'", "900")).isLessThanOrEqualTo(65);
-    assertThat(scanned(place, LogReader.NEXT_ID, "'k1' || CHAR(1)")).isLessThanOrEqualTo(2);
+    assertThat(scanned(place, PersistenceIds.FROM, "'k1' || CHAR(1)", "1")).isLessThanOrEqualTo(2);
     assertThat(scanned(place, MessageRows.ROWS, "'k1'", "5", "9000", "10")).isLessThanOrEqualTo(11);
     assertThat(scanned(place, MessageRows.HIGHEST, "'k1'")).isLessThanOrEqualTo(2);
   }
@@ -74,7 +74,7 @@ class QueryPlanTest {
             LogReader.BEHIND,
             EntityRuns.START,
             EntityRuns.NEXT,
-            LogReader.NEXT_ID,
+            PersistenceIds.FROM,
             MessageRows.ROWS,
             MessageRows.HIGHEST)) {
       assertThat(plan(place, query))

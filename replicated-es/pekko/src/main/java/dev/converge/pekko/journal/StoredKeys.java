@@ -1,0 +1,87 @@
+package dev.converge.pekko.journal;
+
+import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.pekko.threads.Daemon;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows from memory which entities have nothing stored, so that creating one needs no query. Until
+ * the keys of the database are read, every entity may have something. Thread-safe.
+ */
+final class StoredKeys implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(StoredKeys.class);
+  private static final int PAGE = 5_000;
+
+  private final KeyFilter filter = new KeyFilter(limit(MemoryBudget.ofHeap()));
+  private volatile boolean isComplete;
+  private volatile boolean isClosed;
+
+  private static long limit(MemoryBudget budget) {
+    return budget.bytes(MemoryBudget.Share.CACHES) / 3;
+  }
+
+  void useBudget(MemoryBudget budget) {
+    filter.limit(limit(budget));
+  }
+
+  /** Records a key, before readers are told of its row or checkpoint. */
+  void add(String key) {
+    filter.add(key);
+  }
+
+  /** See {@link ReplicaLog#mayHave}. */
+  boolean mayHave(String key) {
+    return !isComplete || filter.mayContain(key);
+  }
+
+  /** Reads the keys of the database: of a small one at once, otherwise in the background. */
+  void read(DataSource source) {
+    if (!read(source, 1)) {
+      Daemon.thread("converge-keys", () -> read(source, Integer.MAX_VALUE)).start();
+    }
+  }
+
+  /** Returns false if a table has more pages than {@code maxPages}. */
+  private boolean read(DataSource source, int maxPages) {
+    try {
+      // In this order: compaction removes an entity's last run only after it has a checkpoint.
+      for (String table : List.of("entity_run", "snapshot")) {
+        if (!read(source, table, maxPages)) {
+          return false;
+        }
+      }
+      isComplete = true;
+    } catch (SQLException e) {
+      if (!isClosed) {
+        LOG.warn("creating entities is slower until the next start: {}", e.getMessage());
+      }
+    }
+    return true;
+  }
+
+  private boolean read(DataSource source, String table, int maxPages) throws SQLException {
+    String from = "";
+    for (int pages = 0; pages < maxPages && !isClosed; pages++) {
+      List<String> keys;
+      try (Connection connection = source.getConnection()) {
+        keys = PersistenceIds.page(connection, table, from, PAGE);
+      }
+      keys.forEach(filter::add);
+      if (keys.size() < PAGE) {
+        return true;
+      }
+      from = PersistenceIds.behind(keys.get(keys.size() - 1));
+    }
+    return false;
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+  }
+}
