@@ -23,5 +23,7 @@ local rows = {
   ["commands, write=majority"] = function() return entity("?write=majority") end,
   ["increments, write=majority"] = function() return key("?write=majority") end,
   ["GET of a key"] = function() return wrk.format("GET", "/v1/data/key-1") end,
+  -- beside-etcd.sh creates these keys first.
+  ["GET of 100,000 keys"] = function() return wrk.format("GET", "/v1/data/key-" .. math.random(100000)) end,
 }
 request = rows[row]

@@ -1,0 +1,153 @@
+// Starts the servers under test on loopback, in a temporary folder, and ends them with the script. Linux only.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import fs from 'node:fs';
+import http from 'node:http';
+import net from 'node:net';
+import os from 'node:os';
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+
+const launcher = process.env.CONVERGE ?? fileURLToPath(new URL('../../converge', import.meta.url));
+const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'converge-documents-'));
+const agent = new http.Agent({ keepAlive: true });
+const children = new Set();
+
+/** Runs a benchmark and cleans up. Any error fails the run. */
+export async function run(benchmark) {
+  const end = async (code) => {
+    await stopAll();
+    fs.rmSync(folder, { recursive: true, force: true });
+    process.exit(code);
+  };
+  for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => end(130));
+  try {
+    await benchmark();
+  } catch (error) {
+    console.error(error);
+    await end(1);
+  }
+  await end(0);
+}
+
+export async function stopAll() {
+  await Promise.all([...children].map((child) => child.kill() && once(child, 'close')));
+}
+
+/** Sends a request and returns the body; rejects unless the status is 2xx. */
+export function request(method, url, body, headers = {}) {
+  return new Promise((resolve, reject) => {
+    const options = { method, agent, headers: { 'content-type': 'application/json', ...headers } };
+    const sent = http.request(url, options, (response) => {
+      const chunks = [];
+      response.on('data', (chunk) => chunks.push(chunk)).on('error', reject);
+      response.on('end', () => {
+        const text = Buffer.concat(chunks).toString();
+        if (response.statusCode < 300) resolve(text);
+        else reject(new Error(`${method} ${url}: ${response.statusCode} ${text.slice(0, 500)}`));
+      });
+    });
+    sent.on('error', reject).end(body);
+  });
+}
+
+/** Returns the CPU time of a process in microseconds. */
+export function cpu(pid) {
+  const fields = fs.readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ');
+  return (Number(fields[11]) + Number(fields[12])) * 10_000;
+}
+
+/** Returns the peak resident memory of a process in MB. */
+export function peakResident(pid) {
+  return Number(/VmHWM:\s*(\d+)/.exec(fs.readFileSync(`/proc/${pid}/status`, 'utf8'))[1]) / 1024;
+}
+
+async function freePort() {
+  const server = net.createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address();
+  await new Promise((resolve) => server.close(resolve));
+  return port;
+}
+
+/** Starts a process and waits until `isUp` yields true. */
+async function start(name, command, args, env, isUp) {
+  const log = path.join(folder, `${name}.log`);
+  const output = fs.openSync(log, 'w');
+  const child = spawn(command, args, { env: { ...process.env, ...env }, stdio: ['ignore', output, output] });
+  await once(child, 'spawn');
+  children.add(child);
+  child.on('close', () => children.delete(child));
+  const deadline = Date.now() + 3_600_000;
+  while (!(await isUp().catch(() => false))) {
+    if (!children.has(child) || Date.now() > deadline) {
+      throw new Error(`${name} did not start:\n${fs.readFileSync(log, 'utf8').slice(-2000)}`);
+    }
+    await pause(200);
+  }
+  return child;
+}
+
+const isActive = async (url) => /"phase":"active"/.test(await request('GET', `${url}/v1/replicas`));
+
+/** Starts `converge local` with one node and its default JVM options. */
+export async function startConverge() {
+  const [httpPort, remotePort] = [await freePort(), await freePort()];
+  const url = `http://127.0.0.1:${httpPort}`;
+  const data = path.join(folder, 'converge');
+  const gcLog = path.join(folder, 'gc.log');
+  const args = ['local', '--nodes', '1', '--data', data, '--http-port', httpPort, '--remote-port', remotePort];
+  const env = { CONVERGE_JAVA_OPTS: `${process.env.CONVERGE_JAVA_OPTS ?? ''} -Xlog:gc:file=${gcLog}::filecount=0` };
+  const supervisor = await start('converge', launcher, args, env, () => isActive(url));
+  const tasks = `/proc/${supervisor.pid}/task`;
+  const pid = Number(fs.readdirSync(tasks).map((id) => fs.readFileSync(`${tasks}/${id}/children`, 'utf8')).join(''));
+  const pauses = () =>
+    [...fs.readFileSync(gcLog, 'utf8').matchAll(/Pause .* ([\d.]+)ms$/gm)].map((match) => Number(match[1]));
+  return { url, pid, httpPort, remotePort, pauses };
+}
+
+/** Starts an empty node with the JVM options of `first`; returns when it has joined and holds all data. */
+export async function joinConverge(first) {
+  const [httpPort, remotePort] = [await freePort(), await freePort()];
+  const url = `http://127.0.0.1:${httpPort}`;
+  const config = path.join(folder, 'node-2.conf');
+  const at = (port) => `{ host = 127.0.0.1, port = ${port} }`;
+  fs.writeFileSync(
+    config,
+    `include required(classpath("local-cluster.conf"))
+    converge {
+      node { name = node-2, data-dir = ${JSON.stringify(path.join(folder, 'node-2'))} }
+      http ${at(httpPort)}
+      remote ${at(remotePort)}
+      peers = [{ name = node-1, remote ${at(first.remotePort)}, http ${at(first.httpPort)} }]
+    }`,
+  );
+  const options = fs.readFileSync(`/proc/${first.pid}/cmdline`, 'utf8').split('\0');
+  const env = { CONVERGE_JAVA_OPTS: options.filter((option) => /^-X(m|X:(?!ErrorFile))/.test(option)).join(' ') };
+  const { pid } = await start('node-2', launcher, ['node', '--config', config], env, () => isActive(url));
+  return { url, pid };
+}
+
+/** Starts CouchDB with its default settings, as a single node without Erlang distribution or a request log. */
+export async function startCouchDb(name) {
+  const command = process.env.COUCHDB ?? process.env.PATH.split(':').map((dir) => `${dir}/couchdb`).find(fs.existsSync);
+  if (!command) throw new Error('couchdb is not on the PATH; set COUCHDB to its bin/couchdb');
+  const defaults = path.join(path.dirname(fs.realpathSync(command)), '../etc/default.ini');
+  const port = await freePort();
+  const [data, ini, vmArgs] = ['', '.ini', '.args'].map((suffix) => path.join(folder, name + suffix));
+  fs.writeFileSync(vmArgs, '-kernel error_logger silent\n-sasl sasl_error_logger false\n+SDio 16\n+Bd -noinput\n');
+  fs.writeFileSync(
+    ini,
+    `[couchdb]\nsingle_node = true\ndatabase_dir = ${data}\nview_index_dir = ${data}\n` +
+      `[chttpd]\nbind_address = 127.0.0.1\nport = ${port}\n[log]\nlevel = warning\n[admins]\nadmin = benchmark\n`,
+  );
+  const url = `http://127.0.0.1:${port}`;
+  const admin = `http://admin:benchmark@127.0.0.1:${port}`;
+  const env = { COUCHDB_ARGS_FILE: vmArgs, COUCHDB_INI_FILES: `${defaults} ${ini}` };
+  const { pid } = await start(name, command, [], env, () => request('GET', `${url}/_up`));
+  await request('PUT', `${admin}/documents`);
+  // Open to all, like the node: checking a password for each request would count against CouchDB.
+  await request('PUT', `${admin}/documents/_security`, '{}');
+  return { url, admin, pid };
+}
