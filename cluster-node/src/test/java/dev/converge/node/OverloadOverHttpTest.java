@@ -157,6 +157,18 @@ class OverloadOverHttpTest {
     await().atMost(LIMIT).until(() -> metric("converge_admission_backlog") == 0);
   }
 
+  @Test
+  void commandsThatWaitForOtherNodesAreNoBacklog() throws Exception {
+    CompletableFuture<HttpResponse<String>> waiting =
+        post("?write=2&timeout=60s", batch(50, "add", n -> "waiting-" + n));
+    await()
+        .atMost(LIMIT)
+        .until(() -> get("/v1/entities/tally/waiting-49").body().contains("\"state\":1,"));
+    await().atMost(LIMIT).until(() -> metric("converge_admission_backlog") == 0);
+    assertThat(waiting).isNotDone();
+    waiting.cancel(true);
+  }
+
   private static boolean isRefusal(HttpResponse<String> response) {
     assertThat(response.statusCode()).as(response.body()).isIn(200, 429);
     return response.statusCode() == 429;

@@ -69,6 +69,7 @@ public final class Gateway implements AutoCloseable {
   private final Downstream downstream;
   private final Rooms rooms = new Rooms();
   private final Sessions sessions;
+  private final ByteLimit queuedBytes;
   private final SyncMetrics metrics;
   private volatile boolean isClosed;
 
@@ -91,6 +92,7 @@ public final class Gateway implements AutoCloseable {
     Admission admission =
         new Admission(node, this.types, limits, conflicts, pace.earlier(), memory.parts());
     LongSupplier millis = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    this.queuedBytes = new ByteLimit(memory.writes());
     Throttle writes = new Throttle(millis);
     Throttle reads = new Throttle(millis);
     this.upstream =
@@ -99,7 +101,7 @@ public final class Gateway implements AutoCloseable {
             admission,
             new Quotas(config.writesPerMinute(), config.bytesPerDay()),
             writes,
-            new ByteLimit(memory.writes()),
+            queuedBytes,
             metrics);
     this.downstream =
         new Downstream(
@@ -399,6 +401,11 @@ public final class Gateway implements AutoCloseable {
   /** Returns the limits of messages. */
   public Limits limits() {
     return limits;
+  }
+
+  /** Returns a reservation for messages that a transport has to queue. */
+  public ByteLimit.Reservation reservation() {
+    return queuedBytes.reservation();
   }
 
   Sessions sessions() {

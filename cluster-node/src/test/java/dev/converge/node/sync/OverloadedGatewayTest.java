@@ -2,13 +2,16 @@ package dev.converge.node.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.Limits;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteItem;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.pekko.EntityUnavailableException;
@@ -121,6 +124,38 @@ class OverloadedGatewayTest {
       page.items().stream().map(EntityState::id).forEach(received::add);
     }
     assertThat(received).containsExactly("mine-a", "mine-b", "mine-c");
+  }
+
+  private CompletableFuture<Frame> write(String session, int batch, String id, int bytes) {
+    JsonNode command = Json.object().put("command", "add").put("tag", "x".repeat(bytes));
+    WriteItem item =
+        new WriteItem(
+            new WriteName("r", 1),
+            "tags",
+            id,
+            command,
+            "",
+            List.of(),
+            now,
+            WriteItem.Corrected.STEADY,
+            1,
+            0,
+            "");
+    return ask(session, new Frame.Write(batch, now + 15_000, List.of(item)));
+  }
+
+  @Test
+  void writesThatDoNotFitTheMemoryStayOnTheDeviceUntilThereIsRoom() {
+    simulated.node.writeGate = new CompletableFuture<>();
+    CompletableFuture<Frame> first = write(session("first", ids("a", 1)), 1, "a0", 100_000);
+    String second = session("second", ids("b", 1));
+    assertThat(write(second, 1, "b0", 100_000).join()).isInstanceOf(Frame.Slow.class);
+
+    simulated.node.writeGate.complete(null);
+    assertThat(first.join()).isInstanceOf(Frame.Verdicts.class);
+    assertThat(simulated.node.journal()).hasSize(1);
+    assertThat(write(second, 2, "b0", 100_000).join()).isInstanceOf(Frame.Verdicts.class);
+    assertThat(simulated.node.journal()).hasSize(2);
   }
 
   @Test

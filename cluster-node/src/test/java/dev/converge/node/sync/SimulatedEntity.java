@@ -48,11 +48,7 @@ final class SimulatedEntity implements EntityRef<Tag, Tag, List<String>> {
 
   @Override
   public CompletionStage<EntityAnswer<List<String>>> run(Tag command, RunOptions options) {
-    try {
-      return CompletableFuture.completedFuture(decided(command, options));
-    } catch (RuntimeException e) {
-      return CompletableFuture.failedFuture(e);
-    }
+    return node.writeGate.thenApply(now -> decided(command, options));
   }
 
   private EntityAnswer<List<String>> decided(Tag command, RunOptions options) {

@@ -21,6 +21,10 @@ public final class SimulatedGateway {
     this(() -> 1_000_000);
   }
 
+  public SimulatedGateway(MemoryBudget budget) {
+    this(() -> 1_000_000, budget, Pace.USUAL);
+  }
+
   SimulatedGateway(LongSupplier millis) {
     this(millis, MemoryBudget.ofHeap(), Pace.USUAL);
   }

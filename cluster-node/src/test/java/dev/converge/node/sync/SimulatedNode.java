@@ -41,6 +41,9 @@ final class SimulatedNode implements NodeSide {
   /** Decides whether a command is committed only after its caller has given up. */
   BooleanSupplier commitIsSlow = () -> false;
 
+  /** Completes when a command may run. */
+  CompletableFuture<Void> writeGate = CompletableFuture.allOf();
+
   /** Completes when a read may run. */
   Supplier<CompletableFuture<Void>> readGate = CompletableFuture::allOf;
 

@@ -9,6 +9,7 @@ import dev.converge.edge.protocol.Compression;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.FrameProblem;
+import dev.converge.node.load.ByteLimit;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.SyncLink;
 import dev.converge.pekko.threads.Failures;
@@ -48,7 +49,9 @@ final class MqttLink {
   private final CompletableFuture<Admitted> admitted = new CompletableFuture<>();
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private final Deque<byte[]> waiting = new ArrayDeque<>();
+  private final ByteLimit.Reservation memory;
   private long waitingBytes;
+  private volatile int incomingBytes;
   private int running;
   private volatile long lastHeard = System.nanoTime();
 
@@ -67,6 +70,7 @@ final class MqttLink {
     this.token = first.token();
     this.onClose = onClose;
     this.incoming = new Reassembly(context.gateway().limits().message());
+    this.memory = context.gateway().reservation();
   }
 
   void start() {
@@ -119,6 +123,7 @@ final class MqttLink {
     context.sync().bytes("up", "sent", packet.payload().length);
     try {
       byte[] message = incoming.add(packet);
+      incomingBytes = incoming.size();
       if (message != null && !enqueue(message)) {
         refuse(Frame.Problem.TOO_MANY, "too many messages are without an answer");
       }
@@ -146,8 +151,19 @@ final class MqttLink {
     return message;
   }
 
+  /** Reserves memory for what the link holds now; returns false if there is none. */
+  private synchronized boolean reserve() {
+    memory.release();
+    return isClosed.get() || memory.growTo(waitingBytes + incomingBytes);
+  }
+
   private void work(int finished) {
     byte[] message = dequeue(finished);
+    if (!reserve()) {
+      refuse(
+          Frame.Problem.OVERLOADED,
+          "the messages in flight fill their share of converge.memory.budget");
+    }
     if (message != null) {
       ifStillAllowed(
           link ->
@@ -210,6 +226,7 @@ final class MqttLink {
   boolean close() {
     boolean wasOpen = !isClosed.getAndSet(true);
     if (wasOpen) {
+      boolean unused = reserve();
       onClose.run();
       admitted.thenAccept(first -> first.link().close());
     }

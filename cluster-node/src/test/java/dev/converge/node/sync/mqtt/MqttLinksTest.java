@@ -12,6 +12,7 @@ import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.sync.SimulatedGateway;
+import dev.converge.pekko.memory.MemoryBudget;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Deque;
 import java.util.List;
@@ -29,7 +30,7 @@ class MqttLinksTest {
   private static final String HELLO =
       "[{'frame':'hello','protocol':[1,1],'device':'ann','run':'r','now':0,'want':[{'type':'tags','ids':['a']}]}]";
 
-  private final SimulatedGateway node = new SimulatedGateway();
+  private final SimulatedGateway node = new SimulatedGateway(new MemoryBudget(8_000_000));
   private final SyncMetrics metrics = new SyncMetrics(new PrometheusRegistry());
   private final Deque<String> answers = new ConcurrentLinkedDeque<>();
   private CompletableFuture<Principal> holder = holder(Scopes.ALL);
@@ -129,6 +130,16 @@ class MqttLinksTest {
     holder.complete(holder(Scopes.ALL).join());
 
     assertThat(answers).hasSize(30).containsOnly("[]");
+  }
+
+  @Test
+  void incompleteMessagesOfAllLinksAreBoundedInBytes() {
+    String part = " ".repeat(100_000);
+    assertThat(say("ann", "token", "1 0 900000", part)).isEmpty();
+    assertThat(say("bob", "token", "1 0 900000", part)).contains("overloaded");
+
+    links.end(Packet.will("a/b/ann/bye", "1", ""));
+    assertThat(say("bob", "token", "1 0 900000", part)).isEmpty();
   }
 
   @Test

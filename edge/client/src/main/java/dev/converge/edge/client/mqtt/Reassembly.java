@@ -23,6 +23,11 @@ public final class Reassembly {
     this.limit = limit;
   }
 
+  /** Returns the bytes that have arrived of an incomplete message. */
+  public int size() {
+    return bytes.size();
+  }
+
   /**
    * Returns the message that a packet completes, or null.
    *
