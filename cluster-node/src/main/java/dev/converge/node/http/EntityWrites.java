@@ -1,5 +1,6 @@
 package dev.converge.node.http;
 
+import java.util.function.Supplier;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -45,11 +46,11 @@ final class EntityWrites {
   /**
    * The result of a command.
    *
-   * @param shown the entity, or the problem
+   * @param shown renders the entity, or the problem; not called if the caller wants no body
    * @param answer the entity; null for a problem by which nothing was done
    * @param late whether the command stands and is at too few replicas so far
    */
-  private record Done(ObjectNode shown, @Nullable EntityAnswer<?> answer, boolean late) {}
+  private record Done(Supplier<ObjectNode> shown, @Nullable EntityAnswer<?> answer, boolean late) {}
 
   /** The options for running a request's commands. */
   private record How(RunOptions options, Optional<SessionToken> session, boolean seesOnlySession) {
@@ -193,12 +194,12 @@ final class EntityWrites {
     return written.handle(
         (answer, error) -> {
           if (error == null) {
-            return new Done(seen(type, answer), answer, false);
+            return new Done(() -> seen(type, answer), answer, false);
           }
           EntityAnswer<S> late = late(error);
           return late != null && LateWrite.isAccepted(call)
-              ? new Done(LateWrite.marked(seen(type, late)), late, true)
-              : new Done(Problem.ofCommand(error).json(), late, late != null);
+              ? new Done(() -> LateWrite.marked(seen(type, late)), late, true)
+              : new Done(Problem.ofCommand(error)::json, late, late != null);
         });
   }
 
@@ -217,11 +218,13 @@ final class EntityWrites {
     SessionToken seen = SessionToken.EMPTY;
     boolean isWhole = true;
     for (Done done : results) {
-      shown.add(done.shown());
       isWhole &= done.answer() != null && !done.late();
       if (done.answer() != null) {
         seen = seen.merge(done.answer().token());
       }
+    }
+    if (!isWhole || !call.wantsMinimal()) {
+      results.forEach(done -> shown.add(done.shown().get()));
     }
     HttpResponse answer = isWhole ? Answers.afterWrite(call, body) : Answers.json(body);
     return seen.equals(SessionToken.EMPTY) ? answer : Answers.seen(call, answer, seen);

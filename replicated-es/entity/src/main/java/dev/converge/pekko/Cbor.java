@@ -1,5 +1,6 @@
 package dev.converge.pekko;
 
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonParser;
@@ -48,12 +49,14 @@ final class Cbor<E> implements EventCodec<E> {
   private final ObjectMapper mapper;
   private final JavaType type;
   private final ObjectReader reader;
+  private final ObjectWriter writer;
 
   private Cbor(JavaType type) {
     this.type = type;
     this.graph = new TypeGraph(MAPPER, type);
     this.mapper = graph.mapper();
     this.reader = mapper.readerFor(type).withHandler(new SkippedProperties());
+    this.writer = mapper.writerFor(type);
   }
 
   static <E> EventCodec<E> events(JavaType type) {
@@ -67,7 +70,7 @@ final class Cbor<E> implements EventCodec<E> {
   @Override
   public byte[] encode(E event) {
     try {
-      return mapper.writerFor(type).writeValueAsBytes(event);
+      return writer.writeValueAsBytes(event);
     } catch (IOException e) {
       throw new WireException(
           "cannot encode a " + name() + ": " + e.getMessage() + graph.advice(), e);

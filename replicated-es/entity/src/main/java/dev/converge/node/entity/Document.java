@@ -1,5 +1,6 @@
 package dev.converge.node.entity;
 
+import java.util.Iterator;
 import static dev.converge.crdt.platform.Backports.listOf;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -228,6 +229,13 @@ public final class Document
 
   /** Checks the size limit; concurrent writes to different fields may still exceed it together. */
   private static void requireRoom(Map<String, JsonNode> values) {
+    long atMost = 0;
+    for (Map.Entry<String, JsonNode> field : values.entrySet()) {
+      atMost += field.getKey().length() + maxCharacters(field.getValue());
+    }
+    if (atMost <= MAX_CHARACTERS) {
+      return; // most documents are far below the limit, and need not be rendered to know that
+    }
     long characters = 0;
     for (Map.Entry<String, JsonNode> field : values.entrySet()) {
       characters += field.getKey().length() + field.getValue().toString().length();
@@ -239,6 +247,26 @@ public final class Document
               + " characters as JSON; this one would have "
               + characters);
     }
+  }
+
+  /** Returns an upper bound of a value's length as JSON; an escape has six characters. */
+  private static long maxCharacters(JsonNode value) {
+    if (value.isTextual()) {
+      return 2 + 6L * value.textValue().length();
+    }
+    if (!value.isContainerNode()) {
+      return value.isIntegralNumber() || value.isBoolean() || value.isNull()
+          ? value.asText().length()
+          : value.toString().length();
+    }
+    long sum = 2;
+    for (Iterator<String> names = value.fieldNames(); names.hasNext(); ) {
+      sum += 3 + 6L * names.next().length();
+    }
+    for (JsonNode element : value) {
+      sum += 1 + maxCharacters(element);
+    }
+    return sum;
   }
 
   @Override

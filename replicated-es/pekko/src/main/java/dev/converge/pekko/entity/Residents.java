@@ -18,6 +18,9 @@ final class Residents {
   /** The number of entities that may load at once even while memory is over its limit. */
   private static final int MIN_ARRIVING = 8;
 
+  /** Enough to fill a commit. More would only live long enough to burden the garbage collector. */
+  private static final int MAX_ARRIVING = 256;
+
   /** The most busy entities passed in one search for memory to free. */
   private static final int MAX_BUSY = 100;
 
@@ -69,7 +72,7 @@ final class Residents {
     this.executor = executor;
     this.owner = owner;
     long fit = limits.bytes() / EntityHandle.BASE_BYTES;
-    this.maxArriving = (int) Math.min(Integer.MAX_VALUE, fit / 4);
+    this.maxArriving = (int) Math.min(MAX_ARRIVING, fit / 4);
     this.order = new EvictionOrder((int) Math.min(limits.maxLive(), fit));
   }
 

@@ -318,7 +318,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
    * only copy of compacted events.
    */
   public List<StoredCheckpoint> checkpointsWithDamaged(String persistenceId) {
-    return isErased(persistenceId)
+    return isErased(persistenceId) || !mayHave(persistenceId)
         ? List.of()
         : read("the checkpoints of " + persistenceId, () -> snapshots.withDamaged(persistenceId));
   }
