@@ -184,7 +184,9 @@ final class EntityJson {
   }
 
   JsonNode version(VersionVector version) {
-    return Json.tree(names.display(version));
+    ObjectNode node = Json.object();
+    names.display(version).forEach(node::put);
+    return node;
   }
 
   String name(ReplicaId replica) {

@@ -51,24 +51,19 @@ final class Answers {
 
   /** Returns one digest of all buckets. */
   long root() {
-    return root(digests());
-  }
-
-  private static long root(List<Long> digests) {
     long root = 0;
-    for (int i = 0; i < digests.size(); i++) {
-      root += Digest.mix(digests.get(i) + i);
+    for (int i = 0; i < Buckets.COUNT; i++) {
+      root += Digest.mix(store.bucket(i).digest() + i);
     }
     return root;
   }
 
   /** Answers that all is equal, or with the digests of all buckets. */
   Body to(Compare compare) {
-    List<Long> digests = digests();
     BitSet partial = partial();
-    return root(digests) == compare.root()
+    return root() == compare.root()
         ? new Equal(partial.isEmpty())
-        : new Digests(digests, partial);
+        : new Digests(digests(), partial);
   }
 
   private BitSet partial() {

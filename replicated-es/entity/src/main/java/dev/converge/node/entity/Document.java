@@ -1,6 +1,5 @@
 package dev.converge.node.entity;
 
-import java.util.Iterator;
 import static dev.converge.crdt.platform.Backports.listOf;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -26,6 +25,7 @@ import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.wire.ConfiguredEntity;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

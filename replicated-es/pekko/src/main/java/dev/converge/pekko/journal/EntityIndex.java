@@ -1,13 +1,13 @@
 package dev.converge.pekko.journal;
 
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
@@ -33,11 +33,8 @@ public final class EntityIndex {
   /** The least number of entities whose runs are written in one commit. */
   private static final int SLICE = 256;
 
-  private volatile ConcurrentNavigableMap<String, Places> fresh = sorted();
-  private volatile ConcurrentNavigableMap<String, Places> freezing = sorted();
-
-  /** A hash index of {@code fresh}, which spares the adding thread a search. */
-  private final Map<String, Places> freshByKey = new HashMap<>();
+  private volatile Part fresh = new Part();
+  private volatile Part freezing = new Part();
 
   private final StoredKeys keys = new StoredKeys();
 
@@ -48,8 +45,11 @@ public final class EntityIndex {
   /** The last key of the slices written so far; null if nothing is freezing. */
   private @Nullable String writtenTo;
 
-  private static <T> ConcurrentNavigableMap<String, T> sorted() {
-    return new ConcurrentSkipListMap<>(IdOrder.BY_CODE_POINT);
+  /** The entities of one generation, for look-ups by hash and for listing in order. */
+  private static final class Part {
+    final Map<String, Places> byKey = new ConcurrentHashMap<>();
+    final ConcurrentNavigableMap<String, Places> sorted =
+        new ConcurrentSkipListMap<>(IdOrder.BY_CODE_POINT);
   }
 
   /** Ascending positions of one entity. */
@@ -111,12 +111,12 @@ public final class EntityIndex {
 
   /** Indexes a committed row. */
   void add(String key, long position) {
-    Places places = freshByKey.get(key);
+    Places places = fresh.byKey.get(key);
     if (places == null) {
       keys.add(key);
       places = new Places();
-      freshByKey.put(key, places);
-      fresh.put(key, places);
+      fresh.byKey.put(key, places);
+      fresh.sorted.put(key, places);
     }
     places.add(position);
     freshRows++;
@@ -125,9 +125,8 @@ public final class EntityIndex {
 
   /** Resets the state after all rows were dropped. */
   void clear() {
-    fresh = sorted();
-    freshByKey.clear();
-    freezing = sorted();
+    fresh = new Part();
+    freezing = new Part();
     freshRows = 0;
     freshTo = 0;
     writtenTo = null;
@@ -145,8 +144,7 @@ public final class EntityIndex {
       }
       // Readers look at 'fresh' first: for a moment both are the same, and none is missed.
       freezing = fresh;
-      fresh = sorted();
-      freshByKey.clear();
+      fresh = new Part();
       freshRows = 0;
       freezingTo = freshTo;
       writtenTo = "";
@@ -156,7 +154,7 @@ public final class EntityIndex {
     Map<String, long[]> runs = new LinkedHashMap<>();
     boolean first = writtenTo.isEmpty();
     Iterator<Map.Entry<String, Places>> rest =
-        freezing.tailMap(writtenTo, first).entrySet().iterator();
+        freezing.sorted.tailMap(writtenTo, first).entrySet().iterator();
     while (rest.hasNext() && runs.size() < size) {
       Map.Entry<String, Places> entity = rest.next();
       runs.put(entity.getKey(), entity.getValue().all());
@@ -167,7 +165,7 @@ public final class EntityIndex {
   /** Records that a slice is committed. */
   void written(Slice slice) {
     if (slice.end() != null) {
-      freezing = sorted();
+      freezing = new Part();
       writtenTo = null;
     } else {
       for (String key : slice.runs().keySet()) {
@@ -181,8 +179,8 @@ public final class EntityIndex {
    * runs are read.
    */
   long[] positions(String key) {
-    Places newest = fresh.get(key);
-    Places older = freezing.get(key);
+    Places newest = fresh.byKey.get(key);
+    Places older = freezing.byKey.get(key);
     long[] last = newest == null ? new long[0] : newest.all();
     long[] first = older == null || older == newest ? new long[0] : older.all();
     return merged(first, last);
@@ -203,17 +201,17 @@ public final class EntityIndex {
 
   /** Returns the highest position of an entity that may be in no run yet; 0 if there is none. */
   long highest(String key) {
-    Places newest = fresh.get(key);
-    Places older = freezing.get(key);
+    Places newest = fresh.byKey.get(key);
+    Places older = freezing.byKey.get(key);
     return Math.max(newest == null ? 0 : newest.last(), older == null ? 0 : older.last());
   }
 
   /** Returns the first keys from this one on that have such rows, sorted. */
   List<String> keysFrom(String from, int limit) {
     TreeSet<String> keys = new TreeSet<>(IdOrder.BY_CODE_POINT);
-    for (ConcurrentNavigableMap<String, Places> part : List.of(fresh, freezing)) {
+    for (Part part : List.of(fresh, freezing)) {
       int found = 0;
-      for (Map.Entry<String, Places> entity : part.tailMap(from, true).entrySet()) {
+      for (Map.Entry<String, Places> entity : part.sorted.tailMap(from, true).entrySet()) {
         if (entity.getValue().last() > 0) {
           keys.add(entity.getKey());
           if (++found == limit) {
@@ -232,8 +230,8 @@ public final class EntityIndex {
 
   /** Forgets rows that were removed from the journal. */
   void remove(String key, Set<Long> gone) {
-    Places newest = fresh.get(key);
-    Places older = freezing.get(key);
+    Places newest = fresh.byKey.get(key);
+    Places older = freezing.byKey.get(key);
     if (newest != null) {
       newest.remove(gone);
     }

@@ -11,6 +11,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,6 +33,10 @@ final class EntityRuns {
       "SELECT \"first_position\", \"positions\", \"crc\" FROM \"entity_run\" WHERE \"persistence_id\" = ?"
           + " AND \"first_position\" >= ? ORDER BY \"persistence_id\", \"first_position\" LIMIT "
           + RUNS;
+  private static final String BETWEEN =
+      "SELECT \"first_position\", \"positions\", \"crc\", \"persistence_id\" FROM \"entity_run\""
+          + " WHERE \"persistence_id\" BETWEEN ? AND ?"
+          + " ORDER BY \"persistence_id\", \"first_position\" LIMIT ?";
   private static final String UPDATE =
       "UPDATE \"entity_run\" SET \"positions\" = ?, \"crc\" = ? WHERE \"persistence_id\" = ?"
           + " AND \"first_position\" = ?";
@@ -108,6 +113,42 @@ final class EntityRuns {
       }
     }
     return parts.stream().flatMapToLong(Arrays::stream).toArray();
+  }
+
+  /**
+   * Returns all positions in runs for the first entities of a range of keys, with one query. Not
+   * for H2, which sorts keys differently.
+   *
+   * @param keys in {@link IdOrder}
+   * @return an entry for each key, up to the first that has a damaged run or does not fit
+   */
+  static Map<String, long[]> readAll(Connection connection, List<String> keys) throws SQLException {
+    Map<String, long[]> found = new HashMap<>();
+    String incomplete = null;
+    try (PreparedStatement query = connection.prepareStatement(BETWEEN)) {
+      int limit = 2 * keys.size();
+      query.setString(1, keys.get(0));
+      query.setString(2, keys.get(keys.size() - 1));
+      query.setInt(3, limit);
+      try (ResultSet rows = query.executeQuery()) {
+        for (int count = 1; incomplete == null && rows.next(); count++) {
+          String key = rows.getString(4);
+          try {
+            found.merge(key, run(key, rows), EntityIndex::merged);
+            incomplete = count == limit ? key : null;
+          } catch (DamagedRunException e) {
+            incomplete = key;
+          }
+        }
+      }
+    }
+    Map<String, long[]> complete = new HashMap<>();
+    for (String key : keys) {
+      if (incomplete == null || IdOrder.BY_CODE_POINT.compare(key, incomplete) < 0) {
+        complete.put(key, found.getOrDefault(key, new long[0]));
+      }
+    }
+    return complete;
   }
 
   /** Returns the start of the run that contains {@code from}, or of the one before. */

@@ -13,8 +13,6 @@ import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.row.StoredRow;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
@@ -28,7 +26,8 @@ import java.util.Map;
  */
 final class LogExport {
   private static final int ROWS = 500;
-  private static final int KEYS = 256;
+  private static final int FIRST_KEYS = 4;
+  private static final int MAX_KEYS = 256;
 
   private final LogReader reader;
   private final Snapshots snapshots;
@@ -88,20 +87,55 @@ final class LogExport {
         page.fullFrom(log.getKey(), log.getValue());
       }
     }
-    Iterator<String> next = Collections.emptyIterator();
-    while (true) {
-      at = entity(page, at, maxBytes);
-      if (page.size() >= maxBytes) {
-        return new ReplicaLog.ExportPage(page.bytes(), at.bytes(), VersionVector.empty());
-      }
-      if (!next.hasNext()) {
-        next = reader.persistenceIds("", at.key(), KEYS).iterator();
-      }
-      if (!next.hasNext()) {
+    at = entity(page, at, maxBytes);
+    int count = FIRST_KEYS;
+    while (page.size() < maxBytes) {
+      List<String> keys = reader.persistenceIds("", at.key(), count);
+      if (keys.isEmpty()) {
         return new ReplicaLog.ExportPage(page.bytes(), new byte[0], at.held());
       }
-      at = new Cursor(at.end(), at.held(), next.next(), -1);
+      int before = page.size();
+      at = entities(page, at, keys, maxBytes);
+      // As many as will probably fit, so that few rows are read in vain.
+      int each = 1 + (page.size() - before) / keys.size();
+      count = Math.min(Math.min(MAX_KEYS, 4 * count), 1 + (maxBytes - page.size()) / each);
     }
+    return new ReplicaLog.ExportPage(page.bytes(), at.bytes(), VersionVector.empty());
+  }
+
+  /** Exports as many of these entities as fit in the page. */
+  private Cursor entities(ExportCodec page, Cursor start, List<String> keys, int maxBytes)
+      throws SQLException {
+    Map<String, List<StoredRow>> small = reader.rowsOfSmall(keys, start.end() - 1);
+    DependencyCodec afterForm = new DependencyCodec();
+    Cursor at = start;
+    for (int i = 0; i < keys.size() && page.size() < maxBytes; i++) {
+      String key = keys.get(i);
+      List<StoredRow> rows = small.get(key);
+      at =
+          rows == null
+              ? entity(page, new Cursor(at.end(), at.held(), key, -1), maxBytes)
+              : new Cursor(at.end(), at.held(), key, add(page, rows, afterForm, maxBytes));
+    }
+    return at;
+  }
+
+  /** Adds rows until the page is full; returns the position of the last one added, or 0. */
+  private long add(
+      ExportCodec page, List<StoredRow> rows, DependencyCodec afterForm, int maxBytes) {
+    long last = 0;
+    for (StoredRow row : rows) {
+      last = row.position();
+      ReplicaId origin = row.origin();
+      if (origin != null) {
+        row.verify();
+        page.row(row, origin, afterForm.vector(row.after(), replicas::replicaOf));
+      }
+      if (page.size() >= maxBytes) {
+        break;
+      }
+    }
+    return last;
   }
 
   /** Exports as much of one entity as fits in the page. */
@@ -117,20 +151,10 @@ final class LogExport {
     DependencyCodec afterForm = new DependencyCodec();
     while (page.size() < maxBytes) {
       List<StoredRow> rows = reader.rows(key, last + 1, start.end() - 1, ROWS);
-      for (StoredRow row : rows) {
-        last = row.position();
-        ReplicaId origin = row.origin();
-        if (origin != null) {
-          row.verify();
-          page.row(row, origin, afterForm.vector(row.after(), replicas::replicaOf));
-        }
-        if (page.size() >= maxBytes) {
-          break;
-        }
-      }
       if (rows.isEmpty()) {
         break;
       }
+      last = add(page, rows, afterForm, maxBytes);
     }
     return new Cursor(start.end(), start.held(), key, last);
   }

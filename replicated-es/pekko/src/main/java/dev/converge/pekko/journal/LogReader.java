@@ -1,5 +1,7 @@
 package dev.converge.pekko.journal;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.row.DependencyCodec;
@@ -13,9 +15,12 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.LongStream;
@@ -37,6 +42,9 @@ final class LogReader {
 
   /** The most unrelated rows that a range scan may skip for each row of the entity. */
   private static final int DENSE = 3;
+
+  /** The most rows of an entity that is read together with others. */
+  private static final int FEW_ROWS = 16;
 
   /** The number of rows requested before their size is known. */
   private static final int FIRST_ROWS = 50;
@@ -94,6 +102,52 @@ final class LogReader {
       }
     }
     return List.of();
+  }
+
+  /**
+   * Returns all rows up to {@code to} of those entities that have few rows and no snapshot, with
+   * three queries for all of them. Not verified. The others are left out, to be read one by one.
+   *
+   * @param keys in {@link IdOrder}
+   */
+  Map<String, List<StoredRow>> rowsOfSmall(List<String> keys, long to) throws SQLException {
+    Map<String, List<StoredRow>> small = new HashMap<>();
+    if (dialect == Dialect.H2 || keys.isEmpty()) {
+      return small;
+    }
+    // First what is in memory: it may become runs meanwhile, and would then be missed.
+    List<long[]> newest = keys.stream().map(index::positions).toList();
+    try (Connection connection = source.getConnection()) {
+      Map<String, long[]> runs = EntityRuns.readAll(connection, keys);
+      List<String> saved = PersistenceIds.page(connection, "snapshot", keys.get(0), keys.size());
+      Set<String> withSnapshot = new HashSet<>(saved);
+      String unknownFrom = saved.size() < keys.size() ? null : saved.get(saved.size() - 1);
+      Map<Long, String> owners = new TreeMap<>();
+      for (int i = 0; i < keys.size() && owners.size() < PAGE; i++) {
+        String key = keys.get(i);
+        long[] inRuns = runs.get(key);
+        if (inRuns == null
+            || (unknownFrom != null && IdOrder.BY_CODE_POINT.compare(key, unknownFrom) >= 0)) {
+          break;
+        }
+        long[] positions = EntityIndex.merged(inRuns, newest.get(i));
+        if (positions.length <= FEW_ROWS && !withSnapshot.contains(key)) {
+          small.put(key, new ArrayList<>());
+          Arrays.stream(positions).filter(at -> at <= to).forEach(at -> owners.put(at, key));
+        }
+      }
+      long[] all = owners.keySet().stream().mapToLong(Long::longValue).toArray();
+      try {
+        for (StoredRow row :
+            query(connection, StoredRow.COLUMNS, at(dialect), dialect.array(connection, all))) {
+          requireNonNull(small.get(owners.get(row.position()))).add(row);
+        }
+      } catch (SQLException e) {
+        LOG.debug("rows are read entity by entity, to find the one that cannot be read", e);
+        small.clear();
+      }
+    }
+    return small;
   }
 
   /** Returns the positions of an entity's rows up to {@code to}, without contents. */

@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** All that one replica has stored, given to another that is empty. */
 class LogTransferTest {
@@ -84,6 +86,38 @@ class LogTransferTest {
         join(again.store(List.of(Samples.row(B, 401, "note|x"))));
         List<LogRow> rows = again.entityRows("note|x", 0, 1_000);
         assertThat(rows.get(rows.size() - 1).lsn()).isEqualTo(401);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SQLITE", "POSTGRESQL"})
+  void smallEntitiesThatAreReadTogetherArriveWhole(TestDatabase.Kind kind) {
+    int entities = 3_000;
+    try (JournalDatabase from = TestDatabase.create(kind, folder).open();
+        JournalDatabase to = open("j")) {
+      // Each entity has rows in two runs and in memory; some have many rows, some checkpoints.
+      int lsn = 0;
+      while (lsn < 2 * EntityIndex.FULL + 4_000) {
+        List<LogRow> rows = new ArrayList<>();
+        for (int i = 0; i < 1_000; i++) {
+          lsn++;
+          rows.add(Samples.row(B, lsn, "note|" + (lsn % 7 == 0 ? lsn % 50 : lsn % entities)));
+        }
+        join(from.store(rows));
+      }
+      for (int i = 0; i < entities; i += 97) {
+        join(from.saveCheckpoint("note|" + i, 1, new byte[] {1}));
+      }
+      join(to.importEnd(transfer(from, to, 200_000), Map.of()));
+
+      assertThat(texts(to.log(B, 0, lsn, 1 << 30)))
+          .hasSize(lsn)
+          .isEqualTo(texts(from.log(B, 0, lsn, 1 << 30)));
+      for (int i = 0; i < entities; i += 97) {
+        assertThat(to.checkpoints("note|" + i)).hasSize(1);
+        assertThat(texts(to.entityRows("note|" + i, 0, 500)))
+            .isEqualTo(texts(from.entityRows("note|" + i, 0, 500)));
       }
     }
   }
