@@ -103,7 +103,7 @@ public final class EntityRuntime implements EntityHost {
     this.wakeups =
         new Wakeups(
             CompletableFuture.delayedExecutor(QUIET.toMillis(), TimeUnit.MILLISECONDS, executor));
-    this.whole = new WholeEntities(this::nanoTime, OldEvents.SPACING, blocking);
+    this.whole = new WholeEntities(this::nanoTime, OldEvents.SPACING, blocking, budget);
     // An entity's weight includes its events.
     long bytes = budget.bytes(Share.ENTITIES) + budget.bytes(Share.EVENTS);
     Residents.Limits limits = new Residents.Limits(settings.maxLive(), bytes, settings.idleTime());
@@ -228,7 +228,11 @@ public final class EntityRuntime implements EntityHost {
   }
 
   static EntityErasedException erased(ReplicaLog log, String key) {
-    return new EntityErasedException(shown(key), log.erasure(key).map(Erasure::of).orElse(null));
+    try {
+      return new EntityErasedException(shown(key), log.erasure(key).map(Erasure::of).orElse(null));
+    } catch (JournalException e) {
+      return new EntityErasedException(shown(key), null); // only the details are unknown
+    }
   }
 
   /** Erases an entity, of which nothing but the record is answered from then on. */

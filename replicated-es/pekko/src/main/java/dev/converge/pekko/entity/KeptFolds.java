@@ -1,16 +1,19 @@
 package dev.converge.pekko.entity;
 
 import java.lang.ref.SoftReference;
-import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Folds of entities, each kept for a while after somebody looked: who reads page by page pays for a
- * fold once, and then for what is new. Where memory is short, they go at once. Thread-safe.
+ * fold once, and then for what is new. Beyond a limit in bytes the least recently used are dropped.
+ * The latest one stays whatever its size, but only softly reachable. Thread-safe.
  *
  * @param <F> what is kept of an entity
  */
@@ -19,16 +22,22 @@ final class KeptFolds<F> {
 
   private final LongSupplier nanoTime;
 
-  /** The cached folds by entity key. Guarded by itself. */
-  private final Map<String, Kept<F>> kept = new HashMap<>();
+  private final long maxBytes;
+  private final ToLongFunction<F> weigher;
 
-  /** One entity. Guarded by itself, but for its time. */
+  /** The cached folds by entity key, least recently used first. Guarded by itself. */
+  private final Map<String, Kept<F>> kept = new LinkedHashMap<>(16, 0.75f, true);
+
+  /** One entity. Guarded by itself, but for its time and size. */
   private static final class Kept<F> {
     @Nullable SoftReference<F> fold;
     volatile long usedAt;
+    volatile long bytes = EntityHandle.BASE_BYTES;
   }
 
-  KeptFolds(LongSupplier nanoTime) {
+  KeptFolds(LongSupplier nanoTime, long maxBytes, ToLongFunction<F> weigher) {
+    this.maxBytes = maxBytes;
+    this.weigher = weigher;
     this.nanoTime = nanoTime;
   }
 
@@ -44,6 +53,7 @@ final class KeptFolds<F> {
     synchronized (kept) {
       one = kept.computeIfAbsent(key, k -> new Kept<>());
       one.usedAt = nanoTime.getAsLong();
+      trim();
     }
     synchronized (one) {
       F before = one.fold == null ? null : one.fold.get();
@@ -54,7 +64,21 @@ final class KeptFolds<F> {
       }
       A answer = question.apply(now);
       one.fold = new SoftReference<>(now);
+      one.bytes = weigher.applyAsLong(now);
+      trim();
       return answer;
+    }
+  }
+
+  /** O(cached folds), which is little beside reading one. */
+  private void trim() {
+    synchronized (kept) {
+      long bytes = kept.values().stream().mapToLong(one -> one.bytes).sum();
+      Iterator<Kept<F>> oldest = kept.values().iterator();
+      while (bytes > maxBytes && kept.size() > 1) {
+        bytes -= oldest.next().bytes;
+        oldest.remove();
+      }
     }
   }
 

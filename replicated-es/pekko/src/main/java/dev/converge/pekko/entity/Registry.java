@@ -40,6 +40,9 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   /** The most messages queued for an entity that is leaving memory; further ones are refused. */
   private static final int MAX_WAITING = 1_000;
 
+  /** The most entities remembered as damaged or incompatible; a deploy can affect all of them. */
+  private static final int MAX_DOWN = 10_000;
+
   private final Consumer<String> unseen;
   private final int maxLive;
   private final Directory directory;
@@ -262,11 +265,11 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
           "{} stays down until it is repaired; the others go on: {}",
           slot.key,
           reason.getMessage());
-      directory.damaged.put(slot.key, String.valueOf(reason.getMessage()));
+      remember(directory.damaged, slot.key, reason);
     }
     if (reason instanceof IncompatibleDataException) {
       LOG.error("{}", reason.getMessage());
-      directory.incompatible.put(slot.key, String.valueOf(reason.getMessage()));
+      remember(directory.incompatible, slot.key, reason);
     }
     if (!goesOn) {
       RuntimeException why =
@@ -296,6 +299,13 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       stopping.forEach(done -> done.complete(Done.getInstance()));
     }
     return this;
+  }
+
+  /** Records why an entity stays down. One beyond the limit fails again at each request instead. */
+  private static void remember(Map<String, String> down, String key, RuntimeException reason) {
+    if (down.size() < MAX_DOWN) {
+      down.put(key, String.valueOf(reason.getMessage()));
+    }
   }
 
   /** Returns the work that a stopped actor left unanswered, for its successor. */

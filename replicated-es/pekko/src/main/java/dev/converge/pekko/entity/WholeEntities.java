@@ -4,6 +4,7 @@ import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.pekko.entity.Stretch.Place;
 import dev.converge.pekko.entity.Stretch.Wanted;
+import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.CheckpointStore;
 import java.util.Objects;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe; blocks on the database.
  */
 final class WholeEntities {
+  /** The estimated heap of a small event in a fold. */
+  private static final long EVENT_BYTES = 600;
+
   private final KeptFolds<Whole<?, ?>> whole;
   private final KeptFolds<Stretch<?, ?>> stretches;
   private final int spacing;
@@ -40,11 +44,21 @@ final class WholeEntities {
    * @param spacing at least so many events lie between two marks in a history
    * @param later stores them, when who looked has got an answer
    */
-  WholeEntities(LongSupplier nanoTime, int spacing, Executor later) {
+  WholeEntities(LongSupplier nanoTime, int spacing, Executor later, MemoryBudget budget) {
     this.spacing = spacing;
     this.later = later;
-    this.whole = new KeptFolds<>(nanoTime);
-    this.stretches = new KeptFolds<>(nanoTime);
+    long bytes = budget.bytes(MemoryBudget.Share.CACHES) / 16;
+    this.whole = new KeptFolds<>(nanoTime, bytes, fold -> weight(fold.memory()));
+    this.stretches = new KeptFolds<>(nanoTime, bytes, fold -> weight(fold.memory()));
+  }
+
+  WholeEntities(LongSupplier nanoTime, int spacing, Executor later) {
+    this(nanoTime, spacing, later, MemoryBudget.ofHeap());
+  }
+
+  private static long weight(EntityMemory<?, ?> memory) {
+    var fold = memory.replica().fold();
+    return EntityHandle.BASE_BYTES + (fold.size() - fold.released()) * EVENT_BYTES;
   }
 
   /**

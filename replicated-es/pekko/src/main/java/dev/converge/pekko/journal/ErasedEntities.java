@@ -7,16 +7,19 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The set of erased entities, in memory and in the table {@code erased_entity}: about 300 bytes
- * each. Only the commit thread adds; any thread may read.
+ * The set of erased entities. The table {@code erased_entity} has their records; memory has a hash
+ * of each key, because every write and read asks, and must get an answer while the database is
+ * away. Only the commit thread adds; any thread may read.
  *
  * <p>What an entity's rows say is not handed out from the moment that it stands here, also while
  * they are still being overwritten.
@@ -36,23 +39,25 @@ final class ErasedEntities {
     Stage(int code) {
       this.code = code;
     }
-
-    static Stage of(int code) {
-      return code <= 0 ? DECIDED : code == 1 ? IN_JOURNAL : DONE;
-    }
   }
 
-  /**
-   * One entity.
-   *
-   * @param record the first of the records that say so; null while only erased rows have come
-   */
-  record Entry(@Nullable EventRecord record, Stage stage) {}
+  /** The number of records that are cached, and of keys in one answer. */
+  static final int PAGE = 1_000;
 
   private static final Comparator<EventRecord> FIRST =
       Comparator.comparing(EventRecord::time).thenComparing(EventRecord::dot);
 
-  private final Map<String, Entry> entries = new ConcurrentHashMap<>();
+  private volatile KeyHashes all = new KeyHashes();
+
+  /** The entities at {@link Stage#DECIDED}. */
+  private final Set<String> decided = ConcurrentHashMap.newKeySet();
+
+  /** The first record of recently erased entities. Guarded by itself. */
+  private final Map<String, EventRecord> records = new LinkedHashMap<>();
+
+  /** False only if no entity is at {@link Stage#IN_JOURNAL}. */
+  private volatile boolean mayBeInArchive;
+
   private volatile Runnable told = () -> {};
 
   /** Runs {@code task} whenever there is something to overwrite. */
@@ -61,23 +66,75 @@ final class ErasedEntities {
   }
 
   boolean contains(String key) {
-    return !entries.isEmpty() && entries.containsKey(key);
+    return all.contains(key);
   }
 
-  @Nullable EventRecord record(String key) {
-    Entry entry = entries.get(key);
-    return entry == null ? null : entry.record();
+  /** Returns the first record of an entity's erasure, if it is cached. */
+  @Nullable EventRecord cached(String key) {
+    synchronized (records) {
+      return records.get(key);
+    }
   }
 
-  /** Returns the entities at a stage, sorted. */
-  Set<String> at(Stage stage) {
+  private void cache(String key, EventRecord record) {
+    synchronized (records) {
+      records.put(key, record);
+      if (records.size() > PAGE) {
+        records.remove(records.keySet().iterator().next());
+      }
+    }
+  }
+
+  /** Reads the first record of an entity's erasure; null while only erased rows have come. */
+  static @Nullable EventRecord stored(Connection connection, String key) throws SQLException {
+    try (PreparedStatement query =
+        connection.prepareStatement(
+            "SELECT \"record\" FROM \"erased_entity\" WHERE \"persistence_id\" = ?")) {
+      query.setString(1, key);
+      try (ResultSet row = query.executeQuery()) {
+        byte[] record = row.next() ? row.getBytes(1) : null;
+        return record == null ? null : EventRecordCodec.decode(record);
+      }
+    }
+  }
+
+  /** Returns whether the contents of some entity are still being overwritten. */
+  boolean hasDecided() {
+    return !decided.isEmpty();
+  }
+
+  /** Returns the entities whose contents are still to be overwritten, sorted. */
+  Set<String> decided() {
+    synchronized (decided) {
+      return new TreeSet<>(decided);
+    }
+  }
+
+  /** Returns up to ten pages of the entities at {@link Stage#IN_JOURNAL}, sorted. One caller. */
+  Set<String> inArchive(DataSource source) throws SQLException {
     Set<String> keys = new TreeSet<>();
-    entries.forEach(
-        (key, entry) -> {
-          if (entry.stage() == stage) {
-            keys.add(key);
-          }
-        });
+    if (!mayBeInArchive) {
+      return keys;
+    }
+    mayBeInArchive = false; // before the query, which may miss an entity that advances meanwhile
+    boolean isEmpty = false;
+    try (Connection connection = source.getConnection();
+        PreparedStatement query =
+            connection.prepareStatement(
+                "SELECT \"persistence_id\" FROM \"erased_entity\" WHERE \"stage\" = ? LIMIT ?")) {
+      query.setInt(1, Stage.IN_JOURNAL.code);
+      query.setInt(2, 10 * PAGE);
+      try (ResultSet rows = query.executeQuery()) {
+        while (rows.next()) {
+          keys.add(rows.getString(1));
+        }
+      }
+      isEmpty = keys.isEmpty();
+    } finally {
+      if (!isEmpty) {
+        mayBeInArchive = true;
+      }
+    }
     return keys;
   }
 
@@ -88,35 +145,51 @@ final class ErasedEntities {
 
   /** Reads all again; what is overwritten may be there again, if the database has gone back. */
   void read(Connection connection) throws SQLException {
-    Map<String, Entry> found = new TreeMap<>();
+    KeyHashes found = new KeyHashes();
+    Set<String> unfinished = new HashSet<>();
     try (PreparedStatement query =
-            connection.prepareStatement(
-                "SELECT \"persistence_id\", \"record\", \"stage\" FROM \"erased_entity\"");
-        ResultSet rows = query.executeQuery()) {
-      while (rows.next()) {
-        byte[] record = rows.getBytes(2);
-        found.put(
-            rows.getString(1),
-            new Entry(
-                record == null ? null : EventRecordCodec.decode(record), Stage.of(rows.getInt(3))));
+        connection.prepareStatement(
+            "SELECT \"persistence_id\", \"stage\" FROM \"erased_entity\"")) {
+      query.setFetchSize(PAGE);
+      try (ResultSet rows = query.executeQuery()) {
+        while (rows.next()) {
+          found.add(rows.getString(1));
+          if (rows.getInt(2) <= Stage.DECIDED.code) {
+            unfinished.add(rows.getString(1));
+          }
+        }
       }
     }
-    entries.putAll(found);
-    entries.keySet().retainAll(found.keySet());
-    if (!at(Stage.DECIDED).isEmpty()) {
+    replace(found, unfinished);
+    if (hasDecided()) {
       told.run();
+    }
+  }
+
+  private void replace(KeyHashes keys, Set<String> unfinished) {
+    synchronized (decided) {
+      decided.addAll(unfinished);
+      decided.retainAll(unfinished);
+      all = keys;
+    }
+    mayBeInArchive = true;
+    synchronized (records) {
+      records.clear();
     }
   }
 
   /**
    * Writes what a batch erases.
    *
-   * @param erasing by entity the first record in the batch, if one is in it
+   * @param erasing by entity the first record in the batch, if one is in it; is changed to the
+   *     first of all records
    */
   void write(Connection connection, Map<String, @Nullable EventRecord> erasing)
       throws SQLException {
     for (Map.Entry<String, @Nullable EventRecord> one : erasing.entrySet()) {
-      EventRecord record = first(record(one.getKey()), one.getValue());
+      EventRecord former = contains(one.getKey()) ? stored(connection, one.getKey()) : null;
+      EventRecord record = first(former, one.getValue());
+      one.setValue(record);
       byte[] bytes = record == null ? null : EventRecordCodec.encode(record);
       if (!contains(one.getKey())) {
         LogInserts.run(
@@ -142,17 +215,25 @@ final class ErasedEntities {
       return;
     }
     erasing.forEach(
-        (key, record) ->
-            entries.merge(
-                key,
-                new Entry(record, Stage.DECIDED),
-                (old, now) -> new Entry(first(old.record(), now.record()), old.stage())));
+        (key, record) -> {
+          if (record != null) {
+            cache(key, record);
+          }
+          if (!contains(key)) {
+            // In this order, under the lock that the eraser takes to list them: it must read rows
+            // without contents, and nobody may see the entity erased with nothing left to do.
+            synchronized (decided) {
+              decided.add(key);
+              all.add(key);
+            }
+          }
+        });
     told.run();
   }
 
   /** Resets the state after all rows were dropped. */
   void clear() {
-    entries.clear();
+    replace(new KeyHashes(), Set.of());
   }
 
   /** Writes that an entity has come to a stage. */
@@ -166,6 +247,9 @@ final class ErasedEntities {
 
   /** Records an entity's committed advance to a stage. */
   void reached(String key, Stage stage) {
-    entries.computeIfPresent(key, (same, entry) -> new Entry(entry.record(), stage));
+    if (stage == Stage.IN_JOURNAL) {
+      mayBeInArchive = true;
+    }
+    decided.remove(key);
   }
 }

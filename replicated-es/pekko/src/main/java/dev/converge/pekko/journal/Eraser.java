@@ -46,7 +46,7 @@ final class Eraser implements AutoCloseable {
     worker.allowCoreThreadTimeOut(true);
     worker.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     erased.onDecided(() -> begin(0));
-    if (!erased.at(Stage.DECIDED).isEmpty()) {
+    if (erased.hasDecided()) {
       begin(0);
     }
   }
@@ -61,7 +61,7 @@ final class Eraser implements AutoCloseable {
 
   private void work() {
     try {
-      for (String key : erased.at(Stage.DECIDED)) {
+      for (String key : erased.decided()) {
         erase(key);
         LOG.info("{} is erased from the journal", key);
       }

@@ -20,6 +20,7 @@ import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -431,20 +432,30 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
 
   @Override
   public Optional<EventRecord> erasure(String key) {
-    return Optional.ofNullable(erased.record(key));
+    EventRecord cached = erased.cached(key);
+    if (cached != null || !isErased(key)) {
+      return Optional.ofNullable(cached);
+    }
+    return read(
+        "the erasure of " + key,
+        () -> {
+          try (Connection connection = connections.pool().getConnection()) {
+            return Optional.ofNullable(ErasedEntities.stored(connection, key));
+          }
+        });
   }
 
   /** Returns whether nothing of the contents of erased entities is in the journal any more. */
   public boolean hasErased() {
-    return erased.at(ErasedEntities.Stage.DECIDED).isEmpty();
+    return !erased.hasDecided();
   }
 
   /**
-   * Returns the erased entities whose events an archive may still hold, sorted. Call {@link
+   * Returns the next erased entities whose events an archive may still hold, sorted. Call {@link
    * #archiveErased} once they are removed.
    */
   public Set<String> toEraseInArchive() {
-    return erased.at(ErasedEntities.Stage.IN_JOURNAL);
+    return read("which entities are erased", () -> erased.inArchive(connections.pool()));
   }
 
   /** Records that no archive holds events of these entities any more. */

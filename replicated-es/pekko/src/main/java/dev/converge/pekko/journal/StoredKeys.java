@@ -22,7 +22,7 @@ final class StoredKeys implements AutoCloseable {
   private volatile boolean isClosed;
 
   private static long limit(MemoryBudget budget) {
-    return budget.bytes(MemoryBudget.Share.CACHES) / 3;
+    return budget.bytes(MemoryBudget.Share.CACHES) / 4;
   }
 
   void useBudget(MemoryBudget budget) {

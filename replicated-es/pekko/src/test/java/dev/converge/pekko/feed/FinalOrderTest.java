@@ -181,6 +181,38 @@ class FinalOrderTest {
   }
 
   @Test
+  void stretchesGrowWithTheLogAndStillBoundItsTimes() {
+    ReplicaId origin = ReplicaId.of("n1");
+    int[] length = {0};
+    StretchTimes times =
+        new StretchTimes(
+            (of, from, to, stretch) -> {
+              length[0] = stretch;
+              SortedMap<Long, TimeSpan> spans = new TreeMap<>();
+              for (long lsn = from; lsn <= to; lsn++) {
+                HybridTimestamp time = new HybridTimestamp(lsn, 0);
+                spans.merge(
+                    (lsn - 1) / stretch,
+                    new TimeSpan(time, time),
+                    (a, b) -> new TimeSpan(a.earliest(), b.latest()));
+              }
+              return spans;
+            },
+            5);
+    for (long held = 700; held < 30_000; held += 700) {
+      for (long lsn = 1; lsn < held; lsn += 333) {
+        assertThat(times.earliest(origin, lsn, held))
+            .isBetween(
+                new HybridTimestamp(Math.max(0, lsn - length[0]), 0),
+                new HybridTimestamp(lsn + 1, 0));
+        assertThat(times.noneLaterUpTo(origin, new HybridTimestamp(lsn, 0), held))
+            .isBetween(lsn - length[0], lsn);
+      }
+      assertThat(held / length[0]).isLessThanOrEqualTo(5);
+    }
+  }
+
+  @Test
   void onlyTextsOfItsOwnAreCursors() {
     assertThat(FeedCursor.parse("start")).isEqualTo(FeedCursor.START);
     FeedCursor cursor =

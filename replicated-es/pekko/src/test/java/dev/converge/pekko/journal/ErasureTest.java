@@ -95,6 +95,29 @@ class ErasureTest {
     await().until(database::hasErased);
   }
 
+  @Test
+  void erasures_beyond_the_cached_records_are_known_before_and_after_a_start() {
+    TestDatabase tables = TestDatabase.create(TestDatabase.Kind.SQLITE, folder);
+    ReplicaId peer = ReplicaId.of("peer");
+    List<LogRow> rows = new ArrayList<>();
+    for (int lsn = 1; lsn <= ErasedEntities.PAGE + 10; lsn++) {
+      rows.add(new LogRow(peer, lsn, NOTHING, entry("note|" + lsn, record(peer, lsn, lsn)), 0));
+    }
+    for (int start = 0; start < 2; start++) {
+      try (JournalDatabase database = tables.open()) {
+        if (start == 0) {
+          await(database.store(rows));
+        }
+        for (LogRow row : rows) {
+          assertThat(database.isErased("note|" + row.lsn())).isTrue();
+          assertThat(database.isErased("note|-" + row.lsn())).isFalse();
+          assertThat(database.erasure("note|" + row.lsn()).map(EventRecord::dot))
+              .contains(Dot.of(peer, row.lsn()));
+        }
+      }
+    }
+  }
+
   @ParameterizedTest
   @EnumSource(TestDatabase.Kind.class)
   void what_an_older_version_left_of_an_erased_entity_goes_at_the_next_start(TestDatabase.Kind kind)
