@@ -114,7 +114,7 @@ final class Compactor {
   /** See {@link JournalDatabase#replaceCheckpoints}. */
   synchronized void replaceCheckpoints(String id, Supplier<Optional<Snapshot>> replacement) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    index.keys().add(id);
+    index.keys().addSnapshot(id);
     commits.submit(new Job.Replace(id, replacement.get(), done));
     try {
       done.join();

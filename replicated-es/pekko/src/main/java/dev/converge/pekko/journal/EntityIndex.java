@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,8 @@ public final class EntityIndex {
   private volatile Part freezing = new Part();
 
   private final StoredKeys keys = new StoredKeys();
+
+  private final AtomicLong version = new AtomicLong();
 
   private int freshRows;
   private long freshTo;
@@ -125,6 +128,7 @@ public final class EntityIndex {
 
   /** Resets the state after all rows were dropped. */
   void clear() {
+    runsChanged();
     fresh = new Part();
     freezing = new Part();
     freshRows = 0;
@@ -162,9 +166,20 @@ public final class EntityIndex {
     return new Slice(runs, rest.hasNext() ? null : freezingTo);
   }
 
+  /** Returns a number that changes whenever runs get positions that this index does not have. */
+  long version() {
+    return version.get();
+  }
+
+  /** Changes the {@link #version}, after the commit of such runs. */
+  void runsChanged() {
+    version.incrementAndGet();
+  }
+
   /** Records that a slice is committed. */
   void written(Slice slice) {
     if (slice.end() != null) {
+      runsChanged(); // first: a reader that no longer finds the rows here must see the new version
       freezing = new Part();
       writtenTo = null;
     } else {

@@ -162,7 +162,8 @@ final class EntityRuns {
     }
   }
 
-  private static long[] within(long[] positions, long from, long to) {
+  /** Returns those of ascending positions that lie in a range. */
+  static long[] within(long[] positions, long from, long to) {
     int first = 0;
     int end = positions.length;
     while (first < end && positions[first] < from) {

@@ -309,7 +309,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
 
   /** Returns the checkpoints of an entity that can be read, newest first. */
   public List<StoredCheckpoint> checkpoints(String persistenceId) {
-    return isErased(persistenceId) || !mayHave(persistenceId)
+    return isErased(persistenceId) || !keys.mayHaveSnapshot(persistenceId)
         ? List.of()
         : read("the checkpoints of " + persistenceId, () -> snapshots.checkpoints(persistenceId));
   }
@@ -319,7 +319,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
    * only copy of compacted events.
    */
   public List<StoredCheckpoint> checkpointsWithDamaged(String persistenceId) {
-    return isErased(persistenceId) || !mayHave(persistenceId)
+    return isErased(persistenceId) || !keys.mayHaveSnapshot(persistenceId)
         ? List.of()
         : read("the checkpoints of " + persistenceId, () -> snapshots.withDamaged(persistenceId));
   }

@@ -63,6 +63,7 @@ final class LogReader {
   private final ReplicaTable replicas;
   private final EntityIndex index;
   private final ErasedEntities erased;
+  private final RecentRuns recent = new RecentRuns();
 
   LogReader(
       Dialect dialect,
@@ -187,23 +188,23 @@ final class LogReader {
       throws SQLException {
     // First what is in memory: it may become runs meanwhile, and would then be missed.
     long[] newest = index.positions(key);
-    long[] runs;
+    long version = index.version();
+    long[] runs = from > 1 ? recent.get(key, version) : null;
     try {
-      runs = EntityRuns.read(connection, key, from, to, limit);
+      if (runs != null) {
+        runs = EntityRuns.within(runs, from, to);
+      } else {
+        runs = EntityRuns.read(connection, key, from, to, limit);
+        if (from <= 1 && to == Long.MAX_VALUE && runs.length < limit) {
+          recent.put(key, version, runs);
+        }
+      }
     } catch (DamagedRunException e) {
       LOG.error(
           "{}; its rows are looked for in the whole journal, which takes long", e.getMessage());
       runs = scan(connection, key, from, to);
     }
-    int first = 0;
-    int end = newest.length;
-    while (first < end && newest[first] < from) {
-      first++;
-    }
-    while (end > first && newest[end - 1] > to) {
-      end--;
-    }
-    long[] all = EntityIndex.merged(runs, Arrays.copyOfRange(newest, first, end));
+    long[] all = EntityIndex.merged(runs, EntityRuns.within(newest, from, to));
     return all.length > limit ? Arrays.copyOf(all, limit) : all;
   }
 

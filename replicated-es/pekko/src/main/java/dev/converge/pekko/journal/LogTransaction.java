@@ -286,7 +286,7 @@ final class LogTransaction {
       connection.rollback();
     } else {
       batch.imported().forEach(row -> index.keys().add(row.key()));
-      batch.snapshots().forEach(snapshot -> index.keys().add(snapshot.persistenceId()));
+      batch.snapshots().forEach(snapshot -> index.keys().addSnapshot(snapshot.persistenceId()));
       inserts.write(connection, start, batch);
       EntityIndex.Slice slice = wentBack ? null : index.next(batch.rows().size());
       if (slice != null) {
@@ -339,6 +339,7 @@ final class LogTransaction {
           replicas.refresh(connection);
         }
         erased.read(connection);
+        index.runsChanged();
         LogHead now = head(connection, row, known.self(), replicas);
         if (isOlder) {
           wentBack = true;
@@ -398,6 +399,9 @@ final class LogTransaction {
 
   /** Keeps what is known of rows up to date, after the commit. */
   private void list(Batch batch) {
+    if (!batch.imported().isEmpty()) {
+      index.runsChanged();
+    }
     for (PositionedRow row : batch.rows()) {
       if (row.plain() == null) {
         index.add(row.key(), row.position());

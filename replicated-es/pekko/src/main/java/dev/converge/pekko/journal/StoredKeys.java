@@ -17,21 +17,35 @@ final class StoredKeys implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoredKeys.class);
   private static final int PAGE = 5_000;
 
-  private final KeyFilter filter = new KeyFilter(limit(MemoryBudget.ofHeap()));
+  private final KeyFilter filter = new KeyFilter(0);
+  private final KeyFilter withSnapshot = new KeyFilter(0);
   private volatile boolean isComplete;
   private volatile boolean isClosed;
 
-  private static long limit(MemoryBudget budget) {
-    return budget.bytes(MemoryBudget.Share.CACHES) / 4;
+  StoredKeys() {
+    useBudget(MemoryBudget.ofHeap());
   }
 
   void useBudget(MemoryBudget budget) {
-    filter.limit(limit(budget));
+    long bytes = budget.bytes(MemoryBudget.Share.CACHES) / 4;
+    filter.limit(bytes - bytes / 10);
+    withSnapshot.limit(bytes / 10);
   }
 
-  /** Records a key, before readers are told of its row or checkpoint. */
+  /** Records a key, before readers are told of its row. */
   void add(String key) {
     filter.add(key);
+  }
+
+  /** Records a key, before its checkpoint or snapshot is stored. */
+  void addSnapshot(String key) {
+    filter.add(key);
+    withSnapshot.add(key);
+  }
+
+  /** Returns false only if an entity has no checkpoint, as is the rule for small ones. */
+  boolean mayHaveSnapshot(String key) {
+    return !isComplete || withSnapshot.mayContain(key);
   }
 
   /** See {@link ReplicaLog#mayHave}. */
@@ -71,7 +85,7 @@ final class StoredKeys implements AutoCloseable {
       try (Connection connection = source.getConnection()) {
         keys = PersistenceIds.page(connection, table, from, PAGE);
       }
-      keys.forEach(filter::add);
+      keys.forEach(table.equals("snapshot") ? this::addSnapshot : this::add);
       if (keys.size() < PAGE) {
         return true;
       }

@@ -112,6 +112,18 @@ class EntityRunsTest {
   }
 
   @Test
+  void a_later_page_finds_rows_that_became_runs_after_the_first_page() {
+    await(database.store(List.of(row(TWO, ++stored, "small"))));
+    long first = database.entityRows("small", 0, 10).get(0).position();
+    assertThat(database.entityRows("small", first, 10)).isEmpty();
+    await(database.store(List.of(row(TWO, ++stored, "small"))));
+    assertThat(database.entityRows("small", first, 10)).as("from memory").hasSize(1);
+    store(EntityIndex.FULL);
+    store(ENTITIES);
+    assertThat(database.entityRows("small", first, 10)).as("from a run").hasSize(1);
+  }
+
+  @Test
   void a_start_in_the_middle_of_a_slice_writes_the_runs_again() throws Exception {
     store(EntityIndex.FULL);
     store(1); // the first slice of entities
