@@ -4,6 +4,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The command that starts a node's process: this JVM's own {@code java} and class path, and a main
@@ -15,6 +18,8 @@ import java.util.Map;
 public record ChildCommand(String mainClass, List<String> jvmOptions) {
   /** The first Java that warns of what Pekko's mailboxes and SQLite need; later ones refuse it. */
   private static final int GUARDS_MEMORY = 24;
+
+  private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w*GC\\b");
 
   public ChildCommand {
     jvmOptions = List.copyOf(jvmOptions);
@@ -34,14 +39,19 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
    * Returns options for small, fast-starting JVMs that run side by side on a developer's machine.
    * An error of memory ends the process, and the supervisor starts it again. The JVM refuses two
    * collectors.
+   *
+   * @param inherited the options that a JVM takes from its environment
    */
-  List<String> defaults(int javaVersion) {
+  List<String> defaults(int javaVersion, String inherited) {
     List<String> options = new ArrayList<>(List.of("-Xmx512m", "-XX:+ExitOnOutOfMemoryError"));
     // Inline less: several JVMs that share a few cores otherwise spend minutes on compiling.
     options.addAll(
         List.of("-XX:FreqInlineSize=70", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=6"));
-    if (jvmOptions.stream().noneMatch(option -> option.matches("-XX:\\+Use\\w*GC"))) {
-      options.add("-XX:+UseSerialGC");
+    String chosen = String.join(" ", jvmOptions) + " " + inherited;
+    if (!COLLECTOR.matcher(chosen).find()) {
+      // The serial collector stops a node for as long as it takes to trace the whole heap.
+      options.add("-XX:+UseG1GC");
+    } else if (chosen.contains("-XX:+UseSerialGC")) {
       // The store lives in the old generation, which this collector keeps at two thirds by default.
       options.add("-XX:NewRatio=7");
     }
@@ -56,7 +66,11 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
   ProcessBuilder process(Path config, Path log, Path folder) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(defaults(Runtime.version().feature()));
+    String inherited =
+        Stream.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
+            .map(name -> System.getenv().getOrDefault(name, ""))
+            .collect(Collectors.joining(" "));
+    command.addAll(defaults(Runtime.version().feature(), inherited));
     String classes = System.getenv("CONVERGE_CLASS_ARCHIVE");
     if (classes != null) {
       command.add("-XX:SharedArchiveFile=" + classes);

@@ -7,13 +7,20 @@ import org.junit.jupiter.api.Test;
 
 class ChildCommandTest {
   private static List<String> defaults(int javaVersion, String... options) {
-    return new ChildCommand("Main", List.of(options)).defaults(javaVersion);
+    return new ChildCommand("Main", List.of(options)).defaults(javaVersion, "");
   }
 
   @Test
   void thereIsOneCollector() {
-    assertThat(defaults(17, "-Xmx1g")).contains("-XX:+UseSerialGC");
-    assertThat(defaults(17, "-Xmx1g", "-XX:+UseZGC")).doesNotContain("-XX:+UseSerialGC");
+    assertThat(defaults(17, "-Xmx1g")).contains("-XX:+UseG1GC");
+    assertThat(defaults(17, "-Xmx1g", "-XX:+UseZGC")).doesNotContain("-XX:+UseG1GC");
+  }
+
+  @Test
+  void aCollectorFromTheEnvironmentIsRespected() {
+    assertThat(new ChildCommand("Main", List.of()).defaults(17, "-Xss1m -XX:+UseSerialGC"))
+        .doesNotContain("-XX:+UseG1GC")
+        .contains("-XX:NewRatio=7");
   }
 
   @Test
