@@ -43,6 +43,7 @@ class EvictionTest {
             .mapToObj(i -> node.get(type, "cold-" + i).run(new Append("x")))
             .toList()
             .forEach(TestCluster::join);
+        assertThat(node.entities.status().live()).as("during the load").isLessThan(1_000);
       }
       eventually(() -> assertThat(node.entities.status().live()).isLessThan(400));
       assertThat(join(node.get(type, "hot").get()).state()).hasSize(3);
