@@ -2,6 +2,7 @@ package dev.converge.engine.fold;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,9 @@ final class ConflictIndex<S, E> {
 
   /** The keys of which something earlier in the fold under way came out otherwise than before. */
   private final List<Touched<S, E>> changed = new ArrayList<>();
+
+  /** What queries would have needed of the omitted entries. */
+  private final RivalNeeds missed = new RivalNeeds();
 
   ConflictIndex(boolean seesDiscarded) {
     this.seesDiscarded = seesDiscarded;
@@ -168,6 +173,100 @@ final class ConflictIndex<S, E> {
       }
     }
     upTo.forEach(Lane::dropUpTo);
+    removeEmpty(lighter);
+  }
+
+  /** Omits those released entries up to a vector that no lane needs, and returns them. */
+  Set<Entry<S, E>> thin(Collection<Entry<S, E>> released, VersionVector upTo, RivalNeeds needs) {
+    Set<Entry<S, E>> ends = new HashSet<>();
+    forEachLane(
+        byKey.values(),
+        lane -> lane.addEnds(upTo.get(lane.replica), needs.boundariesOf(lane.replica), ends));
+    Set<Entry<S, E>> gone = new HashSet<>();
+    Set<Touched<S, E>> lighter = new HashSet<>();
+    for (Entry<S, E> entry : released) {
+      if (upTo.contains(entry.event.dot()) && !ends.contains(entry)) {
+        gone.add(entry);
+        lighter.addAll(entry.touched);
+      }
+    }
+    forEachLane(lighter, lane -> lane.omit(gone));
+    removeEmpty(lighter);
+    return gone;
+  }
+
+  private void forEachLane(Collection<Touched<S, E>> keys, Consumer<Lane<S, E>> action) {
+    for (Touched<S, E> one : keys) {
+      one.all.list.forEach(action);
+      one.byKind.values().forEach(lanes -> lanes.list.forEach(action));
+    }
+  }
+
+  /** Returns the gaps that omitted entries have left, in the order of their keys. */
+  List<Omissions.Gap> gaps() {
+    List<Omissions.Gap> gaps = new ArrayList<>();
+    for (Touched<S, E> one : byKey.values()) {
+      addGaps(one, null, gaps);
+      one.byKind.keySet().forEach(kind -> addGaps(one, kind, gaps));
+    }
+    gaps.sort(Comparator.comparing(Omissions.Gap::key));
+    return gaps;
+  }
+
+  private void addGaps(Touched<S, E> one, @Nullable String kind, List<Omissions.Gap> to) {
+    for (Lane<S, E> lane : one.lanes(kind).list) {
+      lane.gaps()
+          .forEach(next -> to.add(new Omissions.Gap(one.key, kind, new Dot(lane.replica, next))));
+    }
+  }
+
+  void addGap(Omissions.Gap gap) {
+    Touched<S, E> one = byKey.get(gap.key());
+    if (one != null) {
+      for (Lane<S, E> lane : one.lanes(gap.kind()).list) {
+        if (lane.replica.equals(gap.next().replica())) {
+          lane.addGap(gap.next().sequence());
+          return;
+        }
+      }
+    }
+    throw new IllegalArgumentException("no event has the conflict key and kind of " + gap);
+  }
+
+  RivalNeeds missed() {
+    return missed;
+  }
+
+  /** Records that the complete list of an entry's rivals affects the fold. */
+  void requireAll(Collection<Touched<S, E>> touched, @Nullable String kind, Entry<S, E> entry) {
+    entry.listsRivals = true;
+    for (Touched<S, E> one : touched) {
+      for (Lane<S, E> lane : one.lanes(kind).list) {
+        if (lane.hasGap(entry, null, null)) {
+          long seen = entry.event.context().vector().get(lane.replica);
+          missed.addAllAfter(lane.replica, seen, entry.event.time());
+        }
+      }
+    }
+  }
+
+  private @Nullable Entry<S, E> latestIn(Lane<S, E> lane, Entry<S, E> entry) {
+    Entry<S, E> found = lane.latestRival(entry);
+    if (lane.hasGap(entry, found, null)) {
+      missed.addEnds(entry.seeing().context(), lane.replica);
+    }
+    return found;
+  }
+
+  private @Nullable Entry<S, E> earliestIn(Lane<S, E> lane, Entry<S, E> entry) {
+    Entry<S, E> found = lane.earliestRival(entry);
+    if (lane.hasGap(entry, null, found)) {
+      missed.addEnds(entry.seeing().context(), lane.replica);
+    }
+    return found;
+  }
+
+  private void removeEmpty(Set<Touched<S, E>> lighter) {
     for (Touched<S, E> one : lighter) {
       one.all.list.removeIf(Lane::isEmpty);
       one.byKind.values().forEach(lanes -> lanes.list.removeIf(Lane::isEmpty));
@@ -221,7 +320,7 @@ final class ConflictIndex<S, E> {
     Entry<S, E> latest = null;
     for (Touched<S, E> one : touched) {
       for (Lane<S, E> lane : one.lanes(kind).list) {
-        Entry<S, E> found = lane.latestRival(entry);
+        Entry<S, E> found = latestIn(lane, entry);
         if (found != null && (latest == null || found.compareTo(latest) > 0)) {
           latest = found;
         }
@@ -236,7 +335,7 @@ final class ConflictIndex<S, E> {
     Entry<S, E> earliest = null;
     for (Touched<S, E> one : touched) {
       for (Lane<S, E> lane : one.lanes(kind).list) {
-        Entry<S, E> found = lane.earliestRival(entry);
+        Entry<S, E> found = earliestIn(lane, entry);
         if (found != null && (earliest == null || found.compareTo(earliest) < 0)) {
           earliest = found;
         }
@@ -254,7 +353,7 @@ final class ConflictIndex<S, E> {
       Collection<Touched<S, E>> touched, @Nullable String kind, Entry<S, E> entry) {
     for (Touched<S, E> one : touched) {
       for (Lane<S, E> lane : one.lanes(kind).list) {
-        Entry<S, E> found = lane.latestRival(entry);
+        Entry<S, E> found = latestIn(lane, entry);
         if (found != null) {
           return found;
         }

@@ -55,6 +55,9 @@ final class Entry<S, E> implements Comparable<Entry<S, E>> {
   /** True if the resolver was asked, which may answer otherwise when the state has changed. */
   boolean asked;
 
+  /** True if user code or an escalation has used the list of all its rivals. */
+  boolean listsRivals;
+
   /** The resolver's look-ups for its decision, if it read nothing else. */
   @Nullable Lookup<S, E> lookups;
 

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param event the event as it was written
  * @param decision what was decided on it
- * @param concurrentWith the earlier, concurrent events that share a conflict key, in dot order
+ * @param concurrentWith the earlier, concurrent events that share a conflict key, in dot order; a
+ *     node may abbreviate them if the event missed more than 1,000 events of a replica
  * @param duplicateOf if its origin id had come before: the event that counts in its place
  * @param isFinal whether no event to come can be ordered before it
  * @param <E> the type of payloads

@@ -108,6 +108,7 @@ final class IndexedConflict<S, E> implements Conflict<S, E> {
     @Override
     public List<Rival<E>> list() {
       notes.incomplete();
+      index.requireAll(touched, kind, entry);
       List<Entry<S, E>> found = index.rivals(touched, kind, entry);
       List<Rival<E>> rivals = new ArrayList<>(found.size());
       found.forEach(other -> rivals.add(toRival(other)));

@@ -160,11 +160,23 @@ public final class IndexedFold<S, E> {
    * @param floor what every event to come counts as seen
    */
   public boolean needsTail(ReplicatedEvent<E> event, VersionVector floor) {
-    if (released.isEmpty() || model.commutes()) {
+    if (released.isEmpty()) {
       return false;
+    }
+    if (model.commutes()) {
+      return released.isTentative && !released.isBefore(event) && mayRepeatReleased(event);
     }
     return !released.isBefore(event)
         || (!released.isSeenBy(event.context(), floor) && judge.meetsOthers(event));
+  }
+
+  /** Returns whether an evicted event may have counted for a request that a late one repeats. */
+  private boolean mayRepeatReleased(ReplicatedEvent<E> late) {
+    OriginId id = late.originId();
+    return id != null
+        && (!origins.found(id.request()).isEmpty()
+            || !OriginIndex.remembers(
+                model.rememberRequestsMillis(), late.time(), released.time()));
   }
 
   /**
@@ -202,23 +214,43 @@ public final class IndexedFold<S, E> {
       count++;
     }
     if (count > 0) {
-      List<Entry<S, E>> leaving = tail.removeFirst(count);
-      finals -= count;
-      for (Entry<S, E> entry : leaving) {
-        resolutions.release(entry);
-        origins.release(entry);
-        byDot.remove(entry.event.dot());
-        released.add(entry);
-      }
-      origins.forget(released.time());
+      releaseFirst(count);
     }
-    conflicts.drop(released.drop(seenByAll(released.vector(), others, Entry::meetsOthers)));
+    // A replica that lacks evicted events still writes events that have them as rivals.
+    if (!released.isTentative) {
+      conflicts.drop(released.drop(seenByAll(released.vector(), others, Entry::meetsOthers)));
+    }
     resolutions.forget(released.dropped());
     if (!repeated.isEmpty() || origins.hasNumbered()) {
       VersionVector seen = seenByAll(floor, others, entry -> true);
       repeated.forget(seen);
       origins.settle(seen, resolutions::openSides);
     }
+  }
+
+  void releaseFirst(int count) {
+    finals = Math.max(0, finals - count);
+    for (Entry<S, E> entry : tail.removeFirst(count)) {
+      resolutions.release(entry);
+      origins.release(entry);
+      byDot.remove(entry.event.dot());
+      released.add(entry);
+    }
+    origins.forget(released.time());
+  }
+
+  /** Returns the operations that bound this fold's memory. Internal to a node. */
+  public Eviction<S, E> eviction() {
+    return new Eviction<>(this, tail, released, conflicts);
+  }
+
+  /** Returns a fold of the released events alone. */
+  IndexedFold<S, E> ofReleased() {
+    IndexedFold<S, E> copy = new IndexedFold<>(model, options, checkpoint());
+    if (released.isTentative || !released.omitted().isEmpty()) {
+      copy.eviction().resume(eviction().omissions());
+    }
+    return copy;
   }
 
   /**
@@ -237,7 +269,7 @@ public final class IndexedFold<S, E> {
    * Returns the part of {@code wanted} covered by all given contexts and by those of the chosen
    * entries.
    */
-  private VersionVector seenByAll(
+  VersionVector seenByAll(
       VersionVector wanted, Collection<CausalContext> others, Predicate<Entry<S, E>> chosen) {
     VersionVector seen = wanted;
     for (CausalContext context : others) {
@@ -321,7 +353,7 @@ public final class IndexedFold<S, E> {
    * @throws FoldException if the handler or the resolver throws
    */
   public S stateSeenBy(CausalContext seen) {
-    IndexedFold<S, E> then = new IndexedFold<>(model, options, checkpoint());
+    IndexedFold<S, E> then = ofReleased();
     List<ReplicatedEvent<E>> events = new ArrayList<>();
     for (int i = 0; i < tail.size(); i++) {
       ReplicatedEvent<E> event = tail.get(i).event;
@@ -330,6 +362,7 @@ public final class IndexedFold<S, E> {
       }
     }
     then.insert(events);
+    conflicts.missed().add(then.conflicts.missed());
     return then.state();
   }
 

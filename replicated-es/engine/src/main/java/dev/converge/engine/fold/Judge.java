@@ -97,6 +97,9 @@ final class Judge<S, E> {
     } else {
       decision = Decision.apply();
     }
+    if (decision instanceof Decision.Escalate<E>) {
+      conflicts.requireAll(entry.touched, null, entry); // they are the sides of the conflict
+    }
     if (entry.decide(decision, duplicateOf)) {
       conflicts.decided(entry);
       resolutions.judged(entry);
@@ -118,10 +121,15 @@ final class Judge<S, E> {
                 entry.seeing(),
                 entry.decision(),
                 repeated.countedBy(entry.event),
-                () -> concurrentWith(entry)));
+                () -> allRivals(entry)));
   }
 
-  /** Returns the dots of an entry's rivals. */
+  private List<Dot> allRivals(Entry<S, E> entry) {
+    conflicts.requireAll(entry.touched, null, entry);
+    return concurrentWith(entry);
+  }
+
+  /** Returns the dots of an entry's rivals, except for {@linkplain Eviction omitted} ones. */
   List<Dot> concurrentWith(Entry<S, E> entry) {
     return entry.duplicateOf() != null ? List.of() : conflicts.dots(entry);
   }

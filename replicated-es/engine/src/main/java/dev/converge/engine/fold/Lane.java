@@ -3,6 +3,9 @@ package dev.converge.engine.fold;
 import dev.converge.crdt.clock.ReplicaId;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,9 @@ final class Lane<S, E> {
 
   /** The entries that count as rivals of later events. */
   private final Bits counting = new Bits();
+
+  /** The sequence numbers of counted entries that follow omitted ones; null if there are none. */
+  private @Nullable TreeSet<Long> gaps;
 
   private int size;
 
@@ -88,6 +94,13 @@ final class Lane<S, E> {
     System.arraycopy(sequences, gone, sequences, 0, left);
     Arrays.fill(entries, left, size, null);
     counting.dropFirst(gone, size);
+    if (gaps != null) {
+      gaps.headSet(sequence, true).clear();
+    }
+    shrinkTo(left);
+  }
+
+  private void shrinkTo(int left) {
     size = left;
     lastUnseen = 0;
     lastPlace = 0;
@@ -98,6 +111,81 @@ final class Lane<S, E> {
       times = Arrays.copyOf(times, enough);
       sequences = Arrays.copyOf(sequences, enough);
     }
+  }
+
+  /**
+   * Collects the counted entries up to a sequence number that must stay: the first, the last, and
+   * the neighbours of each boundary.
+   */
+  void addEnds(long upTo, NavigableSet<Long> boundaries, Set<Entry<S, E>> to) {
+    int end = firstBeyond(upTo);
+    int before = -1;
+    for (int i = counting.next(0, end); i < end; i = counting.next(i + 1, end)) {
+      Long boundary = before < 0 ? null : boundaries.ceiling(sequences[before]);
+      if (before < 0) {
+        to.add(get(i));
+      } else if (boundary != null && boundary < sequences[i]) {
+        to.add(get(before));
+        to.add(get(i));
+      }
+      before = i;
+    }
+    if (before >= 0) {
+      to.add(get(before));
+    }
+  }
+
+  /** Removes entries, none of which is the last counted one that was released. O(n). */
+  void omit(Set<Entry<S, E>> gone) {
+    int left = 0;
+    boolean isGap = false;
+    for (int i = 0; i < size; i++) {
+      Entry<S, E> entry = get(i);
+      if (gone.contains(entry)) {
+        isGap |= entry.counted;
+        if (gaps != null) {
+          gaps.remove(entry.sequence);
+        }
+        continue;
+      }
+      if (isGap && entry.counted) {
+        addGap(entry.sequence);
+        isGap = false;
+      }
+      entries[left] = entry;
+      times[left] = entry.time;
+      sequences[left] = entry.sequence;
+      counting.set(left++, entry.counted);
+    }
+    for (int i = left; i < size; i++) {
+      entries[i] = null;
+      counting.set(i, false);
+    }
+    shrinkTo(left);
+  }
+
+  void addGap(long next) {
+    if (gaps == null) {
+      gaps = new TreeSet<>();
+    }
+    gaps.add(next);
+  }
+
+  Set<Long> gaps() {
+    return gaps == null ? Set.of() : gaps;
+  }
+
+  /**
+   * Returns whether an omitted event that {@code entry} may not have seen lies between two retained
+   * ones; null stands for an end of the lane.
+   */
+  boolean hasGap(Entry<S, E> entry, @Nullable Entry<S, E> from, @Nullable Entry<S, E> to) {
+    if (gaps == null) {
+      return false;
+    }
+    long seen = entry.seeing().context().vector().get(replica);
+    Long next = gaps.higher(Math.max(seen + 1, from == null ? 0 : from.sequence));
+    return next != null && (to == null || next <= to.sequence);
   }
 
   boolean isEmpty() {

@@ -32,6 +32,12 @@ final class Released<S, E> {
   /** The released entries kept as rivals, in the total order. */
   private final Map<Dot, Entry<S, E>> kept = new LinkedHashMap<>();
 
+  /** The last entry of each replica that was omitted from {@link #kept}; see {@link Eviction}. */
+  private VersionVector omitted = VersionVector.empty();
+
+  /** True if some events were evicted, and are not known to be final and stable. */
+  boolean isTentative;
+
   Released(FoldCheckpoint<S, E> start) {
     this.size = start.size();
     this.time = start.time();
@@ -73,7 +79,29 @@ final class Released<S, E> {
         all.remove();
       }
     }
+    if (dropped.covers(omitted)) {
+      omitted = VersionVector.empty();
+    }
     return gone;
+  }
+
+  void omit(Collection<Entry<S, E>> entries) {
+    for (Entry<S, E> entry : entries) {
+      Dot dot = entry.event.dot();
+      kept.remove(dot);
+      if (entry.counted && !omitted.contains(dot)) {
+        omitted = omitted.with(dot.replica(), dot.sequence());
+      }
+    }
+  }
+
+  void resume(VersionVector omittedBefore) {
+    omitted = omittedBefore;
+    isTentative = true;
+  }
+
+  VersionVector omitted() {
+    return omitted;
   }
 
   boolean isEmpty() {

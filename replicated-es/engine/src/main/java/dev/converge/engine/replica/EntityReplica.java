@@ -289,6 +289,16 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
+   * Releases the first events, final or not; see {@link IndexedFold#eviction}. Internal to a node.
+   *
+   * @throws FoldException if the handler or the resolver threw; nothing is released then
+   */
+  public void evict(int count) {
+    held.fold().eviction().evict(count);
+    held.log().release(held.fold().releasedVector());
+  }
+
+  /**
    * Makes future local events count {@code seen} as seen, whatever context a client gives. The
    * floor never goes back, and must then be announced to the other replicas in the log.
    *

@@ -1,0 +1,167 @@
+package dev.converge.engine.fold;
+
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.ReplicatedEvent;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Bounds the memory of an {@link IndexedFold} while its events cannot become final, as during an
+ * outage. Single-threaded; internal to a node. Rule 13 of docs/guarantees.md has the proof.
+ *
+ * <p>An <em>evicted</em> event is released although an earlier one may still arrive. That one then
+ * {@linkplain IndexedFold#needsTail needs} a fold from an older checkpoint.
+ *
+ * <p>An <em>omitted</em> event has also left the index of rivals. Of each conflict key, kind and
+ * replica the first and the last event stay, which answers most queries of most resolvers. A query
+ * that an omitted event might have answered makes the fold {@linkplain #missed inexact}.
+ *
+ * @param <S> the type of states
+ * @param <E> the type of payloads
+ */
+public final class Eviction<S, E> {
+  private final IndexedFold<S, E> fold;
+  private final Tail<S, E> tail;
+  private final Released<S, E> released;
+  private final ConflictIndex<S, E> conflicts;
+
+  Eviction(
+      IndexedFold<S, E> fold,
+      Tail<S, E> tail,
+      Released<S, E> released,
+      ConflictIndex<S, E> conflicts) {
+    this.fold = fold;
+    this.tail = tail;
+    this.released = released;
+    this.conflicts = conflicts;
+  }
+
+  /**
+   * Releases the first events, final or not. Use {@code EntityReplica.evict} for a replica's fold.
+   *
+   * @throws FoldException if the handler or the resolver threw; nothing is released then
+   */
+  public void evict(int count) {
+    tail.requireFolded();
+    if (count > 0) {
+      fold.releaseFirst(count);
+      released.isTentative = true;
+    }
+  }
+
+  /** Returns whether a released event may not be final and stable. */
+  public boolean isTentative() {
+    return released.isTentative;
+  }
+
+  /** Records that every released event is final and stable. */
+  public void confirm() {
+    released.isTentative = false;
+  }
+
+  /** Returns the time of the last released event. */
+  public HybridTimestamp time() {
+    return released.time();
+  }
+
+  /** Returns whether an event is ordered before a released one. */
+  public boolean isLate(ReplicatedEvent<E> event) {
+    return !released.isBefore(event);
+  }
+
+  /** Returns the number of events in memory that are late, as only a commuting model allows. */
+  public int late() {
+    int count = 0;
+    while (count < tail.size() && isLate(tail.get(count).event)) {
+      count++;
+    }
+    return count;
+  }
+
+  /** Returns the dot of an event in memory, by its index in the total order. */
+  public Dot dotAt(int index) {
+    return tail.get(index).event.dot();
+  }
+
+  /** Returns the released events that no event in memory has as a rival. O(events in memory). */
+  public VersionVector seenByAll() {
+    return fold.seenByAll(released.vector(), List.of(), Entry::meetsOthers);
+  }
+
+  /**
+   * Omits released events up to a vector, except those that are needed, or that the events in
+   * memory may ask for again. O(events in the index).
+   */
+  public void omit(VersionVector upTo, RivalNeeds needs) {
+    tail.requireFolded();
+    VersionVector limit =
+        fold.seenByAll(
+            needs.cap(upTo.meet(released.vector()), released.time()),
+            List.of(),
+            entry -> entry.listsRivals);
+    if (released.kept().stream().noneMatch(entry -> limit.contains(entry.event.dot()))) {
+      return;
+    }
+    RivalNeeds all = new RivalNeeds();
+    all.add(needs);
+    for (int i = 0; i < tail.size(); i++) {
+      Entry<S, E> entry = tail.get(i);
+      if (!entry.keys.isEmpty() && !entry.event.context().vector().covers(limit)) {
+        limit.forEach((replica, last) -> all.addEnds(entry.seeing().context(), replica));
+      }
+    }
+    Set<Entry<S, E>> gone = conflicts.thin(released.kept(), limit, all);
+    released.omit(gone);
+  }
+
+  /**
+   * Drops released events up to a vector from the index without a trace, unless they are needed or
+   * an event in memory has not seen them. An event that has not seen them then needs an older
+   * checkpoint. This is for resolvers with so many conflict keys that omitting saves nothing.
+   */
+  public void drop(VersionVector upTo, RivalNeeds needs) {
+    conflicts.drop(released.drop(needs.cap(upTo.meet(seenByAll()), released.time())));
+  }
+
+  /**
+   * Returns what queries have missed because it was omitted. Unless that is empty, decisions and
+   * states may be wrong, and the fold must be replaced by one that retains it.
+   */
+  public RivalNeeds missed() {
+    return conflicts.missed();
+  }
+
+  /** Returns the last omitted event of each replica. */
+  public VersionVector omitted() {
+    return released.omitted();
+  }
+
+  /** Returns what a checkpoint of the fold must be stored with. O(events in the index). */
+  public Omissions omissions() {
+    return new Omissions(released.omitted(), conflicts.gaps());
+  }
+
+  /**
+   * Completes a fold that was just created from a checkpoint that may be tentative.
+   *
+   * @throws IllegalArgumentException if the resolver has other keys or kinds than it had
+   * @throws FoldException if the resolver threw
+   */
+  public void resume(Omissions omissions) {
+    tail.requireFolded();
+    omissions.gaps().forEach(conflicts::addGap);
+    released.resume(omissions.upTo());
+  }
+
+  /**
+   * Returns a fold of the released events alone, which omits those that the events in memory have
+   * seen. Its checkpoint is small even while this fold retains many rivals for events to come.
+   */
+  public IndexedFold<S, E> thinCopy(RivalNeeds needs) {
+    IndexedFold<S, E> copy = fold.ofReleased();
+    copy.eviction().omit(seenByAll(), needs);
+    return copy;
+  }
+}

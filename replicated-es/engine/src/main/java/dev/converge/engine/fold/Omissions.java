@@ -1,0 +1,31 @@
+package dev.converge.engine.fold;
+
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.VersionVector;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rivals that a fold has left out of its index to bound its memory. Plain data, stored with a
+ * checkpoint. Internal to a node.
+ *
+ * @param upTo of each replica, the last event that was omitted
+ * @param gaps where omitted events were
+ */
+public record Omissions(VersionVector upTo, List<Gap> gaps) {
+  /** Nothing is omitted. */
+  public static final Omissions NONE = new Omissions(VersionVector.empty(), List.of());
+
+  /** Copies the list. */
+  public Omissions {
+    gaps = List.copyOf(gaps);
+  }
+
+  /**
+   * Omitted events of one replica with one conflict key.
+   *
+   * @param kind null for the list of all kinds
+   * @param next the retained event that follows them
+   */
+  public record Gap(String key, @Nullable String kind, Dot next) {}
+}
