@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
+import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.pekko.EarlierRequestMissingException;
 import java.util.HashSet;
 import java.util.List;
@@ -17,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Relates what a command's author had seen to an entity's events. It is valid until the entity
  * changes. Single-threaded, without I/O.
  */
-final class AuthorView {
-  private final EntityMemory<?, ?> memory;
+final class AuthorView<S, E> {
+  private final EntityMemory<S, E> memory;
+  private final VersionVector floor;
   private final VersionVector seen;
 
   /** The events of the author's earlier requests. */
@@ -27,6 +29,9 @@ final class AuthorView {
   /** False if only the number of an earlier request is left, so that its events are unknown. */
   private boolean isOwnExact = true;
 
+  /** What the author saw, if that ends among released events and was folded for this. */
+  private final @Nullable AuthorPast<S, E> past;
+
   /**
    * Creates the view of an author.
    *
@@ -34,7 +39,9 @@ final class AuthorView {
    * @param earlier the author's requests since then
    * @throws EarlierRequestMissingException if one of them does not count here
    */
-  AuthorView(EntityMemory<?, ?> memory, VersionVector seen, List<OriginId> earlier) {
+  AuthorView(
+      EntityMemory<S, E> memory, VersionVector seen, List<OriginId> earlier, VersionVector floor) {
+    this.floor = floor;
     this.memory = memory;
     this.seen = seen;
     for (OriginId request : earlier) {
@@ -46,6 +53,11 @@ final class AuthorView {
       isOwnExact &=
           request.author() == null || memory.replica().fold().commandHash(request).isPresent();
     }
+    this.past = coversReleased() ? null : memory.pastOf(position());
+  }
+
+  private AuthorPast.Author position() {
+    return new AuthorPast.Author(seen, floor, own);
   }
 
   /** Returns whether the author had read every event that has left memory. */
@@ -59,15 +71,18 @@ final class AuthorView {
    *
    * @throws TailWantedException if events that have left memory are needed to tell
    */
-  boolean isStale(VersionVector floor) {
+  boolean isStale() {
     for (Map.Entry<ReplicaId, Long> last : memory.places().covered().entries().entrySet()) {
       if (seen.get(last.getKey()) < last.getValue()
           && last.getValue() <= floor.get(last.getKey())) {
         return true;
       }
     }
+    if (past != null) {
+      return past.isStale();
+    }
     if (!coversReleased()) {
-      throw new TailWantedException(new TailWanted(null, seen.merge(floor)));
+      throw new TailWantedException(TailWanted.of(position()));
     }
     return !exact().covers(CausalContext.of(memory.places().dotsUpTo(floor)));
   }
@@ -76,8 +91,8 @@ final class AuthorView {
    * Returns the author's context. Returns null, which stands for everything here, if it is that or
    * lacks an event that has left memory or is below the floor.
    */
-  @Nullable CausalContext context(VersionVector floor) {
-    if (!coversReleased() || isStale(floor)) {
+  @Nullable CausalContext context() {
+    if ((past == null && !coversReleased()) || isStale()) {
       return null;
     }
     CausalContext context = exact();
@@ -85,12 +100,24 @@ final class AuthorView {
   }
 
   private CausalContext exact() {
-    CausalContext context =
-        CausalContext.of(memory.places().dotsUpTo(seen).meet(memory.replica().vector()));
+    VersionVector read = past == null ? memory.places().dotsUpTo(seen) : past.dots();
+    CausalContext context = CausalContext.of(read.meet(memory.replica().vector()));
     for (Dot event : own) {
       context = context.with(event);
     }
     return context;
+  }
+
+  /** Returns the state that the author saw, given the author's {@link #context}. */
+  S state(CausalContext context) {
+    return past == null ? memory.replica().fold().stateSeenBy(context) : past.state();
+  }
+
+  /** Records the events of the author's request, which were written with the author's context. */
+  void wrote(List<ReplicatedEvent<E>> events) {
+    if (past != null) {
+      past.wrote(events);
+    }
   }
 
   /** Returns whether the author had seen an event; empty if that is no longer known. */

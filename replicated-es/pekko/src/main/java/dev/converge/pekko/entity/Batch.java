@@ -36,7 +36,7 @@ final class Batch<C, E, S> {
   private final List<EventRecord> events = new ArrayList<>();
   private final Map<EventRecord, Span> followed = new HashMap<>(0);
   private final List<Runnable> answers = new ArrayList<>();
-  private final List<Runnable> looks = new ArrayList<>();
+  private final List<EntityMsg.Work> looking = new ArrayList<>();
 
   /** The record by which this batch erases the entity; null if it does not. */
   private @Nullable EventRecord erasure;
@@ -64,12 +64,26 @@ final class Batch<C, E, S> {
 
   /** Returns whether the batch contains reads. */
   boolean hasLooks() {
-    return !looks.isEmpty();
+    return !looking.isEmpty();
+  }
+
+  /** Returns the work that only looks, if it has to be done later. */
+  List<EntityMsg.Work> looking() {
+    return looking;
   }
 
   /** Answers who only looks. */
+  @SuppressWarnings("unchecked") // the typed EntityRef made the message
   void look() {
-    looks.forEach(Runnable::run);
+    for (EntityMsg.Work work : looking) {
+      if (work instanceof EntityMsg.Look<?> look) {
+        Publishing.answer(look, live);
+      } else if (work instanceof EntityMsg.Await<?> await) {
+        publishing.add(await, live);
+      } else if (work instanceof EntityMsg.Subscribe subscribe) {
+        publishing.add((Feed<S>) subscribe.feed(), live);
+      }
+    }
   }
 
   /**
@@ -96,12 +110,8 @@ final class Batch<C, E, S> {
       write(bring, () -> live.bring(bring.former(), bring.name(), bring.seen()));
     } else if (work instanceof EntityMsg.Erase erase) {
       erase(erase);
-    } else if (work instanceof EntityMsg.Look<?> look) {
-      looks.add(() -> Publishing.answer(look, live));
-    } else if (work instanceof EntityMsg.Await<?> await) {
-      looks.add(() -> publishing.add(await, live));
-    } else if (work instanceof EntityMsg.Subscribe subscribe) {
-      looks.add(() -> publishing.add((Feed<S>) subscribe.feed(), live));
+    } else {
+      looking.add(work);
     }
   }
 

@@ -1,8 +1,11 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.engine.fold.UserCode;
+import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.CheckpointForm;
 import dev.converge.pekko.snapshot.EntityCheckpoint;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +26,17 @@ final class Checkpointing<S, E> {
   private long written;
   private boolean due;
 
+  /** Null until the entity is loaded. */
+  private @Nullable TentativeCheckpoints<S, E> tentative;
+
+  /**
+   * A tentative checkpoint that is stored as a final one once it is. Without it an entity that
+   * always evicts ahead of finality would never get one.
+   */
+  private @Nullable EntityCheckpoint<S, E> candidate;
+
+  private long lateBeforeCandidate;
+
   Checkpointing(String key, EntityKind<?, E, S> kind, EntityHost host) {
     this.key = key;
     this.kind = kind;
@@ -30,52 +44,89 @@ final class Checkpointing<S, E> {
     this.written = host.nanoTime();
   }
 
-  /** Initializes the counts from a freshly loaded entity. */
-  void loaded(EntityMemory<S, E> memory) {
-    covered = memory.replica().fold().released();
-    marked = covered;
-  }
-
   /**
-   * Makes a checkpoint due after events were reloaded, since the last one does not serve the new
-   * events.
+   * Takes over from a fold of the journal.
+   *
+   * @param isAgain whether the last checkpoint did not serve some events, which makes one due
    */
-  void restored() {
-    due = true;
+  void loaded(JournalFold<S, E> fold, boolean isAgain) {
+    tentative = fold.tentative();
+    candidate = null;
+    due |= isAgain;
+    if (!isAgain) {
+      covered = fold.memory().checkpointed();
+      marked = covered;
+    }
   }
 
-  /** Writes a checkpoint if one is due after events left memory. */
-  void settled(EntityMemory<S, E> memory) {
-    long fresh = memory.replica().fold().released() - covered;
-    if ((due && fresh != 0)
-        || (fresh >= host.checkpointEvents()
-            && host.nanoTime() - written >= host.checkpointInterval().toNanos())) {
-      write(memory);
+  /** Writes a tentative checkpoint if one is due after events were evicted. */
+  void trimmed(EntityMemory<S, E> memory) {
+    if (tentative == null || !memory.isTentative()) {
+      return;
     }
+    EntityCheckpoint<S, E> checkpoint = tentative.offer(memory, () -> Long.MAX_VALUE, 0);
+    if (checkpoint != null && (candidate == null || lateBeforeCandidate != memory.lateEvents())) {
+      candidate = checkpoint;
+      lateBeforeCandidate = memory.lateEvents();
+    }
+  }
+
+  /** Writes a final checkpoint if one is due; the memory has all rows that the frontier needs. */
+  void settled(EntityMemory<S, E> memory, Frontier frontier) {
+    if (!memory.isTentative()) {
+      candidate = null;
+      if (isDue(memory.replica().fold().released())) {
+        write(memory);
+      }
+      return;
+    }
+    EntityCheckpoint<S, E> next = candidate;
+    if (next != null
+        && next.fold().time().compareTo(memory.heldBack(frontier.finalTime())) <= 0
+        && frontier.stable().covers(next.covered())) {
+      candidate = null;
+      // A late event since then may belong among the events that it covers.
+      if (lateBeforeCandidate == memory.lateEvents() && isDue(next.fold().size())) {
+        write(memory, next.fold().size(), next::confirmed);
+      }
+    }
+  }
+
+  private boolean isDue(long size) {
+    return (due && size != covered)
+        || (size - covered >= host.checkpointEvents()
+            && host.nanoTime() - written >= host.checkpointInterval().toNanos());
   }
 
   /** Writes a checkpoint as the entity leaves memory, if enough events are new. */
   void leaves(EntityMemory<S, E> memory) {
     long fresh = memory.replica().fold().released() - covered;
-    if (fresh > 0 && fresh >= host.checkpointEvents() / 10) {
+    if (tentative != null && memory.isTentative()) {
+      tentative.leaves(memory);
+    } else if (fresh > 0 && fresh >= host.checkpointEvents() / 10) {
       write(memory);
     }
   }
 
   private void write(EntityMemory<S, E> memory) {
+    write(memory, memory.replica().fold().released(), memory::checkpoint);
+  }
+
+  private void write(EntityMemory<S, E> memory, long size, Supplier<EntityCheckpoint<S, E>> make) {
     written = host.nanoTime();
-    covered = memory.replica().fold().released();
+    covered = size;
     due = false;
     CheckpointForm<S, E> form = kind.form();
     if (form == null || !memory.mayStoreCheckpoint() || host.isRefolding(key)) {
       return;
     }
-    EntityCheckpoint<S, E> checkpoint = memory.checkpoint();
+    EntityCheckpoint<S, E> checkpoint = make.get();
     if (checkpoint.position() == 0) {
       return; // as much as none
     }
     try {
       byte[] bytes = UserCode.call("the state codec", () -> form.encode(checkpoint));
+      memory.measured(bytes.length);
       if (covered - marked >= OldEvents.spacing(bytes, OldEvents.SPACING)) {
         marked = covered;
         host.checkpoints().saveMark(key, OldEvents.markOf(checkpoint), bytes);

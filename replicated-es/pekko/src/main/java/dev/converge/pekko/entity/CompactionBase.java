@@ -5,7 +5,8 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.FoldOptions;
 import dev.converge.engine.fold.IndexedFold;
-import dev.converge.engine.replica.TailNeededException;
+import dev.converge.engine.fold.RivalNeeds;
+import dev.converge.pekko.entity.Stretch.Place;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.StoredCheckpoint;
 import dev.converge.pekko.snapshot.CheckpointStore;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class CompactionBase<S, E> {
   private static final int PAGE = 1_000;
+
+  /** The most events that a checkpoint keeps as rivals. */
+  private static final int MAX_RIVALS = 20_000;
 
   private final String key;
   private final EntityKind<?, E, S> kind;
@@ -97,28 +101,36 @@ final class CompactionBase<S, E> {
   /** Folds the checkpoint's events again; returns null if no start is old enough for that. */
   private @Nullable EntityCheckpoint<S, E> widened(
       EntityCheckpoint<S, E> base, VersionVector mayDrop) {
+    if (base.fold().size() - Place.of(mayDrop).events() > MAX_RIVALS) {
+      return null; // a later checkpoint will cover the events that need them
+    }
+    RivalNeeds rivals = new RivalNeeds();
+    base.fold()
+        .vector()
+        .forEach(
+            (replica, last) ->
+                rivals.addAllAfter(replica, mayDrop.get(replica), FoldLimits.END_OF_TIME));
     for (EntityCheckpoint<S, E> start : startsBefore(base)) {
       if (!mayDrop.covers(start.fold().dropped())) {
         continue;
       }
-      List<LoggedEvent> rows =
-          storage.between(start, new Stretch.Place(base.fold().size(), base.fold().vector()));
-      if (rows == null) {
-        continue;
-      }
+      EntityMemory<S, E> memory;
       try {
-        EntityMemory<S, E> memory = storage.load(start, rows);
+        memory = storage.load(start, base.fold().vector(), List.of(TailWanted.of(rivals, false)));
+      } catch (UnreadableException e) {
+        continue; // compaction has removed events between the two
+      }
+      if (memory != null && memory.replica().vector().equals(base.fold().vector())) {
         IndexedFold<S, E> fold = memory.replica().fold();
+        fold.eviction().confirm();
         fold.markFinal(base.fold().time());
         fold.release(
             base.fold().vector(), List.of(CausalContext.of(mayDrop)), base.fold().vector());
         fold.settleRequests(base.fold().time());
-        return memory.parked().isEmpty() && memory.mayStoreCheckpoint()
+        return memory.mayStoreCheckpoint()
             ? new EntityCheckpoint<>(
                 fold.checkpoint(), base.covered(), base.position(), base.offsets())
             : null;
-      } catch (TailNeededException e) {
-        // An event between the two needs an older start.
       }
     }
     return null;
@@ -138,7 +150,7 @@ final class CompactionBase<S, E> {
     if (all.get(all.size() - 1).position() < base.position()
         && storage.usable(all.get(all.size() - 1)) == null) {
       // After a deploy the oldest checkpoint may need a migration.
-      starts.add(storage.earliest().start());
+      starts.add(storage.earliest());
     }
     starts.add(storage.nothing());
     return starts;

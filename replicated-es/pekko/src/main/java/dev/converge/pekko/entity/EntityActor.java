@@ -2,7 +2,6 @@ package dev.converge.pekko.entity;
 
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCode;
-import dev.converge.engine.replica.TailNeededException;
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
@@ -20,10 +19,7 @@ import dev.converge.pekko.wire.WireException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +39,8 @@ import org.slf4j.LoggerFactory;
  * <tr><td>loading</td><td>what was read from the journal</td><td>ready; stopped if a row is
  * damaged</td></tr>
  * <tr><td>ready</td><td>work with events</td><td>storing</td></tr>
- * <tr><td>ready</td><td>a row or command that needs what has left memory</td><td>loading</td></tr>
+ * <tr><td>ready</td><td>a row or command that needs what has left memory</td><td>loading, or ready
+ * during a long fold; see {@link Refolder}</td></tr>
  * <tr><td>ready</td><td>a command whose events cannot be folded</td><td>loading</td></tr>
  * <tr><td>storing</td><td>the commit</td><td>ready, or loading</td></tr>
  * <tr><td>any</td><td>failure of the journal, a damaged row, too many rows</td><td>stopped</td></tr>
@@ -58,17 +55,14 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   private final String key;
   private final EntityHost host;
   private final EntityHandle slot;
-  private final EntityStorage<S, E> archive;
+  private final Refolder<S, E> refolder;
+  private final PostponedWork postponed = new PostponedWork();
   private final Publishing<S> publishing;
   private final Checkpointing<S, E> checkpointing;
 
   /** Null while it loads for the first time. */
   private @Nullable LiveEntity<C, E, S> live;
 
-  /** Rows that were taken from the inbox and wait for the tail. */
-  private List<LoggedEvent> heldRows = List.of();
-
-  private boolean loading;
   private boolean stopping;
   private boolean hasStopped;
 
@@ -87,8 +81,8 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   private boolean waitsForFrontier;
   private @Nullable Runnable minting;
 
-  /** A batch being written, and the tail that the entity needs before it can continue. */
-  private record Storing<C, E, S>(Batch<C, E, S> batch, @Nullable TailWanted tail) {}
+  /** A batch being written, and whether the next command needs a fold of the journal. */
+  private record Storing<C, E, S>(Batch<C, E, S> batch, boolean wantsFold) {}
 
   private EntityActor(EntityType<C, E, S> type, String id, EntityHost host, EntityHandle slot) {
     this.entity = type.factory().apply(id);
@@ -98,21 +92,15 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     this.host = host;
     this.slot = slot;
     slot.isWatched = type.escalates();
-    this.archive = new EntityStorage<>(key, kind, host.log(), host.checkpoints());
+    this.refolder =
+        new Refolder<>(
+            new EntityStorage<>(
+                key, kind, host.log(), host.checkpoints(), () -> !host.isRefolding(key)),
+            host,
+            slot);
     this.publishing = new Publishing<>(slot);
     this.checkpointing = new Checkpointing<>(key, kind, host);
-    load();
-  }
-
-  private void load() {
-    read(
-        host.log().mayHave(key) ? host.blocking() : Runnable::run,
-        () -> {
-          if (host.log().isErased(key)) {
-            throw erased();
-          }
-          return new EntityMsg.Loaded(archive.load(host.self()));
-        });
+    refolder.start(List.of(), true);
   }
 
   private EntityErasedException erased() {
@@ -160,8 +148,10 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
         onFrontierMoved();
       } else if (message instanceof EntityMsg.Loaded loaded) {
         onLoaded(loaded);
-      } else if (message instanceof EntityMsg.TailRead read) {
-        onTailRead(read);
+      } else if (message instanceof EntityMsg.FoldIsLong) {
+        onFoldIsLong();
+      } else if (message instanceof EntityMsg.CaughtUp caughtUp) {
+        onCaughtUp(caughtUp);
       } else if (message instanceof EntityMsg.ReadFailed failed) {
         onReadFailed(failed.error());
       } else if (message instanceof EntityMsg.Stop) {
@@ -176,20 +166,26 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
 
   @Override
   public boolean awaitsJournal() {
-    return loading || storing != null;
+    return refolder.isBlocking() || storing != null;
   }
 
   @Override
   public void stopped() {
     endMinting();
+    refolder.cancel();
+    postponed.returnTo(slot);
     host.waitsForFrontier(slot, false);
   }
 
   private void onReadFailed(Throwable failure) {
+    if (failure instanceof JournalFold.TooLargeException) {
+      LOG.error("{}", failure.getMessage());
+    }
     boolean isStorage =
         failure instanceof JournalException
             || failure instanceof UnreadableException
             || failure instanceof EntityUnavailableException
+            || failure instanceof JournalFold.TooLargeException
             || host.log().isErased(key);
     stop(isStorage ? reason(failure) : codeFailed(key, host, failure));
   }
@@ -200,6 +196,9 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
 
   /** Maps a journal read failure to the caller's exception. */
   static RuntimeException unreadable(Throwable failure) {
+    if (failure instanceof JournalFold.TooLargeException) {
+      return new EntityUnavailableException(String.valueOf(failure.getMessage()), failure);
+    }
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof IncompatibleDataException incompatible) {
         return incompatible;
@@ -221,28 +220,75 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     slot.tell(new EntityMsg.Stop());
   }
 
-  private void read(Executor executor, Supplier<EntityMsg> read) {
-    loading = true;
-    CompletableFuture.supplyAsync(read, executor)
-        .exceptionally(error -> new EntityMsg.ReadFailed(Failures.cause(error)))
-        .thenAccept(slot::tell);
+  @SuppressWarnings("unchecked") // from the storage of this entity
+  private void onLoaded(EntityMsg.Loaded loaded) {
+    refolder.ended();
+    JournalFold<S, E> fold = (JournalFold<S, E>) loaded.fold();
+    EntityMemory<S, E> memory = fold.finish();
+    checkpointing.loaded(fold, live != null);
+    if (live == null) {
+      live = new LiveEntity<>(kind, id, entity, memory, host.clock(), host::level);
+    } else {
+      live.replace(memory);
+    }
+    if (memory.missed() == null) {
+      tellFolded(memory);
+    }
+    slot.changed = true;
+    postponed.returnTo(slot);
+    // At once: a frontier that came first would let go what a command was waiting for.
+    onWork();
   }
 
-  @SuppressWarnings("unchecked") // from the archive of this entity
-  private void onLoaded(EntityMsg.Loaded loaded) {
-    loading = false;
-    EntityMemory<S, E> memory = (EntityMemory<S, E>) loaded.memory();
-    live = new LiveEntity<>(kind, id, entity, memory, host.clock(), host::level);
-    checkpointing.loaded(memory);
-    tellFolded(memory);
-    slot.changed = true;
+  private void onFoldIsLong() {
+    refolder.isLong();
+    postponed.returnTo(slot);
     onWork();
+  }
+
+  @SuppressWarnings("unchecked") // from the storage of this entity
+  private void onCaughtUp(EntityMsg.CaughtUp caughtUp) {
+    refolder.caughtUp((JournalFold<S, E>) caughtUp.fold());
+    if (storing == null && !stopping) {
+      refolder.finishIfCaughtUp();
+    }
+  }
+
+  /** Starts or finishes a fold of the journal if the memory lacks something. */
+  private void refoldIfNeeded(EntityMemory<S, E> memory, boolean isWantedByCommand) {
+    if (stopping) {
+      return;
+    }
+    if (refolder.isIdle() && (isWantedByCommand || memory.hasDeferred())) {
+      refolder.start(memory.deferredWants(), false);
+    } else {
+      refolder.finishIfCaughtUp();
+    }
+  }
+
+  /** Discards the memory if a decision in it needed omitted rivals; returns whether it did. */
+  private boolean reloadIfInexact(LiveEntity<C, E, S> present) {
+    TailWanted missed = present.memory().missed();
+    if (missed != null) {
+      discard(List.of(missed));
+    }
+    return missed != null;
+  }
+
+  /** Discards the memory and loads it again; a long fold in progress will do for that. */
+  private void discard(List<TailWanted> needs) {
+    live = null;
+    if (refolder.isIdle()) {
+      refolder.start(needs, true);
+    } else {
+      refolder.finishIfCaughtUp();
+    }
   }
 
   /** Decides all waiting work in order, stores it in one batch, and then answers. */
   private void onWork() {
     LiveEntity<C, E, S> present = live;
-    if (present == null || loading || stopping || storing != null) {
+    if (present == null || refolder.isBlocking() || stopping || storing != null) {
       return;
     }
     if (host.log().isErased(key)) {
@@ -251,33 +297,32 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     }
     Frontier frontier = host.frontier();
     List<EntityMsg.Work> batch = slot.takeWork();
-    if (!takeRows(present)) {
+    if (!takeRows(present) || reloadIfInexact(present)) {
       slot.backlog = batch;
       return;
     }
+    batch = postponed.admit(batch, present.memory(), !refolder.isIdle(), host::ownFloor);
     Batch<C, E, S> commit = new Batch<>(key, present, publishing);
-    TailWanted wanted = null;
+    boolean wanted = false;
     int size = Math.min(batch.size(), batchLimit);
-    batchLimit = Integer.MAX_VALUE;
     if (size < batch.size()) {
       slot.backlog = new ArrayList<>(batch.subList(size, batch.size()));
     }
-    for (int i = 0; i < size && wanted == null; i++) {
+    for (int i = 0; i < size && !wanted; i++) {
       EntityMsg.Work work = batch.get(i);
       if (minting == null && (work instanceof EntityMsg.Write || work instanceof EntityMsg.Erase)) {
         minting = host.clock().writing();
       }
-      try {
-        commit.deal(work);
-      } catch (TailWantedException e) {
-        wanted = e.wanted();
-        slot.backlog = new ArrayList<>(batch.subList(i, batch.size()));
-      }
+      wanted = !deal(present, commit, work);
       if (present.isSpoiled()) {
-        reload(batch, i);
+        reload(batch, wanted ? Math.max(1, i) : i + 1);
         return;
       }
+      if (wanted) {
+        slot.backlog = new ArrayList<>(batch.subList(i, batch.size()));
+      }
     }
+    batchLimit = wanted ? batchLimit : Integer.MAX_VALUE;
     if (commit.events().isEmpty()) {
       endMinting();
       end(present, commit, frontier, wanted);
@@ -298,19 +343,43 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
             });
   }
 
+  /** Decides a piece of work; returns false if it needs a fold of the journal first. */
+  private boolean deal(LiveEntity<C, E, S> present, Batch<C, E, S> commit, EntityMsg.Work work) {
+    try {
+      commit.deal(work);
+      return true;
+    } catch (TailWantedException e) {
+      if (!present.memory().cannotMeet(e.wanted())) {
+        refolder.wantedBy(work, e.wanted());
+        postponed.arrived(work, present.memory());
+        return false;
+      }
+      if (work instanceof EntityMsg.Write write && present.tailIsGone(write.request())) {
+        return deal(present, commit, work);
+      }
+      work.answer()
+          .completeExceptionally(
+              new EntityUnavailableException(
+                  "the journal no longer has the events of "
+                      + EntityRuntime.shown(key)
+                      + " that this write is concurrent with",
+                  null));
+      return true;
+    }
+  }
+
   /**
    * Abandons a batch in which a command's events could not be folded, and loads the entity again.
    * The work before that command is then committed by itself, so that further failing commands
    * cannot delay it indefinitely.
    *
-   * @param failed the index of the command, which has been answered
+   * @param limit the size of the next batch
    */
-  private void reload(List<EntityMsg.Work> batch, int failed) {
+  private void reload(List<EntityMsg.Work> batch, int limit) {
     endMinting();
     slot.backlog = batch;
-    batchLimit = failed + 1;
-    live = null;
-    load();
+    batchLimit = limit;
+    discard(List.of());
   }
 
   private void onStored(EntityMsg.Stored stored) {
@@ -333,7 +402,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     Frontier after = host.frontier();
     // Own rows are in the inbox by now, with their places.
     takeRows(present);
-    end(present, under.batch(), after, under.tail());
+    end(present, under.batch(), after, under.wantsFold());
     if (stopping) {
       onStop();
     }
@@ -347,18 +416,16 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   }
 
   private void end(
-      LiveEntity<C, E, S> present,
-      Batch<C, E, S> commit,
-      Frontier frontier,
-      @Nullable TailWanted wanted) {
-    boolean isSettled = heldRows.isEmpty();
-    if (isSettled) {
+      LiveEntity<C, E, S> present, Batch<C, E, S> commit, Frontier frontier, boolean wanted) {
+    if (!stopping) {
       present.knows(frontier);
     }
     // Before events that the answers speak of leave memory.
     commit.answer();
-    if (!stopping && wanted != null && !loading) {
-      loadTail(present.needs(wanted));
+    if (present.memory().missed() != null) {
+      slot.backlog.addAll(0, commit.looking());
+      reloadIfInexact(present);
+      return;
     }
     if (!stopping) {
       if (commit.hasLooks() || waitsForFrontier) {
@@ -371,12 +438,29 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     // After that, so that what is final is seen to be.
     commit.look();
     watchFrontier();
+    trim(present);
+    refoldIfNeeded(present.memory(), wanted);
     if (!stopping
-        && !loading
+        && !refolder.isBlocking()
         && (!slot.inbox.isEmpty() || slot.inbox.hasRows() || !slot.backlog.isEmpty())
         && slot.inbox.mustTell()) {
       slot.tell(new EntityMsg.WorkCame());
     }
+  }
+
+  /** Evicts the events that exceed the entity's share of memory, and reports its size. */
+  private void trim(LiveEntity<C, E, S> present) {
+    if (stopping) {
+      return; // it may lack the positions of its own events
+    }
+    EntityMemory<S, E> memory = present.memory();
+    try {
+      memory.trim(host.tailBytes());
+      checkpointing.trimmed(memory);
+    } catch (FoldException e) {
+      folded(e);
+    }
+    slot.weighs(EntityHandle.BASE_BYTES + memory.bytes());
   }
 
   /** Requests prompt frontier updates while callers wait for finality. */
@@ -392,7 +476,10 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
 
   private void tellConflicts(LiveEntity<C, E, S> present) {
     try {
-      boolean open = present.hasConflicts();
+      // Listed in advance, so that conflicts of deferred events are not lost if the node stops.
+      boolean open =
+          present.hasConflicts()
+              || (kind.type().escalates() && !refolder.isIdle() && present.memory().hasDeferred());
       if (conflicts == null || open != conflicts) {
         conflicts = open;
         host.conflicts(key, open);
@@ -432,9 +519,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   private boolean takeRows(LiveEntity<C, E, S> present) {
     List<LoggedEvent> rows = slot.inbox.takeRows();
     if (host.log().isErased(key)) {
-      if (!loading) {
-        takeFormer(present, rows);
-      }
+      takeFormer(present, rows);
       stop(erased());
       return false;
     }
@@ -443,25 +528,11 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       stop(null);
       return false;
     }
-    if (!heldRows.isEmpty()) {
-      List<LoggedEvent> all = new ArrayList<>(heldRows);
-      all.addAll(rows);
-      rows = all;
-    }
-    if (rows.isEmpty()) {
-      return true;
-    }
-    if (loading) {
-      heldRows = rows;
-      return false;
-    }
     try {
-      TailWanted wanted = present.take(rows);
-      heldRows = wanted == null ? List.of() : rows;
-      if (wanted != null) {
-        loadTail(present.needs(wanted));
+      if (!rows.isEmpty()) {
+        present.take(rows);
       }
-      return wanted == null;
+      return true;
     } catch (UnreadableException e) {
       LOG.error("{} stops: {}", key, e.getMessage());
       stop(reason(e));
@@ -481,11 +552,13 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   private void onFrontierMoved() {
     slot.frontierTold.set(false);
     LiveEntity<C, E, S> present = live;
-    if (present != null && !loading && !stopping && storing == null) {
+    if (present != null && !refolder.isBlocking() && !stopping && storing == null) {
       Frontier frontier = host.frontier();
-      if (takeRows(present)) {
+      if (takeRows(present) && !reloadIfInexact(present)) {
         settle(present, frontier);
         watchFrontier();
+        trim(present);
+        refoldIfNeeded(present.memory(), false);
       }
     }
   }
@@ -498,15 +571,15 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
    */
   private void settle(LiveEntity<C, E, S> present, Frontier frontier) {
     slot.changed = false;
-    if (!loading && !stopping && heldRows.isEmpty()) {
+    if (!stopping) {
       try {
         Unsettled waitsFor = present.unsettled();
         if (waitsFor != null && waitsFor.isMovedBy(frontier)) {
           present.advance(frontier, host.holdBehind(kind.type()));
         }
-        checkpointing.settled(present.memory());
+        checkpointing.settled(present.memory(), frontier);
         tellConflicts(present);
-        slot.cameTooLate = present.memory().replica().fold().cameTooLate();
+        slot.cameTooLate = present.cameTooLate();
       } catch (FoldException e) {
         folded(e);
       }
@@ -521,70 +594,13 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     }
   }
 
-  private void loadTail(List<TailWanted> wanted) {
-    read(host.blocking(), () -> new EntityMsg.TailRead(archive.tail(wanted)));
-  }
-
-  @SuppressWarnings("unchecked") // from the archive of this entity
-  private void onTailRead(EntityMsg.TailRead read) {
-    loading = false;
-    LiveEntity<C, E, S> present = live;
-    if (present == null) {
-      return;
-    }
-    try {
-      EntityStorage.Tail<S, E> tail = (EntityStorage.Tail<S, E>) read.tail();
-      present.memory().restore(tail.start(), tail.rows());
-      checkpointing.restored();
-    } catch (TailNeededException e) {
-      loadTail(present.needs(new TailWanted(e.needed(), null)));
-      return;
-    } catch (UnreadableException e) {
-      stop(reason(e));
-      return;
-    } catch (IllegalArgumentException e) {
-      withoutTail(present, e);
-    }
-    // At once: a frontier that came first would let the tail go again.
-    onWork();
-  }
-
-  /** Handles a required tail that the journal no longer has. */
-  private void withoutTail(LiveEntity<C, E, S> present, IllegalArgumentException why) {
-    present.dropNeeds();
-    if (!heldRows.isEmpty()) {
-      LOG.error(
-          "an event of {} follows what is long gone from the journal ({}); it is folded with what"
-              + " there is, and replicas may differ",
-          key,
-          why.getMessage());
-      present.memory().takeWithoutTail(heldRows);
-      heldRows = List.of();
-    } else if (!slot.backlog.isEmpty()) {
-      EntityMsg.Work first = slot.backlog.get(0);
-      if (first instanceof EntityMsg.Write write && write.request().seen() != null) {
-        present.tailIsGone(write.request());
-      } else {
-        slot.backlog.remove(0);
-        first
-            .answer()
-            .completeExceptionally(
-                new EntityUnavailableException(
-                    "the journal no longer has the events of "
-                        + EntityRuntime.shown(key)
-                        + " that this write is concurrent with",
-                    why));
-      }
-    }
-  }
-
   private void onStop() {
     stopping = true;
     if (storing != null) {
       return; // until it is known what became of that
     }
     slot.clean = true;
-    if (live != null && slot.reason == null && !loading && heldRows.isEmpty()) {
+    if (live != null && slot.reason == null && refolder.isIdle() && !live.memory().hasDeferred()) {
       checkpointing.leaves(live.memory());
     }
     hasStopped = true;

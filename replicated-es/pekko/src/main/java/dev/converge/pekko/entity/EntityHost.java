@@ -1,6 +1,7 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.HybridClock;
@@ -66,6 +67,12 @@ interface EntityHost {
 
   /** Returns the executor for blocking database calls. */
   Executor blocking();
+
+  /** Returns the executor for long folds of the journal, which runs only a few at a time. */
+  Executor longFolds();
+
+  /** Returns this replica's floor as {origin → LSN}. */
+  VersionVector ownFloor();
 
   /** Returns the number of newly released events that triggers a checkpoint. */
   long checkpointEvents();

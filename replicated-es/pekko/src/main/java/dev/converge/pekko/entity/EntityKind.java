@@ -3,6 +3,7 @@ package dev.converge.pekko.entity;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.StaleCommands;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.StoredStates;
 import dev.converge.pekko.snapshot.CheckpointForm;
@@ -14,12 +15,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param form writes checkpoints, and reads those that this code could have written; null if the
  *     type stores none
+ * @param staleCommands the entity, if it decides commands from beyond the offline horizon
  */
 record EntityKind<C, E, S>(
     EntityType<C, E, S> type,
     EntityModel<S, E> model,
     Schema<E> schema,
-    @Nullable CheckpointForm<S, E> form) {
+    @Nullable CheckpointForm<S, E> form,
+    @Nullable StaleCommands<C, E, S> staleCommands) {
   static <C, E, S> EntityKind<C, E, S> of(
       EntityType<C, E, S> type, ReplicatedEntity<C, E, S> entity) {
     Schema<E> schema = new Schema<>(type, entity.schemaVersion());
@@ -29,7 +32,14 @@ record EntityKind<C, E, S>(
         schema,
         type.states() == null
             ? null
-            : new CheckpointForm<>(schema.complete(), StoredStates.current(type.states())));
+            : new CheckpointForm<>(schema.complete(), StoredStates.current(type.states())),
+        staleCommandsOf(entity));
+  }
+
+  @SuppressWarnings("unchecked") // an entity implements it with its own type arguments
+  private static <C, E, S> @Nullable StaleCommands<C, E, S> staleCommandsOf(
+      ReplicatedEntity<C, E, S> entity) {
+    return entity instanceof StaleCommands<?, ?, ?> ? (StaleCommands<C, E, S>) entity : null;
   }
 
   /** Returns a reader that converts checkpoints of other code; null if the type stores none. */

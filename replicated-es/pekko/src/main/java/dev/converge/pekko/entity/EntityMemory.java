@@ -6,26 +6,29 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EntityModel;
+import dev.converge.engine.fold.Eviction;
 import dev.converge.engine.fold.FoldCheckpoint;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.FoldOptions;
+import dev.converge.engine.fold.IndexedFold;
+import dev.converge.engine.fold.RivalNeeds;
 import dev.converge.engine.fold.TailNeeded;
 import dev.converge.engine.replica.EntityFrontier;
 import dev.converge.engine.replica.EntityReplica;
-import dev.converge.engine.replica.TailNeededException;
 import dev.converge.engine.sync.AdmitResult;
 import dev.converge.engine.sync.SyncLimits;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.EntityCheckpoint;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LoggedEvent;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,44 +50,119 @@ final class EntityMemory<S, E> {
   /** The capacity of the causal buffer, which within a node stays empty. */
   private static final int BUFFER = 10_000;
 
+  private static final int MAX_PASTS = 8;
+
+  /** The heap of a state for each byte of its checkpoint, or of the events that built it. */
+  private static final int STATE_EXPANSION = 4;
+
+  /** The most that events add to the estimate of a state until a checkpoint measures it. */
+  private static final int MAX_UNMEASURED_BYTES = 256 << 10;
+
   private final String entity;
   private final ReplicaId self;
   private final Schema<E> schema;
   private final EntityReplica<S, E> replica;
   private final Parked parked = new Parked();
   private final NamedOffsets offsets = new NamedOffsets();
-  private EventPositions places;
+  private final EventPositions places;
+  private final Trimmer<S, E> trimmer;
 
   /** Returns the events that a state names; null unless the entity decides stale commands. */
-  private @Nullable Function<S, Collection<Dot>> named;
+  private final @Nullable Function<S, Collection<Dot>> named;
+
+  /** The events that wait for a new fold of the journal, and those that follow them. */
+  private final Parked deferred = new Parked();
+
+  /** The LSN of each origin's first deferred event. */
+  private Map<ReplicaId, Long> firstDeferred = Map.of();
+
+  private final List<TailWanted> deferredWants = new ArrayList<>(0);
+  private final ArrayDeque<AuthorPast<S, E>> pasts = new ArrayDeque<>(0);
 
   /** Of each replica, the first event that was folded without one of its properties. */
   private Map<ReplicaId, Long> firstPartial = Map.of();
 
-  private EntityMemory(
+  /** The released events that are known to be final, even if later ones are not. */
+  private VersionVector finalDots = VersionVector.empty();
+
+  /** The number of events that the newest final checkpoint covered at load time, or -1. */
+  private long checkpointed;
+
+  /** The start of this fold, if the journal has no older one. */
+  private @Nullable EntityCheckpoint<S, E> earliest;
+
+  private boolean acceptsWithoutTail;
+  private boolean requiresOrder;
+  private long lateEvents;
+  private long lastPosition;
+  private long checkpointBytes;
+  private long bytesSinceCheckpoint;
+
+  /**
+   * Creates the memory of an entity whose first events are in a checkpoint.
+   *
+   * @param entity names it in errors
+   */
+  EntityMemory(
       String entity,
       ReplicaId self,
-      EntityModel<S, E> model,
-      Schema<E> schema,
-      EntityCheckpoint<S, E> start) {
+      EntityKind<?, E, S> kind,
+      EntityCheckpoint<S, E> start,
+      FoldLimits limits) {
     this.entity = entity;
     this.self = self;
-    this.schema = schema;
+    this.schema = kind.schema();
     this.replica =
         new EntityReplica<>(
             self,
-            model,
+            kind.model(),
             BUFFER,
             SyncLimits.events(Integer.MAX_VALUE),
             new FoldOptions(entity, false),
             start.fold());
     this.places = new EventPositions(start.fold().vector(), start.covered(), start.position());
+    this.trimmer = new Trimmer<>(replica.fold(), limits.window());
+    this.named = kind.staleCommands() == null ? null : kind.staleCommands()::namedEvents;
     offsets.addAll(start.offsets());
+    if (start.omissions() != null) {
+      eviction().resume(start.omissions());
+    }
+    this.checkpointed = start.omissions() == null ? start.fold().size() : -1;
   }
 
-  /** Makes the entity keep the LSNs of the events that its state names, also in checkpoints. */
-  void keepOffsets(Function<S, Collection<Dot>> namedByState) {
-    named = namedByState;
+  private Eviction<S, E> eviction() {
+    return replica.fold().eviction();
+  }
+
+  /** Records the entity's newest final checkpoint. */
+  void knowsFinal(FoldCheckpoint<S, E> checkpoint) {
+    finalDots = checkpoint.vector();
+    checkpointed = checkpointed < 0 ? checkpoint.size() : checkpointed;
+  }
+
+  /** Returns the number of events that the newest final checkpoint covered at load time. */
+  long checkpointed() {
+    return Math.max(0, checkpointed);
+  }
+
+  /** Records that no fold can start before this one did. */
+  void startedAtEarliest(EntityCheckpoint<S, E> start) {
+    earliest = start;
+  }
+
+  /** Returns whether the journal is known to have lost what a need asks for. */
+  boolean cannotMeet(TailWanted wanted) {
+    return earliest != null && wanted.needed() != null && !wanted.isMetBy(earliest);
+  }
+
+  /** Sets whether events are folded even if they need compacted ones, which is an alarm. */
+  void acceptWithoutTail(boolean accepts) {
+    acceptsWithoutTail = accepts;
+  }
+
+  /** Defers late events even of a commuting model, so that the history's order is right. */
+  void requireOrder() {
+    requiresOrder = true;
   }
 
   /** Returns the LSN of an event that is in memory or named by the state; 0 if it is not known. */
@@ -98,49 +176,16 @@ final class EntityMemory<S, E> {
   }
 
   /**
-   * Loads an entity from a checkpoint and the rows behind it.
-   *
-   * @param entity names it in errors
-   * @param withoutTail whether to fold an event all the same for which the checkpoint is too new:
-   *     an alarm, see {@link EntityReplica#loadWithoutTail}
-   * @throws TailNeededException if the checkpoint is too new for one of the rows
-   * @throws UnreadableException if a row is not what was written, or one is missing
-   */
-  static <S, E> EntityMemory<S, E> load(
-      String entity,
-      ReplicaId self,
-      EntityModel<S, E> model,
-      Schema<E> schema,
-      EntityCheckpoint<S, E> start,
-      List<LoggedEvent> rows,
-      boolean withoutTail) {
-    EntityMemory<S, E> memory = new EntityMemory<>(entity, self, model, schema, start);
-    List<Schema.Read<E>> fresh = memory.sorted(rows);
-    List<ReplicatedEvent<E>> events = memory.known(fresh);
-    try {
-      if (withoutTail) {
-        memory.replica.loadWithoutTail(events);
-      } else {
-        memory.replica.load(events);
-      }
-    } catch (TailNeededException e) {
-      throw e;
-    } catch (IllegalStateException e) {
-      throw new UnreadableException(
-          "the journal of " + entity + " is not whole: " + e.getMessage(), e);
-    }
-    memory.place(fresh);
-    return memory;
-  }
-
-  /**
    * Decodes the new rows and sorts them in the total order; for known rows only the position is
    * recorded.
    */
   private List<Schema.Read<E>> sorted(List<LoggedEvent> rows) {
     List<Schema.Read<E>> fresh = new ArrayList<>(rows.size());
     for (LoggedEvent row : rows) {
-      if (places.knows(row.origin(), row.lsn(), row.position(), self)) {
+      lastPosition = Math.max(lastPosition, row.position());
+      // All later events of an origin follow its deferred one, so they are not even decoded.
+      if (places.knows(row.origin(), row.lsn(), row.position(), self)
+          || (row.origin() != null && deferred.hasOf(row.origin()))) {
         continue;
       }
       Schema.Read<E> read = schema.read(entity, row);
@@ -185,19 +230,36 @@ final class EntityMemory<S, E> {
     }
   }
 
-  /** Returns the events that can be folded, and parks the others. */
-  private List<ReplicatedEvent<E>> known(List<Schema.Read<E>> fresh) {
-    List<ReplicatedEvent<E>> events = new ArrayList<>(fresh.size());
-    for (Schema.Read<E> read : fresh) {
-      ReplicatedEvent<E> event = read.event();
-      if (event == null || parked.isBefore(read.record())) {
-        parked.add(read.record().dot(), read.record().time(), read.row().position());
-      } else {
-        events.add(event);
-        notePartial(read);
-      }
+  /** Returns whether an event can be folded now; parks or defers it otherwise. */
+  private boolean isFoldable(Schema.Read<E> read) {
+    ReplicatedEvent<E> event = read.event();
+    EventRecord record = read.record();
+    if (event == null || parked.isBefore(record)) {
+      parked.add(record.dot(), record.time(), read.row().position());
+      return false;
     }
-    return events;
+    boolean follows = deferred.isBefore(record);
+    TailWanted wanted = follows ? null : wantedBy(event);
+    if (wanted != null) {
+      deferredWants.add(wanted);
+    }
+    if (follows || wanted != null) {
+      deferred.add(record.dot(), record.time(), read.row().position());
+      firstDeferred = firstDeferred.isEmpty() ? new HashMap<>() : firstDeferred;
+      firstDeferred.putIfAbsent(record.dot().replica(), read.row().lsn());
+      return false;
+    }
+    return true;
+  }
+
+  private @Nullable TailWanted wantedBy(ReplicatedEvent<E> event) {
+    boolean isLate = eviction().isLate(event);
+    if (!acceptsWithoutTail
+        && ((isLate && requiresOrder) || replica.fold().needsTail(event, VersionVector.empty()))) {
+      return TailWanted.of(new TailNeeded(event.dot(), event.time(), event.context()));
+    }
+    lateEvents += isLate ? 1 : 0;
+    return trimmer.wantedBy(event.context(), event.time());
   }
 
   private void notePartial(Schema.Read<E> read) {
@@ -214,112 +276,187 @@ final class EntityMemory<S, E> {
    */
   boolean mayStoreCheckpoint() {
     VersionVector released = replica.fold().releasedVector();
-    return firstPartial.entrySet().stream()
-        .allMatch(first -> released.get(first.getKey()) < first.getValue());
-  }
-
-  private void place(List<Schema.Read<E>> fresh) {
-    for (Schema.Read<E> read : fresh) {
-      Dot dot = read.record().dot();
-      if (parked.contains(dot)) {
-        places.passed(read.row().position());
-      } else {
-        places.add(dot, read.record().time(), read.row().lsn(), read.row().position());
-      }
-    }
+    return missed() == null
+        && firstPartial.entrySet().stream()
+            .allMatch(first -> released.get(first.getKey()) < first.getValue());
   }
 
   /**
-   * Takes in rows that were committed.
+   * Takes in rows that were committed. Those that need released events are {@linkplain #hasDeferred
+   * deferred}.
    *
-   * @return null, or what an older checkpoint must serve: {@link #restore}, then take them again
+   * @return the events that were folded, in the total order
    * @throws UnreadableException if a row is not what was written, or one is missing
    */
-  @Nullable TailNeeded take(List<LoggedEvent> rows) {
-    List<Schema.Read<E>> fresh = sorted(rows);
-    if (fresh.isEmpty()) {
-      return null;
+  List<Schema.Read<E>> take(List<LoggedEvent> rows) {
+    List<Schema.Read<E>> fresh = new ArrayList<>();
+    List<ReplicatedEvent<E>> events = new ArrayList<>();
+    for (Schema.Read<E> read : sorted(rows)) {
+      if (isFoldable(read)) {
+        fresh.add(read);
+        events.add(Objects.requireNonNull(read.event()));
+        notePartial(read);
+        added(read.record().payload().length);
+      } else {
+        places.passed(read.row().position());
+      }
     }
-    List<ReplicatedEvent<E>> events = known(fresh);
-    int taken = events.size() == fresh.size() ? replica.takeStored(events) : 0;
-    if (taken == fresh.size()) {
-      place(fresh);
-      return null;
+    int taken = replica.takeStored(events);
+    if (taken < events.size()) {
+      admit(events.subList(taken, events.size()));
     }
-    place(fresh.subList(0, taken));
-    return admit(fresh.subList(taken, fresh.size()), events.subList(taken, events.size()));
+    for (Schema.Read<E> read : fresh) {
+      places.add(
+          read.record().dot(), read.record().time(), read.row().lsn(), read.row().position());
+    }
+    return fresh;
   }
 
-  private @Nullable TailNeeded admit(List<Schema.Read<E>> fresh, List<ReplicatedEvent<E>> events) {
-    AdmitResult<E> result = replica.admit(events);
-    if (result.tailNeeded() != null) {
-      return result.tailNeeded();
-    }
+  private void admit(List<ReplicatedEvent<E>> events) {
+    AdmitResult<E> result = replica.admitWithoutTail(events); // isFoldable has checked the tail
     if (!result.refused().isEmpty()) {
-      throw new UnreadableException(
-          "the journal of " + entity + " is not whole: " + result.refused().get(0).detail(), null);
+      throw notWhole(result.refused().get(0).detail());
     }
     if (!result.waiting().isEmpty()) {
-      throw new UnreadableException(
-          "the journal of "
-              + entity
-              + " is not whole: event "
-              + result.waiting().get(0)
-              + " follows "
-              + replica.gaps()
-              + ", which no row has",
-          null);
+      throw notWhole(
+          "event " + result.waiting().get(0) + " follows " + replica.gaps() + ", which no row has");
     }
     replica.applied(result.toPersist());
-    place(fresh);
-    return null;
   }
 
-  /** Takes in rows although what an event of them may meet is gone for good: an alarm. */
-  void takeWithoutTail(List<LoggedEvent> rows) {
-    List<Schema.Read<E>> fresh = sorted(rows);
-    replica.applied(replica.admitWithoutTail(known(fresh)).toPersist());
-    place(fresh);
+  private UnreadableException notWhole(String why) {
+    return new UnreadableException("the journal of " + entity + " is not whole: " + why, null);
+  }
+
+  private void added(int payloadBytes) {
+    trimmer.added(payloadBytes);
+    bytesSinceCheckpoint =
+        Math.max(
+            Math.max(bytesSinceCheckpoint, payloadBytes),
+            Math.min(MAX_UNMEASURED_BYTES, bytesSinceCheckpoint + payloadBytes));
   }
 
   /** Applies newly minted local events; their log positions {@linkplain #take arrive later}. */
-  void minted(List<ReplicatedEvent<E>> events) {
+  void minted(List<ReplicatedEvent<E>> events, List<byte[]> payloads) {
+    payloads.forEach(payload -> added(payload.length));
     replica.applied(events);
     events.forEach(event -> places.add(event.dot(), event.time(), 0, 0));
   }
 
-  /**
-   * Takes events into memory again.
-   *
-   * @param rows all behind the checkpoint
-   * @throws TailNeededException if an older checkpoint is needed still
-   * @throws IllegalArgumentException if rows are missing
-   */
-  void restore(EntityCheckpoint<S, E> older, List<LoggedEvent> rows) {
-    List<Schema.Read<E>> read = new ArrayList<>(rows.size());
-    rows.forEach(row -> read.add(schema.read(entity, row)));
-    List<ReplicatedEvent<E>> events = new ArrayList<>(read.size());
-    for (Schema.Read<E> one : read) {
-      ReplicatedEvent<E> event = one.event();
-      if (event != null && replica.vector().contains(event.dot())) {
-        events.add(event);
-      }
+  /** Returns whether stored events are left out until the journal is folded again. */
+  boolean hasDeferred() {
+    return !deferred.isEmpty();
+  }
+
+  /** Returns whether a new own event may lack the deferred events in its context. */
+  boolean mayWriteWithoutDeferred(VersionVector ownFloor) {
+    return firstDeferred.entrySet().stream()
+        .allMatch(
+            first ->
+                !first.getKey().equals(self) && first.getValue() > ownFloor.get(first.getKey()));
+  }
+
+  /** Returns what the deferred events need. */
+  List<TailWanted> deferredWants() {
+    return deferredWants;
+  }
+
+  /** Returns the highest journal position of the rows that it was given. */
+  long lastPosition() {
+    return lastPosition;
+  }
+
+  /** Returns the omitted rivals that a decision needed; unless null, this memory is wrong. */
+  @Nullable TailWanted missed() {
+    RivalNeeds missed = eviction().missed();
+    return missed.isEmpty() ? null : TailWanted.of(missed, true);
+  }
+
+  /** Keeps an author's past for that author's commands. */
+  void remember(AuthorPast<S, E> past) {
+    if (pasts.size() == MAX_PASTS) {
+      pasts.removeFirst();
     }
-    replica.restore(older.fold(), events);
-    EventPositions longer =
-        new EventPositions(older.fold().vector(), older.covered(), older.position());
-    read.sort(Comparator.comparing(one -> one.record(), EntityMemory::byTime));
-    for (Schema.Read<E> one : read) {
-      Dot dot = one.record().dot();
-      if (replica.vector().contains(dot) && !older.fold().vector().contains(dot)) {
-        notePartial(one);
-        longer.add(dot, one.record().time(), one.row().lsn(), one.row().position());
-      } else {
-        longer.passed(one.row().position());
+    pasts.add(past);
+  }
+
+  /** Returns an author's past, or null if it is not in memory. */
+  @Nullable AuthorPast<S, E> pastOf(AuthorPast.Author author) {
+    return pasts.stream().filter(past -> past.author().equals(author)).findAny().orElse(null);
+  }
+
+  /** Releases the first events, final or not. */
+  void evict(int count) {
+    if (count > 0) {
+      if (!isTentative()) {
+        finalDots = replica.fold().releasedVector();
       }
+      replica.evict(count);
+      released();
     }
-    places = longer;
-    offsets.addAll(older.offsets());
+  }
+
+  /** Evicts events and omits rivals until about {@code tailBytes} of them are left. */
+  void trim(long tailBytes) {
+    int excess = trimmer.excess(tailBytes);
+    evict(excess);
+    trimmer.trimRivals(tailBytes, excess > 0);
+  }
+
+  /** Returns whether some released events are not known to be final and stable. */
+  boolean isTentative() {
+    return eviction().isTentative();
+  }
+
+  /** Returns the number of events that were folded although they precede released ones. */
+  long lateEvents() {
+    return lateEvents;
+  }
+
+  /** Returns the time from which these events are all final; null if one of them is not here. */
+  @Nullable HybridTimestamp finalFrom(VersionVector dots) {
+    HybridTimestamp time = places.latest(dots);
+    VersionVector evicted = dots.meet(replica.fold().releasedVector());
+    return time != null && isTentative() && !finalDots.covers(evicted)
+        ? time.max(eviction().time())
+        : time;
+  }
+
+  /** Returns the last evicted event's time, with an evicted event that is not stable if any. */
+  EventPositions.Head evicted(VersionVector stable) {
+    HybridTimestamp time = eviction().time();
+    EventPositions.Head[] head = {null};
+    places
+        .covered()
+        .forEach(
+            (origin, lsn) -> {
+              if (head[0] == null || lsn > stable.get(origin)) {
+                head[0] = new EventPositions.Head(origin, time, lsn);
+              }
+            });
+    return head[0] != null ? head[0] : new EventPositions.Head(self, time, 0);
+  }
+
+  /** Caps a final time to just before the first event that is stored but not folded. */
+  HybridTimestamp heldBack(HybridTimestamp finalTime) {
+    return deferred.heldBack(parked.heldBack(finalTime));
+  }
+
+  /** Records the size of a checkpoint, which corrects the estimate of the state. */
+  void measured(int bytes) {
+    checkpointBytes = bytes;
+    bytesSinceCheckpoint = 0;
+  }
+
+  /** Records the size of the checkpoint that this memory started from. */
+  void loadedFrom(int bytes) {
+    checkpointBytes = Math.max(checkpointBytes, bytes);
+  }
+
+  /** Returns the estimated heap of the state and the events. */
+  long bytes() {
+    long state = STATE_EXPANSION * (checkpointBytes + bytesSinceCheckpoint);
+    return trimmer.bytes() + state * (1 + pasts.size());
   }
 
   /**
@@ -328,16 +465,23 @@ final class EntityMemory<S, E> {
    * @param ownHold own events behind this LSN stay in memory whatever the frontier says
    */
   void advance(Frontier frontier, long ownHold) {
-    HybridTimestamp finalTime = parked.heldBack(frontier.finalTime());
+    HybridTimestamp finalTime = heldBack(frontier.finalTime());
+    if (eviction().time().compareTo(finalTime) <= 0 && frontier.stable().covers(places.covered())) {
+      eviction().confirm();
+    }
     VersionVector stable = capped(frontier.stable(), ownHold);
     // Mark first, so that no outcomes are listed: hooks ask for theirs.
     replica.fold().markFinal(finalTime);
     replica.advance(
         new EntityFrontier(
             finalTime, places.stableUpTo(stable), places.dotsUpTo(frontier.floor())));
-    if (parked.isEmpty()) {
+    if (parked.isEmpty() && deferred.isEmpty()) {
       replica.fold().settleRequests(frontier.unrepeatable());
     }
+    released();
+  }
+
+  private void released() {
     VersionVector released = replica.fold().releasedVector();
     Function<S, Collection<Dot>> namedByState = named;
     if (namedByState != null) {
@@ -359,19 +503,39 @@ final class EntityMemory<S, E> {
 
   /**
    * Returns a checkpoint of the released events; every row that it does not cover comes after its
-   * position.
+   * position. It may be stored as a final one unless this memory {@linkplain #isTentative is
+   * tentative}.
    */
   EntityCheckpoint<S, E> checkpoint() {
-    long position = places.startPosition();
-    if (!parked.isEmpty()) {
-      position = Math.min(position, Math.max(0, parked.firstPosition() - 1));
-    }
-    FoldCheckpoint<S, E> fold = replica.checkpoint();
+    return checkpoint(replica.fold(), Long.MAX_VALUE).confirmed();
+  }
+
+  /**
+   * Returns a checkpoint that omits the rivals which the events in memory do not have.
+   *
+   * @param unread a position before every row that was not taken in
+   */
+  EntityCheckpoint<S, E> thinCheckpoint(long unread) {
+    return checkpoint(eviction().thinCopy(trimmer.needs()), unread);
+  }
+
+  private EntityCheckpoint<S, E> checkpoint(IndexedFold<S, E> of, long unread) {
+    long waiting = Math.min(parked.firstPosition(), deferred.firstPosition());
+    FoldCheckpoint<S, E> fold = of.checkpoint();
     return new EntityCheckpoint<>(
         fold,
         places.covered(),
-        position,
-        named == null ? Map.of() : offsets.prune(named.apply(fold.state())));
+        Math.min(Math.min(unread, places.startPosition()), Math.max(0, waiting - 1)),
+        named == null ? Map.of() : offsets.prune(named.apply(fold.state())),
+        of.eviction().omitted().isEmpty() ? null : of.eviction().omissions());
+  }
+
+  Trimmer<S, E> trimmer() {
+    return trimmer;
+  }
+
+  Parked deferred() {
+    return deferred;
   }
 
   EntityReplica<S, E> replica() {

@@ -93,9 +93,15 @@ public sealed interface EntityMsg {
    * Look at the entity.
    *
    * @param question asked once, when nothing is being stored
+   * @param mayLag whether it may be asked without stored events that a long fold is merging
    */
-  record Look<A>(Function<LiveEntity<?, ?, ?>, A> question, CompletableFuture<A> answer)
-      implements Work {}
+  record Look<A>(
+      Function<LiveEntity<?, ?, ?>, A> question, CompletableFuture<A> answer, boolean mayLag)
+      implements Work {
+    Look(Function<LiveEntity<?, ?, ?>, A> question, CompletableFuture<A> answer) {
+      this(question, answer, false);
+    }
+  }
 
   /**
    * Wait for something.
@@ -131,18 +137,21 @@ public sealed interface EntityMsg {
   record Stored(@Nullable Throwable error) implements EntityMsg {}
 
   /**
-   * The entity was read from the journal.
+   * The entity was folded from the journal.
    *
-   * @param memory of that entity's types
+   * @param fold of that entity's types
    */
-  record Loaded(EntityMemory<?, ?> memory) implements EntityMsg {}
+  record Loaded(JournalFold<?, ?> fold) implements EntityMsg {}
+
+  /** A fold of the journal is too long to wait for. */
+  record FoldIsLong() implements EntityMsg {}
 
   /**
-   * Released history, read back from the journal.
+   * A long fold has nearly reached the end of the journal.
    *
-   * @param tail of that entity's types
+   * @param fold of that entity's types
    */
-  record TailRead(EntityStorage.Tail<?, ?> tail) implements EntityMsg {}
+  record CaughtUp(JournalFold<?, ?> fold) implements EntityMsg {}
 
   /**
    * The journal could not be read.

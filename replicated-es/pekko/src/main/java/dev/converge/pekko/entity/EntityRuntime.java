@@ -73,6 +73,7 @@ public final class EntityRuntime implements EntityHost {
   private final Map<String, EntityType<?, ?, ?>> types;
   private final EntityEnvironment.Settings settings;
   private final Executor blocking;
+  private final Executor longFolds = Refolder.longFolds();
   private final Executor executor;
   private final Registry.Directory directory = new Registry.Directory();
   private final ActorRef<Registry.Msg> registry;
@@ -83,7 +84,7 @@ public final class EntityRuntime implements EntityHost {
   private final AtomicBoolean frontierTold = new AtomicBoolean();
 
   private final ConflictWatch conflicts;
-  private final WholeEntities whole;
+  private final OldEventCache oldEvents;
 
   /** Null if no type has a hook: then nothing is done for them. */
   private final @Nullable Hooks hooks;
@@ -103,7 +104,8 @@ public final class EntityRuntime implements EntityHost {
     this.wakeups =
         new Wakeups(
             CompletableFuture.delayedExecutor(QUIET.toMillis(), TimeUnit.MILLISECONDS, executor));
-    this.whole = new WholeEntities(this::nanoTime, OldEvents.SPACING, blocking, budget);
+    this.oldEvents =
+        new OldEventCache(this::nanoTime, FoldLimits.DEFAULT, OldEvents.SPACING, budget);
     // An entity's weight includes its events.
     long bytes = budget.bytes(Share.ENTITIES) + budget.bytes(Share.EVENTS);
     Residents.Limits limits = new Residents.Limits(settings.maxLive(), bytes, settings.idleTime());
@@ -131,7 +133,7 @@ public final class EntityRuntime implements EntityHost {
 
   private void tick() {
     conflicts.tick();
-    whole.forgetIdle();
+    oldEvents.forgetIdle();
     if (hooks != null) {
       hooks.tick();
     }
@@ -174,7 +176,7 @@ public final class EntityRuntime implements EntityHost {
       if (row.entry() instanceof LogEntry.Event event) {
         if (isErased(event.key())) {
           conflicts.conflicts(event.key(), false);
-          whole.forget(event.key());
+          oldEvents.forget(event.key());
           directory.failing.remove(event.key());
         }
         EntityHandle slot = directory.slots.get(event.key());
@@ -308,7 +310,7 @@ public final class EntityRuntime implements EntityHost {
 
   /** Evicts live entities, so that they are folded again from storage. */
   public void reload() {
-    whole.forgetAll();
+    oldEvents.forgetAll();
     registry.tell(new Registry.Replaced());
   }
 
@@ -355,9 +357,8 @@ public final class EntityRuntime implements EntityHost {
     EntityKind<C, E, S> kind = EntityKind.of(type, type.factory().apply(Keys.idOf(key)));
     EntityStorage<S, E> archive = new EntityStorage<>(key, kind, log(), checkpoints());
     try {
-      A answer = whole.lookAtOld(key, kind, archive, checkpoints(), wanted, gone, question);
-      return answer != null ? answer : whole.look(key, archive, this::frontier, question);
-    } catch (JournalException | UnreadableException e) {
+      return oldEvents.look(archive, wanted, gone, question);
+    } catch (JournalException | UnreadableException | JournalFold.TooLargeException e) {
       throw isErased(key) ? erased(log(), key) : EntityActor.unreadable(e);
     }
   }
@@ -374,7 +375,7 @@ public final class EntityRuntime implements EntityHost {
   /** Signals that an entity's rows have been repaired. */
   CompletableFuture<Done> repaired(String key) {
     CompletableFuture<Done> done = new CompletableFuture<>();
-    whole.forget(key);
+    oldEvents.forget(key);
     registry.tell(new Registry.Repaired(key, done));
     return done;
   }
@@ -462,6 +463,16 @@ public final class EntityRuntime implements EntityHost {
   @Override
   public Executor blocking() {
     return blocking;
+  }
+
+  @Override
+  public Executor longFolds() {
+    return longFolds;
+  }
+
+  @Override
+  public VersionVector ownFloor() {
+    return parts.replicas().ownFloor();
   }
 
   /** Returns the hooks; null if no type has one. */

@@ -1,28 +1,24 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.crdt.clock.Dot;
-import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.replica.EntityFrontier;
-import dev.converge.engine.replica.TailNeededException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.IncompatibleDataException;
-import dev.converge.pekko.entity.Stretch.Place;
-import dev.converge.pekko.entity.WholeEntities.Whole;
+import dev.converge.pekko.journal.HistoryMark;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.StoredCheckpoint;
 import dev.converge.pekko.peer.Keys;
-import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.CheckpointStore;
 import dev.converge.pekko.snapshot.EntityCheckpoint;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.LoggedEvent;
 import dev.converge.pekko.wire.WireException;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.NoSuchElementException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,21 +29,55 @@ import org.slf4j.LoggerFactory;
  */
 final class EntityStorage<S, E> {
   private static final Logger LOG = LoggerFactory.getLogger(EntityStorage.class);
-  private static final int PAGE = 1_000;
+  private static final int PAGE = 100;
 
   private final String key;
   private final EntityKind<?, E, S> kind;
   private final ReplicaLog log;
   private final CheckpointStore checkpoints;
+  private final BooleanSupplier mayWrite;
 
-  /** A checkpoint and all rows behind it. */
-  record Tail<S, E>(EntityCheckpoint<S, E> start, List<LoggedEvent> rows) {}
+  /**
+   * How to load an entity.
+   *
+   * @param needs what the memory must provide
+   * @param mayDefer whether it may start from a tentative checkpoint that late events have outdated
+   * @param maxRows the most rows to fold; more cause a {@link JournalFold.TooLongException}
+   * @param isWanted false once the load is to be cancelled
+   */
+  record Load(
+      Collection<TailWanted> needs,
+      FoldLimits limits,
+      boolean mayDefer,
+      long maxRows,
+      BooleanSupplier isWanted) {
+    /** Returns a load of all events, however long it takes. */
+    static Load complete(Collection<TailWanted> needs, FoldLimits limits) {
+      return new Load(needs, limits, false, Long.MAX_VALUE, () -> true);
+    }
+  }
 
+  /** Creates an instance whose folds store no checkpoints. */
   EntityStorage(String key, EntityKind<?, E, S> kind, ReplicaLog log, CheckpointStore checkpoints) {
+    this(key, kind, log, checkpoints, () -> false);
+  }
+
+  /**
+   * Creates an instance for a live entity.
+   *
+   * @param mayWrite false while the entity's checkpoints are being replaced
+   */
+  EntityStorage(
+      String key,
+      EntityKind<?, E, S> kind,
+      ReplicaLog log,
+      CheckpointStore checkpoints,
+      BooleanSupplier mayWrite) {
     this.key = key;
     this.kind = kind;
     this.log = log;
     this.checkpoints = checkpoints;
+    this.mayWrite = mayWrite;
   }
 
   /** Returns the storage of an entity that need not be in memory. */
@@ -57,42 +87,83 @@ final class EntityStorage<S, E> {
     return new EntityStorage<>(key, kind, parts.log(), parts.checkpoints());
   }
 
+  /** Loads the entity with all its events. */
+  EntityMemory<S, E> load() {
+    return load(Load.complete(List.of(), FoldLimits.DEFAULT)).finish();
+  }
+
   /**
-   * Loads the entity, from the newest checkpoint of the deployed code that serves all rows behind
-   * it, or else from the {@linkplain #earliest earliest start}.
+   * Folds the entity from the newest checkpoint of the deployed code that meets the needs and
+   * serves all rows behind it, or else from the {@linkplain #earliest earliest start}.
    *
    * @throws IncompatibleDataException if the deployed code cannot rebuild it
    */
-  EntityMemory<S, E> load(ReplicaId self) {
+  JournalFold<S, E> load(Load load) {
     List<StoredCheckpoint> all = checkpoints.checkpoints(key);
-    for (StoredCheckpoint stored : all) {
-      EntityCheckpoint<S, E> start = usable(stored);
-      if (start != null) {
-        try {
-          return load(self, start, rows(start.position()), false);
-        } catch (TailNeededException e) {
-          LOG.info("an older checkpoint of {} is used: {}", key, e.getMessage());
-        }
+    EntityCheckpoint<S, E> newest = all.isEmpty() ? nothing() : usable(all.get(0));
+    JournalFold<S, E> fold = null;
+    if (newest != null && load.needs().isEmpty()) {
+      // With few rows to fold, a tentative checkpoint is not worth a query.
+      fold = new JournalFold<>(this, newest, null, List.of(), load.limits());
+      if (fold.scan(load.limits().spacing() / 20, load.isWanted())) {
+        fold.run(load.isWanted());
+        fold.memory().loadedFrom(all.isEmpty() ? 0 : all.get(0).bytes().length);
+      } else {
+        fold = null;
       }
     }
-    return load(self, earliest(all));
-  }
-
-  /** Loads the entity from its {@linkplain #earliest earliest start}. */
-  EntityMemory<S, E> load(Tail<S, E> earliest) {
-    return load(log.self(), earliest);
-  }
-
-  private EntityMemory<S, E> load(ReplicaId self, Tail<S, E> earliest) {
-    try {
-      return load(self, earliest.start(), earliest.rows(), false);
-    } catch (TailNeededException e) {
-      LOG.error(
-          "no checkpoint of {} is old enough for all its events, and the journal no longer goes"
-              + " back to the first; the oldest is used, and replicas may differ",
-          key);
-      return load(self, earliest.start(), earliest.rows(), true);
+    if (fold == null || !fold.wants().isEmpty()) {
+      List<HistoryMark> tentative =
+          checkpoints.marks(key).stream().filter(TentativeCheckpoints::isTentative).toList();
+      fold =
+          new FoldSearch<>(this, all, tentative, load.needs())
+              .find(place -> true, attempt(load, null));
     }
+    if (newest != null) {
+      fold.memory().knowsFinal(newest.fold());
+    }
+    return fold;
+  }
+
+  /** Folds the entity from a start before which there is no other. */
+  EntityMemory<S, E> load(EntityCheckpoint<S, E> earliest, FoldLimits limits) {
+    return new FoldSearch<>(this, List.of(), List.of(), List.of())
+        .fromEarliest(earliest, attempt(Load.complete(List.of(), limits), null))
+        .finish();
+  }
+
+  /**
+   * Folds from one checkpoint.
+   *
+   * @param upTo the dots of the last events to fold; null for all
+   * @return null if the checkpoint does not serve one of them
+   */
+  @Nullable EntityMemory<S, E> load(
+      EntityCheckpoint<S, E> start, @Nullable VersionVector upTo, List<TailWanted> needs) {
+    JournalFold<S, E> fold =
+        new FoldSearch<>(this, List.of(), List.of(), needs)
+            .from(start, attempt(Load.complete(needs, FoldLimits.DEFAULT), upTo), false);
+    return fold == null ? null : fold.finish();
+  }
+
+  private FoldSearch.Attempt<S, E> attempt(Load load, @Nullable VersionVector upTo) {
+    return new FoldSearch.Attempt<>() {
+      @Override
+      public JournalFold<S, E> create(EntityCheckpoint<S, E> start, Collection<TailWanted> needs) {
+        return new JournalFold<>(EntityStorage.this, start, upTo, needs, load.limits());
+      }
+
+      @Override
+      public void run(JournalFold<S, E> fold, EntityCheckpoint<S, E> start) {
+        if (load.mayDefer() && start.omissions() != null) {
+          fold.allowDeferral();
+        }
+        if (!fold.scan(load.maxRows(), load.isWanted())) {
+          throw new JournalFold.TooLongException();
+        }
+        fold.run(load.isWanted());
+      }
+    };
   }
 
   /**
@@ -101,129 +172,19 @@ final class EntityStorage<S, E> {
    *
    * @throws IncompatibleDataException if there is none
    */
-  Tail<S, E> earliest() {
+  EntityCheckpoint<S, E> earliest() {
     return earliest(checkpoints.checkpoints(key));
   }
 
-  private Tail<S, E> earliest(List<StoredCheckpoint> all) {
-    List<LoggedEvent> rows = rows(0);
-    if (FoldStart.isWhole(all, rows, checkpoints::compactedLogs)) {
-      return new Tail<>(nothing(), rows);
-    }
-    EntityCheckpoint<S, E> start = FoldStart.oldest(key, kind, all);
-    return new Tail<>(
-        start, rows.stream().filter(row -> row.position() > start.position()).toList());
-  }
-
-  private EntityMemory<S, E> load(
-      ReplicaId self, EntityCheckpoint<S, E> start, List<LoggedEvent> rows, boolean withoutTail) {
-    return EntityMemory.load(key, self, kind.model(), kind.schema(), start, rows, withoutTail);
-  }
-
-  /**
-   * Loads an entity for inspection, with finality, as far back as journal and checkpoints go.
-   *
-   * @param known what an earlier call gave, to go on from; it is changed
-   * @param frontier the newest one, all rows of which are in the journal
-   */
-  Whole<S, E> everything(@Nullable Whole<S, E> known, Supplier<Frontier> frontier) {
-    // SUBTLE: first what is final, then the rows. What came between them may stand in front of what
-    // came to be final with it.
-    HybridTimestamp finalTime = frontier.get().finalTime();
-    Whole<S, E> whole = known == null ? null : continued(known);
-    if (whole == null) {
-      whole = everything();
-    }
-    EntityMemory<S, E> memory = whole.memory();
-    memory
-        .replica()
-        .advance(new EntityFrontier(memory.parked().heldBack(finalTime), VersionVector.empty()));
-    return whole;
-  }
-
-  /** Extends a fold with newer rows; returns null if it does not reach back far enough for them. */
-  private @Nullable Whole<S, E> continued(Whole<S, E> known) {
-    List<LoggedEvent> rows = rows(known.position());
-    return known.memory().take(rows) == null
-        ? new Whole<>(known.memory(), last(rows, known.position()))
-        : null;
-  }
-
-  private Whole<S, E> everything() {
-    Tail<S, E> earliest = earliest();
-    return whole(earliest.start(), earliest.rows(), earliest.start().fold().size() > 0);
+  EntityCheckpoint<S, E> earliest(List<StoredCheckpoint> all) {
+    return FoldStart.isWhole(all, rows(), checkpoints::compactedLogs)
+        ? nothing()
+        : FoldStart.oldest(key, kind, all);
   }
 
   /** Returns the checkpoint before any event. */
   EntityCheckpoint<S, E> nothing() {
     return EntityMemory.nothing(kind.model());
-  }
-
-  /**
-   * Returns the rows of the events from a checkpoint to a later place; null if the journal no
-   * longer has all of them. Reads no further than to the last of them.
-   */
-  @Nullable List<LoggedEvent> between(EntityCheckpoint<S, E> start, Place end) {
-    List<LoggedEvent> found = new ArrayList<>();
-    VersionVector seen = start.fold().vector();
-    long position = start.position();
-    while (!seen.covers(end.dots())) {
-      List<LogRow> page = log.entityRows(key, position, PAGE);
-      if (page.isEmpty()) {
-        return null;
-      }
-      for (LogRow row : page) {
-        position = row.position();
-        if (row.entry() instanceof LogEntry.Event event) {
-          Dot dot = event.record().dot();
-          long last = seen.get(dot.replica());
-          if (dot.sequence() > last && end.dots().contains(dot)) {
-            if (dot.sequence() > last + 1) {
-              return null; // compaction took the one between
-            }
-            seen = seen.with(dot.replica(), dot.sequence());
-            found.add(LoggedEvent.of(row, event));
-          }
-        }
-      }
-    }
-    return found;
-  }
-
-  /**
-   * Loads an entity from a checkpoint and these rows.
-   *
-   * @throws TailNeededException if the checkpoint is too new for one of them
-   */
-  EntityMemory<S, E> load(EntityCheckpoint<S, E> start, List<LoggedEvent> rows) {
-    return load(log.self(), start, rows, false);
-  }
-
-  private Whole<S, E> whole(
-      EntityCheckpoint<S, E> start, List<LoggedEvent> rows, boolean withoutTail) {
-    return new Whole<>(load(log.self(), start, rows, withoutTail), last(rows, start.position()));
-  }
-
-  private static long last(List<LoggedEvent> rows, long before) {
-    return rows.isEmpty() ? before : rows.get(rows.size() - 1).position();
-  }
-
-  /** Reads the newest checkpoint that meets all of these needs, and the rows behind it. */
-  Tail<S, E> tail(List<TailWanted> wanted) {
-    List<StoredCheckpoint> all = checkpoints.checkpoints(key);
-    for (StoredCheckpoint stored : all) {
-      EntityCheckpoint<S, E> start = usable(stored);
-      if (start != null && wanted.stream().allMatch(need -> need.isMetBy(start))) {
-        return new Tail<>(start, rows(start.position()));
-      }
-    }
-    Tail<S, E> earliest = earliest(all);
-    if (earliest.start().fold().size() == 0
-        || wanted.stream().allMatch(need -> need.isMetBy(earliest.start()))) {
-      return earliest;
-    }
-    // No start is old enough. Restoring from this fails, which the caller handles.
-    return new Tail<>(nothing(), List.of());
   }
 
   /** Returns a checkpoint, or null if the deployed code would not have written it. */
@@ -243,22 +204,56 @@ final class EntityStorage<S, E> {
     }
   }
 
-  /** Returns all rows after a position. */
-  List<LoggedEvent> rows(long after) {
-    List<LoggedEvent> rows = new ArrayList<>();
-    long position = after;
-    while (true) {
-      List<LogRow> page = log.entityRows(key, position, PAGE);
-      for (LogRow row : page) {
-        if (row.entry() instanceof LogEntry.Event event) {
-          rows.add(LoggedEvent.of(row, event));
-        }
-        position = Math.max(position, row.position());
-      }
-      // A page may be short because of a damaged row behind it, which the next one reports.
-      if (page.isEmpty()) {
-        return rows;
-      }
-    }
+  /** Returns whether a checkpoint of this memory may be stored now. */
+  boolean mayStore(EntityMemory<S, E> memory) {
+    return memory.mayStoreCheckpoint() && mayWrite.getAsBoolean();
+  }
+
+  /** Returns all rows in the journal's order; reads them page by page as they are iterated. */
+  Iterable<LoggedEvent> rows() {
+    // A page may be short because of a damaged row behind it, which the next one reports.
+    return () ->
+        new Iterator<>() {
+          private final ArrayDeque<LoggedEvent> page = new ArrayDeque<>();
+          private long position;
+
+          @Override
+          public boolean hasNext() {
+            for (long before = -1; page.isEmpty() && position > before; ) {
+              before = position;
+              for (LogRow row : log.entityRows(key, position, PAGE)) {
+                position = row.position();
+                if (row.entry() instanceof LogEntry.Event event) {
+                  page.add(LoggedEvent.of(row, event));
+                }
+              }
+            }
+            return !page.isEmpty();
+          }
+
+          @Override
+          public LoggedEvent next() {
+            if (!hasNext()) {
+              throw new NoSuchElementException();
+            }
+            return page.remove();
+          }
+        };
+  }
+
+  String key() {
+    return key;
+  }
+
+  EntityKind<?, E, S> kind() {
+    return kind;
+  }
+
+  ReplicaLog log() {
+    return log;
+  }
+
+  CheckpointStore checkpoints() {
+    return checkpoints;
   }
 }

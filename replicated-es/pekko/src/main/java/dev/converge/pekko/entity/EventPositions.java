@@ -214,14 +214,20 @@ final class EventPositions {
     return head;
   }
 
-  /** Returns whether all these events are here, at or before {@code time}. */
-  boolean areUpTo(VersionVector dots, HybridTimestamp time) {
-    boolean[] are = {true};
+  /**
+   * Returns the latest time of those of these events that are in memory; null if one is not here.
+   */
+  @Nullable HybridTimestamp latest(VersionVector dots) {
+    long[] latest = {0};
     dots.forEach(
         (replica, sequence) -> {
           OriginPositions line = find(replica);
-          are[0] &= line != null && sequence <= line.upTo(time);
+          if (line == null || sequence > line.last()) {
+            latest[0] = Long.MAX_VALUE;
+          } else if (line.holds(sequence)) {
+            latest[0] = Math.max(latest[0], line.time(sequence).packed());
+          }
         });
-    return are[0];
+    return latest[0] == Long.MAX_VALUE ? null : HybridTimestamp.ofPacked(latest[0]);
   }
 }

@@ -39,27 +39,33 @@ final class FoldStart {
    */
   static boolean isWhole(
       List<StoredCheckpoint> checkpoints,
-      List<LoggedEvent> rows,
+      Iterable<LoggedEvent> rows,
       Supplier<Set<ReplicaId>> compactedLogs) {
     if (checkpoints.isEmpty()) {
       return true;
     }
+    // Compaction keeps the oldest checkpoint, so each of them covers all that it removed.
+    VersionVector covered =
+        checkpoints.stream()
+            .map(FoldStart::dotsOf)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
     VersionVector present = VersionVector.empty();
-    boolean hasGaps = false;
     for (LoggedEvent row : rows) {
       Dot dot = dotOf(row);
       long last = present.get(dot.replica());
-      hasGaps |= dot.sequence() > last + 1;
+      if (dot.sequence() > last + 1 && (covered == null || last < covered.get(dot.replica()))) {
+        return false;
+      }
       present = dot.sequence() == last + 1 ? present.with(dot.replica(), last + 1) : present;
-    }
-    // Compaction keeps the oldest checkpoint, so each of them covers all that it removed.
-    for (StoredCheckpoint checkpoint : checkpoints) {
-      VersionVector covered = dotsOf(checkpoint);
-      if (covered != null) {
-        return present.covers(covered);
+      if (covered != null && present.covers(covered)) {
+        return true;
       }
     }
-    return !hasGaps && present.entries().keySet().containsAll(compactedLogs.get());
+    return covered == null
+        ? present.entries().keySet().containsAll(compactedLogs.get())
+        : present.covers(covered);
   }
 
   private static Dot dotOf(LoggedEvent row) {

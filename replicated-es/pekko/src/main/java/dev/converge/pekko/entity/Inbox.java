@@ -120,6 +120,13 @@ public final class Inbox {
     return taken;
   }
 
+  /** Forgets the rows so far, and that some were lost; the caller then reads the journal. */
+  void dropRows() {
+    rows.clear();
+    rowsWaiting.set(0);
+    rowsLost = false;
+  }
+
   /** Returns whether there were too many rows, so that the journal is to be read again. */
   boolean rowsLost() {
     return rowsLost;

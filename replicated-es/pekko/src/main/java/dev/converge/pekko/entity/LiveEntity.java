@@ -41,15 +41,16 @@ import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LoggedEvent;
 import io.opentelemetry.api.trace.Span;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,12 +68,14 @@ final class LiveEntity<C, E, S> {
   private final EntityKind<C, E, S> kind;
   private final String id;
   private final ReplicatedEntity<C, E, S> entity;
-  private final EntityMemory<S, E> memory;
   private final HybridClock clock;
   private final IntSupplier level;
 
-  /** The needs for older events since events last left memory. */
-  private final Set<TailWanted> needs = new HashSet<>();
+  /** The events that were ordered before final ones, found by folds that were replaced since. */
+  private final Set<Dot> tooLate = new TreeSet<>();
+
+  /** The LSNs that were stable at the last {@link #advance}. */
+  private VersionVector stable = VersionVector.empty();
 
   /** The time up to which events are known to be final. */
   private HybridTimestamp finalTime = HybridTimestamp.ZERO;
@@ -83,6 +86,7 @@ final class LiveEntity<C, E, S> {
    */
   private HybridTimestamp settledTime = HybridTimestamp.ZERO;
 
+  private EntityMemory<S, E> memory;
   private boolean isSpoiled;
 
   /** The last request for which the journal did not reach back far enough. */
@@ -102,10 +106,25 @@ final class LiveEntity<C, E, S> {
     this.clock = clock;
     this.level = level;
     clock.observe(replica().latestTime());
-    StaleCommands<C, E, S> handler = staleCommands();
-    if (handler != null) {
-      memory.keepOffsets(handler::namedEvents);
+  }
+
+  /** Goes on with a new fold of the journal, which has at least the same events. */
+  void replace(EntityMemory<S, E> refolded) {
+    tooLate.addAll(cameTooLate());
+    memory = refolded;
+    settledTime = HybridTimestamp.ZERO;
+    clock.observe(replica().latestTime());
+  }
+
+  /** Returns the events that arrived although they are ordered before final ones. */
+  List<Dot> cameTooLate() {
+    List<Dot> late = replica().fold().cameTooLate();
+    for (TailWanted wanted : memory.deferredWants()) {
+      if (wanted.needed() != null && wanted.needed().time().compareTo(settledTime) <= 0) {
+        tooLate.add(wanted.needed().dot());
+      }
     }
+    return tooLate.isEmpty() ? late : Stream.concat(tooLate.stream(), late.stream()).toList();
   }
 
   private EntityReplica<S, E> replica() {
@@ -114,22 +133,6 @@ final class LiveEntity<C, E, S> {
 
   EntityMemory<S, E> memory() {
     return memory;
-  }
-
-  /**
-   * Adds a need for older events, and returns all that a checkpoint has to meet. Checkpoints are
-   * not ordered by what they serve: of two authors who never saw each other, each may be served by
-   * one that fails the other. A search for the latest need alone would alternate between those for
-   * ever.
-   */
-  List<TailWanted> needs(TailWanted wanted) {
-    needs.add(wanted);
-    return List.copyOf(needs);
-  }
-
-  /** Forgets needs that the journal cannot meet, so that they do not fail later ones. */
-  void dropNeeds() {
-    needs.clear();
   }
 
   /**
@@ -203,7 +206,7 @@ final class LiveEntity<C, E, S> {
       return brought(counted.get(), List.of());
     }
     E event = decoded(former);
-    List<EventRecord> records = mint(List.of(event), name, former.fields(), seen, null);
+    List<EventRecord> records = mint(List.of(event), name, former.fields(), seen, null, null);
     return brought(records.get(0).dot(), records);
   }
 
@@ -248,6 +251,25 @@ final class LiveEntity<C, E, S> {
   /** Decides a command, or with null a decision on a conflict. */
   private Decided<S> perform(
       @Nullable C command, Request request, BiFunction<S, CommandAuthor<S>, Effect<E>> decide) {
+    try {
+      return decideAndMint(command, request, decide);
+    } catch (RuntimeException e) {
+      requireExact();
+      throw e;
+    }
+  }
+
+  /** Abandons a command whose outcome may rest on omitted rivals, so that it is run again. */
+  private void requireExact() {
+    TailWanted missed = memory.missed();
+    if (missed != null) {
+      isSpoiled = true;
+      throw new TailWantedException(missed.forLaterEvents());
+    }
+  }
+
+  private Decided<S> decideAndMint(
+      @Nullable C command, Request request, BiFunction<S, CommandAuthor<S>, Effect<E>> decide) {
     if (memory.parked().hasOf(replica().self())) {
       throw new EntityUnavailableException(
           "this node wrote events of "
@@ -262,27 +284,30 @@ final class LiveEntity<C, E, S> {
       return new Decided<>(replica().state(), replica().vector(), counted, List.of());
     }
     requireCondition(request);
-    AuthorView author =
-        request.seen() == null ? null : new AuthorView(memory, request.seen(), request.own());
+    AuthorView<S, E> author =
+        request.seen() == null
+            ? null
+            : new AuthorView<>(memory, request.seen(), request.own(), request.floor());
     boolean usesContext = author != null && (command == null || entity.usesContext(command));
-    boolean isStale = author != null && usesContext && isStale(author, request);
+    boolean isStale = author != null && usesContext && (request == lacksTail || author.isStale());
     // Null is everything here. A command that ignores its context need not load old events for it.
-    CausalContext context = author == null || isStale ? null : author.context(request.floor());
+    CausalContext context = author == null || isStale ? null : author.context();
     Effect<E> effect;
     try {
       effect =
           author != null && isStale
               ? decideStale(command, author)
-              : decide.apply(replica().state(), () -> stateSeenBy(context));
+              : decide.apply(replica().state(), () -> stateSeenBy(author, context));
     } catch (IllegalArgumentException e) {
       throw new CommandRefusedException(String.valueOf(e.getMessage()));
     }
+    requireExact();
     if (effect instanceof Effect.Refuse<E> refusal) {
       throw new CommandRefusedException(refusal.reason());
     }
     List<EventRecord> records =
         effect instanceof Effect.Persist<E> persist
-            ? mint(persist.events(), name, fields(request), context, request.notAfter())
+            ? mint(persist.events(), name, fields(request), context, request.notAfter(), author)
             : List.of();
     List<Dot> written = mapped(records, EventRecord::dot);
     try {
@@ -349,30 +374,19 @@ final class LiveEntity<C, E, S> {
         : events.stream().map(mapping).toList();
   }
 
-  /** Returns whether the author has missed events that a write can no longer be concurrent with. */
-  private boolean isStale(AuthorView author, Request request) {
-    try {
-      return author.isStale(request.floor());
-    } catch (TailWantedException e) {
-      if (request == lacksTail) {
-        return true;
-      }
-      throw e;
-    }
-  }
-
-  /** Records that the journal no longer has the events that a request's author has missed. */
-  void tailIsGone(Request request) {
+  /**
+   * Records that the journal no longer has the events that a request's author has missed.
+   *
+   * @return whether the request can now be decided, as a stale one
+   */
+  boolean tailIsGone(Request request) {
+    boolean isNew = request.seen() != null && request != lacksTail;
     lacksTail = request;
+    return isNew;
   }
 
-  @SuppressWarnings("unchecked") // an entity implements it with its own type arguments
-  private @Nullable StaleCommands<C, E, S> staleCommands() {
-    return entity instanceof StaleCommands<?, ?, ?> ? (StaleCommands<C, E, S>) entity : null;
-  }
-
-  private Effect<E> decideStale(@Nullable C command, AuthorView author) {
-    StaleCommands<C, E, S> handler = staleCommands();
+  private Effect<E> decideStale(@Nullable C command, AuthorView<S, E> author) {
+    StaleCommands<C, E, S> handler = kind.staleCommands();
     if (command == null) {
       throw stale();
     }
@@ -417,14 +431,14 @@ final class LiveEntity<C, E, S> {
     return request.author() == null ? fields : fields.by(request.author());
   }
 
-  private S stateSeenBy(@Nullable CausalContext context) {
-    if (context == null) {
+  private S stateSeenBy(@Nullable AuthorView<S, E> author, @Nullable CausalContext context) {
+    if (author == null || context == null) {
       return replica().state();
     }
     if (context.isEmpty()) {
       return kind.model().emptyState();
     }
-    return replica().fold().stateSeenBy(context);
+    return author.state(context);
   }
 
   private List<EventRecord> mint(
@@ -432,7 +446,13 @@ final class LiveEntity<C, E, S> {
       @Nullable OriginId name,
       EventFields fields,
       @Nullable CausalContext seen,
-      @Nullable Long notAfter) {
+      @Nullable Long notAfter,
+      @Nullable AuthorView<S, E> author) {
+    TailWanted rivals =
+        seen == null ? null : memory.trimmer().wantedBy(seen, FoldLimits.END_OF_TIME);
+    if (rivals != null) {
+      throw new TailWantedException(rivals);
+    }
     // The codec runs first: if it fails, nothing has been minted.
     List<byte[]> payloads = mapped(events, this::encoded);
     int[] versions = new int[events.size()];
@@ -466,7 +486,7 @@ final class LiveEntity<C, E, S> {
                     context);
       } catch (TailNeededException e) {
         // Of several events only the first can: the others have seen what it has, and it.
-        throw new TailWantedException(new TailWanted(e.needed(), null));
+        throw new TailWantedException(TailWanted.of(e.needed()));
       }
       context = context.with(event.dot());
       time = time.next();
@@ -475,7 +495,11 @@ final class LiveEntity<C, E, S> {
     }
     // The fold also calls equals() of states and decisions, which can throw.
     isSpoiled = true;
-    memory.minted(minted);
+    memory.minted(minted, payloads);
+    requireExact();
+    if (author != null && seen != null) {
+      author.wrote(minted);
+    }
     isSpoiled = false;
     return records;
   }
@@ -483,13 +507,11 @@ final class LiveEntity<C, E, S> {
   /**
    * Takes in rows that were committed, own and others'.
    *
-   * @return null, or what is needed first; then the rows are to be taken again
    * @throws UnreadableException if a row is damaged
    */
-  @Nullable TailWanted take(List<LoggedEvent> rows) {
-    var needed = memory.take(rows);
+  void take(List<LoggedEvent> rows) {
+    memory.take(rows);
     clock.observe(replica().latestTime());
-    return needed == null ? null : new TailWanted(needed, null);
   }
 
   /**
@@ -499,7 +521,7 @@ final class LiveEntity<C, E, S> {
    * @param ownHold own events behind this LSN stay in memory
    */
   void advance(Frontier frontier, long ownHold) {
-    needs.clear();
+    stable = frontier.stable();
     memory.advance(frontier, ownHold);
     knows(frontier);
     settledTime = finalTime;
@@ -510,20 +532,33 @@ final class LiveEntity<C, E, S> {
    * been {@linkplain #take taken}.
    */
   void knows(Frontier frontier) {
-    finalTime = finalTime.max(memory.parked().heldBack(frontier.finalTime()));
+    finalTime = finalTime.max(memory.heldBack(frontier.finalTime()));
   }
 
   /** Returns whether all of these events are here and final. */
   boolean isFinal(VersionVector version) {
-    return memory.places().areUpTo(version, finalTime);
+    HybridTimestamp time = memory.finalFrom(version);
+    return time != null && isFinal(time);
+  }
+
+  /** Returns whether all events up to a time are final. */
+  boolean isFinal(HybridTimestamp time) {
+    return time.compareTo(finalTime) <= 0;
   }
 
   private boolean allFinal() {
-    return memory.parked().isEmpty() && memory.places().firstAfter(finalTime) == null;
+    return memory.parked().isEmpty() && !memory.hasDeferred() && isFinal(replica().vector());
   }
 
   /** Returns the frontier progress that the entity waits for, or null. */
   @Nullable Unsettled unsettled() {
+    if (memory.isTentative()) {
+      // The times of evicted events are unknown, so any progress may make one of them final.
+      EventPositions.Head last = memory.evicted(stable);
+      boolean isSettled = last.time().compareTo(settledTime) <= 0;
+      return new Unsettled(
+          isSettled ? memory.places().firstAfter(settledTime) : settledTime.next(), last);
+    }
     EventPositions.Head head = memory.places().head();
     return head == null ? null : new Unsettled(memory.places().firstAfter(settledTime), head);
   }
@@ -602,12 +637,15 @@ final class LiveEntity<C, E, S> {
 
   /** Returns the number of released events. */
   long released() {
-    return gone().events();
+    return replica().fold().released();
   }
 
   /** Returns the end of what has left memory. */
   Stretch.Place gone() {
-    return Stretch.Place.behindReleased(replica());
+    return new Stretch.Place(
+        released(),
+        replica().fold().releasedVector(),
+        memory.isTentative() ? finalTime : FoldLimits.END_OF_TIME);
   }
 
   Optional<Folded<E>> event(Dot dot) {

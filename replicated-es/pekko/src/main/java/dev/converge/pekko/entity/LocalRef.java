@@ -1,6 +1,7 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.Folded;
@@ -35,6 +36,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -328,7 +330,8 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
           .thenCompose(here -> look(LiveEntity::answer, deadline))
           .thenApply(this::typed);
     }
-    return look(LiveEntity::answer, deadline).thenApply(this::typed);
+    CompletableFuture<EntityAnswer<?>> answer = new CompletableFuture<>();
+    return give(new EntityMsg.Look<>(LiveEntity::answer, answer, true), answer, deadline);
   }
 
   @Override
@@ -373,8 +376,9 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
   @Override
   public CompletionStage<Optional<Folded<E>>> awaitFinal(Dot event, Duration limit) {
     VersionVector version = VersionVector.empty().with(event.replica(), event.sequence());
+    Predicate<LiveEntity<?, ?, ?>> isFinal = finality(version);
     return this.<Optional<?>>await(
-            live -> live.isFinal(version) ? live.event(event) : null,
+            live -> isFinal.test(live) ? live.event(event) : null,
             "event " + event + " is not final here",
             new Deadline(limit))
         .thenApply(this::typed);
@@ -382,11 +386,22 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
 
   @Override
   public CompletionStage<EntityAnswer<S>> awaitFinal(VersionVector version, Duration limit) {
+    Predicate<LiveEntity<?, ?, ?>> isFinal = finality(version);
     return this.<EntityAnswer<?>>await(
-            live -> live.isFinal(version) ? live.answer() : null,
+            live -> isFinal.test(live) ? live.answer() : null,
             version + " is not final here",
             new Deadline(limit))
         .thenApply(this::typed);
+  }
+
+  /** Returns a test that keeps the events' time, which a busy entity forgets before it is final. */
+  private static Predicate<LiveEntity<?, ?, ?>> finality(VersionVector version) {
+    AtomicReference<HybridTimestamp> from = new AtomicReference<>();
+    return live -> {
+      from.compareAndSet(null, live.memory().finalFrom(version));
+      HybridTimestamp time = from.get();
+      return (time != null && live.isFinal(time)) || live.isFinal(version);
+    };
   }
 
   private <A> CompletionStage<A> await(

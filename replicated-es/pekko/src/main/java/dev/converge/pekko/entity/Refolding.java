@@ -1,16 +1,13 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.CausalContext;
-import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.IndexedFold;
-import dev.converge.engine.replica.TailNeededException;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.StoredStates;
-import dev.converge.pekko.entity.EntityStorage.Tail;
 import dev.converge.pekko.journal.StoredCheckpoint;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.CheckpointHeader;
@@ -28,14 +25,10 @@ import org.jspecify.annotations.Nullable;
  * Changes nothing; blocks on the database.
  */
 final class Refolding<S, E> {
-  private static final HybridTimestamp END_OF_TIME =
-      new HybridTimestamp(HybridTimestamp.MAX_MILLIS, HybridTimestamp.MAX_COUNTER);
-
   private final String key;
   private final EntityKind<?, E, S> kind;
   private final CheckpointStore store;
   private final EntityStorage<S, E> storage;
-  private final EntityEnvironment parts;
 
   /**
    * A new start for the entity.
@@ -49,29 +42,28 @@ final class Refolding<S, E> {
   Refolding(String key, EntityKind<?, E, S> kind, EntityEnvironment parts) {
     this.key = key;
     this.kind = kind;
-    this.parts = parts;
     this.store = parts.checkpoints();
     this.storage = new EntityStorage<>(key, kind, parts.log(), store);
   }
 
   /** Plans to keep only the checkpoint that stands for compacted events, if there is one. */
   Plan fromOwnHistory() {
-    Tail<S, E> earliest = storage.earliest();
+    EntityCheckpoint<S, E> earliest = storage.earliest();
     Optional<StoredCheckpoint> base =
-        earliest.start().fold().size() == 0
+        earliest.fold().size() == 0
             ? Optional.empty()
             : Optional.of(
                 store.checkpoints(key).stream()
-                    .filter(one -> one.position() == earliest.start().position())
+                    .filter(one -> one.position() == earliest.position())
                     .findFirst()
                     .orElseThrow());
-    return new Plan(base, changesState(storage.load(earliest)));
+    return new Plan(base, changesState(storage.load(earliest, FoldLimits.DEFAULT)));
   }
 
   /** Returns the events that a peer's checkpoint has to cover here; null if that is unknown. */
   @Nullable VersionVector compacted() {
     List<StoredCheckpoint> all = store.checkpoints(key);
-    if (FoldStart.isWhole(all, storage.rows(0), store::compactedLogs)) {
+    if (FoldStart.isWhole(all, storage.rows(), store::compactedLogs)) {
       return VersionVector.empty();
     }
     for (int i = all.size() - 1; i >= 0; i--) {
@@ -93,16 +85,18 @@ final class Refolding<S, E> {
    * @return null if both nodes have the whole history
    */
   byte @Nullable [] forPeer(@Nullable VersionVector compacted, Frontier frontier) {
-    Tail<S, E> earliest = storage.earliest();
-    EntityMemory<S, E> memory = storage.load(earliest);
+    EntityCheckpoint<S, E> earliest = storage.earliest();
+    EntityMemory<S, E> memory = storage.load(earliest, FoldLimits.NONE);
     IndexedFold<S, E> fold = memory.replica().fold();
     VersionVector place =
         compacted == null
             ? memory.places().stableUpTo(frontier.stable())
-            : compacted.merge(earliest.start().fold().vector());
+            : compacted.merge(earliest.fold().vector());
     VersionVector floor = memory.places().dotsUpTo(frontier.floor());
     fold.markFinal(
-        memory.parked().heldBack(compacted == null ? frontier.finalTime() : END_OF_TIME));
+        memory
+            .parked()
+            .heldBack(compacted == null ? frontier.finalTime() : FoldLimits.END_OF_TIME));
     fold.release(place, List.of(CausalContext.of(floor)), floor);
     memory.places().release(fold.releasedVector());
     if (!memory.mayStoreCheckpoint()
@@ -119,12 +113,12 @@ final class Refolding<S, E> {
    * Plans to adopt a peer's checkpoint.
    *
    * @throws dev.converge.pekko.wire.WireException if the deployed code would not have written it
-   * @throws UnreadableException if this journal lacks an event after it
-   * @throws TailNeededException if an event after it needs an older one
+   * @throws UnreadableException if this journal lacks an event after it, or has one that needs an
+   *     older checkpoint
    */
   Plan fromPeer(byte[] bytes) {
     EntityCheckpoint<S, E> theirs = Objects.requireNonNull(kind.form()).decode(bytes);
-    List<LoggedEvent> rows = storage.rows(0);
+    Iterable<LoggedEvent> rows = storage.rows();
     long position = 0;
     for (StoredCheckpoint own : store.checkpoints(key)) {
       position = own.position(); // that of the oldest, which may be past all remaining rows
@@ -139,8 +133,12 @@ final class Refolding<S, E> {
     long start = position;
     EntityMemory<S, E> memory =
         storage.load(
-            new EntityCheckpoint<>(theirs.fold(), theirs.covered(), start),
-            rows.stream().filter(row -> row.position() > start).toList());
+            new EntityCheckpoint<>(theirs.fold(), theirs.covered(), start), null, List.of());
+    if (memory == null) {
+      throw new UnreadableException(
+          "an event of " + EntityRuntime.shown(key) + " needs an older checkpoint than the peer's",
+          null);
+    }
     return new Plan(
         Optional.of(new StoredCheckpoint(CheckpointHeader.movedTo(start, bytes), start)),
         changesState(memory));
@@ -151,7 +149,7 @@ final class Refolding<S, E> {
     StateCodec<S> codec = Objects.requireNonNull(kind.type().states());
     byte[] after = StoredStates.canonical(codec, refolded.replica().state());
     try {
-      EntityMemory<S, E> before = storage.load(parts.log().self());
+      EntityMemory<S, E> before = storage.load();
       return before.replica().vector().equals(refolded.replica().vector())
           && !Arrays.equals(after, StoredStates.canonical(codec, before.replica().state()));
     } catch (IncompatibleDataException | UnreadableException | FoldException hadNoState) {

@@ -1,7 +1,6 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.replica.TailNeededException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.Refolding.Plan;
@@ -127,7 +126,7 @@ final class StateRepair {
               .join();
       byte[] checkpoint = PeerForms.read(response, Response.class).checkpoint();
       return checkpoint == null ? refolding.fromOwnHistory() : refolding.fromPeer(checkpoint);
-    } catch (CompletionException | WireException | TailNeededException | UnreadableException e) {
+    } catch (CompletionException | WireException | UnreadableException e) {
       throw new EntityUnavailableException(
           EntityRuntime.shown(key)
               + " is unchanged, because "

@@ -1,27 +1,34 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.replica.EntityReplica;
 import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Old events of an entity that are in memory again, from one place of its history to another. All
- * of them are final.
+ * A fold of an entity's released events, which moves forward from one place of its history towards
+ * another as they are asked for.
  *
- * @param end the place behind them
+ * @param begin where the fold started
+ * @param end the place behind its last event
+ * @param nextMark the number of events from which another mark is due
  */
-record Stretch<S, E>(EntityMemory<S, E> memory, Place end) {
+record Stretch<S, E>(JournalFold<S, E> fold, Place begin, Place end, AtomicLong nextMark) {
   /**
    * A place in a history.
    *
    * @param events how many are before it
    * @param dots their names
+   * @param finalTime the time up to which they are final
    */
-  record Place(long events, VersionVector dots) {
-    /** Returns the place just after the released events. */
-    static Place behindReleased(EntityReplica<?, ?> replica) {
-      return new Place(replica.fold().released(), replica.fold().releasedVector());
+  record Place(long events, VersionVector dots, HybridTimestamp finalTime) {
+    /** Returns the place behind some events, without regard to finality. */
+    static Place of(VersionVector dots) {
+      long[] events = {0};
+      dots.forEach((replica, sequence) -> events[0] += sequence);
+      return new Place(events[0], dots, FoldLimits.END_OF_TIME);
     }
   }
 
@@ -37,6 +44,11 @@ record Stretch<S, E>(EntityMemory<S, E> memory, Place end) {
      */
     boolean isBefore(Place place, Place begin);
 
+    /**
+     * Returns whether an event is wanted, or follows one that is, given those before it are not.
+     */
+    boolean startsAt(long index, Dot event);
+
     /** Returns a page of a history. */
     static Wanted page(int from, int limit) {
       return new Wanted() {
@@ -49,33 +61,49 @@ record Stretch<S, E>(EntityMemory<S, E> memory, Place end) {
         public boolean isBefore(Place place, Place begin) {
           return place.events() >= Math.max(begin.events(), from) + limit;
         }
+
+        @Override
+        public boolean startsAt(long index, Dot event) {
+          return index >= from;
+        }
       };
     }
 
     /** Selects events by dot. */
     static Wanted events(Collection<Dot> dots) {
+      Set<Dot> all = Set.copyOf(dots);
       return new Wanted() {
         @Override
         public boolean isAfter(Place place) {
-          return dots.stream().noneMatch(place.dots()::contains);
+          return all.stream().noneMatch(place.dots()::contains);
         }
 
         @Override
         public boolean isBefore(Place place, Place begin) {
-          return dots.stream().allMatch(place.dots()::contains);
+          return all.stream().allMatch(place.dots()::contains);
+        }
+
+        @Override
+        public boolean startsAt(long index, Dot event) {
+          return all.contains(event);
         }
       };
     }
   }
 
-  /** Returns the place before the stretch's events. */
-  Place begin() {
-    return Place.behindReleased(memory.replica());
+  EntityMemory<S, E> memory() {
+    return fold.memory();
   }
 
-  /** Returns whether all that is wanted is among them, or at the end of what is known to be old. */
-  boolean has(Wanted wanted, Place gone) {
-    Place begin = begin();
-    return wanted.isAfter(begin) && (wanted.isBefore(end, begin) || end.events() >= gone.events());
+  /** Returns whether all that is wanted lies ahead, or up to the end of what is released. */
+  boolean reaches(Wanted wanted, Place gone) {
+    return wanted.isAfter(Place.of(memory().replica().fold().releasedVector()))
+        && (wanted.isBefore(end, begin) || end.dots().equals(gone.dots()));
+  }
+
+  /** Returns whether no event that arrived since it was started can precede what it has folded. */
+  boolean isCurrent(Place gone) {
+    return end.dots().equals(gone.dots())
+        || memory().replica().latestTime().compareTo(end.finalTime()) <= 0;
   }
 }

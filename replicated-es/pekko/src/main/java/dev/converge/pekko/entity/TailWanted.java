@@ -1,21 +1,50 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.fold.Omissions;
+import dev.converge.engine.fold.RivalNeeds;
 import dev.converge.engine.fold.TailNeeded;
 import dev.converge.pekko.snapshot.EntityCheckpoint;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to load an older checkpoint and the rows after it, because the events in memory do not
- * suffice.
+ * Something that an entity's memory lacks, and that a new fold of its journal must provide.
  *
- * @param needed what the engine asks for, or null
- * @param seen {origin → LSN}: events around these places must be in memory again; or null
+ * @param needed an event that is ordered before released ones, or has not seen dropped ones
+ * @param author an author who has not seen all released events
+ * @param rivals omitted rivals that an event needs; not changed once it is here
+ * @param isForDecision whether user code needs those rivals, rather than only the history's display
  */
-record TailWanted(@Nullable TailNeeded needed, @Nullable VersionVector seen) {
+record TailWanted(
+    @Nullable TailNeeded needed,
+    AuthorPast.@Nullable Author author,
+    @Nullable RivalNeeds rivals,
+    boolean isForDecision) {
+  static TailWanted of(TailNeeded needed) {
+    return new TailWanted(needed, null, null, false);
+  }
+
+  static TailWanted of(AuthorPast.Author author) {
+    return new TailWanted(null, author, null, false);
+  }
+
+  static TailWanted of(RivalNeeds rivals, boolean isForDecision) {
+    return new TailWanted(null, null, rivals, isForDecision);
+  }
+
+  /** Returns the same need for a command that is run again, and whose events get later times. */
+  TailWanted forLaterEvents() {
+    RivalNeeds later = new RivalNeeds();
+    later.add(Objects.requireNonNull(rivals));
+    later.extendTo(FoldLimits.END_OF_TIME);
+    return of(later, isForDecision);
+  }
+
   /** Returns whether a checkpoint is old enough. */
   boolean isMetBy(EntityCheckpoint<?, ?> checkpoint) {
+    Omissions omissions = checkpoint.omissions();
     return (needed == null || needed.isMetBy(checkpoint.fold()))
-        && (seen == null || seen.covers(checkpoint.covered()));
+        && (author == null || author.seen().merge(author.floor()).covers(checkpoint.covered()))
+        && (rivals == null || omissions == null || rivals.allows(omissions.upTo()));
   }
 }

@@ -14,6 +14,7 @@ import dev.converge.engine.fold.FoldCheckpoint;
 import dev.converge.engine.fold.HeldConflict;
 import dev.converge.engine.fold.Judged;
 import dev.converge.engine.fold.NumberedRequests;
+import dev.converge.engine.fold.Omissions;
 import dev.converge.engine.fold.RepeatedEvent;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.wire.WireException;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes of an {@link EntityCheckpoint}: SHA-256 over the rest, then one CBOR array
@@ -40,9 +42,10 @@ import java.util.TreeSet;
  * ranges]}. Of a range there are its author, its first number, how many it has more than one, and
  * its hour; the first two and the hour less those of the range before (the number: less its last,
  * or 0 if the author is another). The {@linkplain EntityCheckpoint#offsets offsets} may follow in
- * any version, {@code [dot, LSN]} each; older readers ignore them. Payloads are in the form of the
- * schema version that wrote the checkpoint; envelopes keep their own version and hash. Thread-safe;
- * O(bytes).
+ * any version, {@code [dot, LSN]} each; older readers ignore them. Version 4 has all of these, and
+ * then the {@linkplain Omissions omissions}: their vector, and {@code [key, kind, dot]} for each
+ * gap. Payloads are in the form of the schema version that wrote the checkpoint; envelopes keep
+ * their own version and hash. Thread-safe; O(bytes).
  *
  * @param <S> the states
  * @param <E> the events
@@ -76,6 +79,7 @@ public final class CheckpointForm<S, E> {
   /** Returns the bytes of {@code checkpoint}. */
   public byte[] encode(EntityCheckpoint<S, E> checkpoint) {
     FoldCheckpoint<S, E> fold = checkpoint.fold();
+    Omissions omissions = checkpoint.omissions();
     ArrayNode body =
         new CheckpointHeader(
                 payloads.schemaVersion(),
@@ -84,14 +88,14 @@ public final class CheckpointForm<S, E> {
                 checkpoint.covered(),
                 fold.size(),
                 fold.dropped())
-            .start(form(fold));
+            .start(omissions == null ? form(fold) : CheckpointHeader.WITH_OMISSIONS);
     body.add(fold.time().packed()).add(Parts.of(fold.last()));
     body.add(Parts.of(fold.vector()));
     body.add(states.encode(fold.state()));
     body.add(Parts.list(fold.kept(), this::judged));
     body.add(Parts.list(fold.requests(), CheckpointForm::request));
     body.add(Parts.list(fold.conflicts(), this::conflict));
-    boolean hasOffsets = !checkpoint.offsets().isEmpty();
+    boolean hasOffsets = omissions != null || !checkpoint.offsets().isEmpty();
     boolean isNumbered = hasOffsets || form(fold) == CheckpointHeader.WITH_NUMBERS;
     if (isNumbered || !fold.repeated().isEmpty()) {
       body.add(
@@ -108,7 +112,28 @@ public final class CheckpointForm<S, E> {
               new TreeMap<>(checkpoint.offsets()).entrySet(),
               one -> Parts.array().add(Parts.of(one.getKey())).add(one.getValue())));
     }
+    if (omissions != null) {
+      body.add(Parts.of(omissions.upTo()));
+      body.add(
+          Parts.list(
+              omissions.gaps(),
+              gap -> Parts.array().add(gap.key()).add(gap.kind()).add(Parts.of(gap.next()))));
+    }
     return CheckpointHeader.seal(body);
+  }
+
+  private static @Nullable Omissions omissions(JsonNode body) {
+    if (Parts.integer(body, 0) != CheckpointHeader.WITH_OMISSIONS) {
+      return null;
+    }
+    return new Omissions(
+        Parts.vector(body, 17),
+        Parts.list(
+            body,
+            18,
+            gap ->
+                new Omissions.Gap(
+                    Parts.text(gap, 0), Parts.textOrNull(gap, 1), Parts.dot(Parts.part(gap, 2)))));
   }
 
   private static Map<Dot, Long> offsets(JsonNode body) {
@@ -168,7 +193,8 @@ public final class CheckpointForm<S, E> {
               Parts.list(body, 13, reader::conflict),
               body.has(14) ? Parts.list(body, 14, CheckpointForm::repeated) : List.of(),
               body.has(15) ? numbered(Parts.part(body, 15)) : NumberedRequests.NONE);
-      return new EntityCheckpoint<>(fold, header.covered(), header.position(), offsets(body));
+      return new EntityCheckpoint<>(
+          fold, header.covered(), header.position(), offsets(body), omissions(body));
     } catch (IllegalArgumentException | ArithmeticException e) {
       throw new WireException("not a checkpoint: " + e.getMessage(), e);
     }

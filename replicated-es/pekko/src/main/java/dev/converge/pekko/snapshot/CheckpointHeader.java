@@ -38,8 +38,11 @@ public record CheckpointHeader(
   /** The form of others, if it has no numbered requests. */
   static final int WITH_FIELDS = 2;
 
-  /** The form of those that have, and the newest that this code reads. */
+  /** The form of those that have. */
   static final int WITH_NUMBERS = 3;
+
+  /** The form of those that are tentative or omit rivals, and the newest that this code reads. */
+  static final int WITH_OMISSIONS = 4;
 
   private static final int HASH_LENGTH = 32;
   private static final ObjectMapper MAPPER = CBORMapper.builder().build();
@@ -120,9 +123,10 @@ public record CheckpointHeader(
     try {
       JsonNode body = MAPPER.readTree(sealed, HASH_LENGTH, sealed.length - HASH_LENGTH);
       int form = Parts.integer(body, 0);
-      if (form < PLAIN || form > WITH_NUMBERS) {
+      if (form < PLAIN || form > WITH_OMISSIONS) {
         throw new WireException(
-            "a checkpoint of form " + form + "; this node reads forms up to " + WITH_NUMBERS, null);
+            "a checkpoint of form " + form + "; this node reads forms up to " + WITH_OMISSIONS,
+            null);
       }
       return body;
     } catch (IOException e) {

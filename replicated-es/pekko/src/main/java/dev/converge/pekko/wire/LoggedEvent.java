@@ -1,5 +1,7 @@
 package dev.converge.pekko.wire;
 
+import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.wire.WireException;
 import dev.converge.crdt.clock.ReplicaId;
 import java.util.Arrays;
 import java.util.Objects;
@@ -75,6 +77,15 @@ public final class LoggedEvent {
    */
   public EventRecord record() {
     return record != null ? record : EventRecordCodec.decode(Objects.requireNonNull(encoded));
+  }
+
+  /**
+   * Returns the same event, decoded once and for all.
+   *
+   * @throws WireException if it is damaged
+   */
+  public LoggedEvent decoded() {
+    return record != null ? this : new LoggedEvent(record(), encoded, origin, lsn, position, false);
   }
 
   /** Returns whether its content is known to match its hash. */

@@ -7,11 +7,14 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.pekko.Board;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.OpenConflict;
+import dev.converge.pekko.ReplicatedEntity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Random histories of one entity on three nodes: commands with old contexts, rows in any order that
@@ -31,6 +34,13 @@ class EntityHistoriesTest {
   private int conflicts;
   private int marks;
   private int numbersAlone;
+  private int evicted;
+  private int omitted;
+  private int inexactFolds;
+
+  private ReplicatedEntity<Board.Command, Board.Event, Board.State> entity = new Board();
+  private FoldLimits limits = FoldLimits.DEFAULT;
+  private boolean hasOutage;
 
   @Test
   void an_entity_shows_what_the_naive_fold_of_its_rows_comes_to() {
@@ -50,6 +60,34 @@ class EntityHistoriesTest {
       assertThat(conflicts).isGreaterThan(SEEDS / 10);
       assertThat(marks).isGreaterThan(SEEDS);
       assertThat(numbersAlone).isGreaterThan(SEEDS);
+    }
+  }
+
+  /** Entities keep a few events in memory, and one node is cut off for most of each history. */
+  @ParameterizedTest
+  @EnumSource(BoardVariant.Kind.class)
+  void the_same_holds_when_events_are_evicted_during_an_outage(BoardVariant.Kind kind) {
+    Long only = Long.getLong("converge.seed");
+    entity = new BoardVariant(kind);
+    hasOutage = true;
+    int seeds = SEEDS / 2;
+    for (long seed = only == null ? 0 : only; seed < (only == null ? seeds : only + 1); seed++) {
+      limits =
+          new FoldLimits(
+              1_500L * (2 + seed % 5), (int) (seed % 3), 1 << 30, 1 + (int) (seed % 4), 4);
+      try {
+        history(seed);
+      } catch (AssertionError | RuntimeException e) {
+        throw new AssertionError("seed " + seed + "; replay with -Dconverge.seed=" + seed, e);
+      }
+    }
+    if (only == null && seeds >= 50) {
+      assertThat(evicted).isGreaterThan(seeds);
+      assertThat(tailsRead).isGreaterThan(seeds);
+      if (kind != BoardVariant.Kind.COMMUTING) {
+        assertThat(omitted).isGreaterThan(seeds);
+        assertThat(inexactFolds).isPositive();
+      }
     }
   }
 
@@ -88,7 +126,7 @@ class EntityHistoriesTest {
     List<HistoryNode> nodes = new ArrayList<>();
     for (String name : List.of("n1", "n2", "n3")) {
       long skew = random.nextInt(50);
-      nodes.add(new HistoryNode(name, () -> wall.get() + skew));
+      nodes.add(new HistoryNode(name, () -> wall.get() + skew, entity, limits));
     }
     List<VersionVector> tokens = new ArrayList<>();
     for (int step = 0; step < 150; step++) {
@@ -107,7 +145,11 @@ class EntityHistoriesTest {
           node.run(command(random, step), seen, random);
         }
       } else if (what < 12) {
-        node.receive(other, random);
+        boolean isCutOff =
+            hasOutage && step > 15 && step < 110 && (node == nodes.get(2) || other == nodes.get(2));
+        if (!isCutOff) {
+          node.receive(other, random);
+        }
       } else if (what == 12) {
         node.promise();
         noteStable(nodes);
@@ -131,18 +173,21 @@ class EntityHistoriesTest {
         }
       }
       if (step % 7 == 0) {
+        evicted += node.live.memory().isTentative() ? 1 : 0;
+        omitted += node.live.memory().replica().fold().eviction().omitted().isEmpty() ? 0 : 1;
         node.check();
       }
     }
     for (HistoryNode node : nodes) {
       node.check();
       tailsRead += node.tailsRead;
+      inexactFolds += node.inexactFolds;
       checkpointsUsed += node.checkpointsUsed;
       released += (int) node.live.released();
       marks += node.log.marks.size();
     }
-    if (seed % 4 == 0) {
-      muchLater(nodes, wall, random, seed % 8 == 0);
+    if (seed % 4 == 0 && !entity.commutes()) {
+      muchLater(nodes, wall, random, seed % 8 == 0 && !hasOutage);
     }
   }
 

@@ -106,8 +106,8 @@ class EventPositionsTest {
     assertThat(places.head()).isEqualTo(new EventPositions.Head(N1, time(1), 10));
     places.release(vector(1, 0));
     assertThat(places.head()).isEqualTo(new EventPositions.Head(N2, time(2), 5));
-    assertThat(places.areUpTo(vector(2, 1), time(4))).isTrue();
-    assertThat(places.areUpTo(vector(2, 2), time(4))).isFalse();
-    assertThat(places.areUpTo(vector(4, 0), time(99))).as("not here").isFalse();
+    assertThat(places.latest(vector(2, 1))).isLessThanOrEqualTo(time(4));
+    assertThat(places.latest(vector(2, 2))).isGreaterThan(time(4));
+    assertThat(places.latest(vector(4, 0))).as("not here").isNull();
   }
 }

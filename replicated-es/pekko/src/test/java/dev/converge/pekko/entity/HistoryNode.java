@@ -13,13 +13,14 @@ import dev.converge.engine.fold.HistoryPage;
 import dev.converge.engine.fold.NaiveFold;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.engine.replica.EntityReplica;
-import dev.converge.engine.replica.TailNeededException;
 import dev.converge.pekko.Board;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.OpenConflict;
+import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.entity.Stretch.Wanted;
+import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.CheckpointForm;
 import dev.converge.pekko.snapshot.EntityCheckpoint;
@@ -29,6 +30,7 @@ import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,26 +64,57 @@ final class HistoryNode {
   /** What was stable at some moments, each with the ends of the logs then. No floor follows it. */
   final Map<VersionVector, VersionVector> stableBefore = new HashMap<>();
 
-  private final Board entity = new Board();
-  private final EntityKind<Board.Command, Board.Event, Board.State> kind =
-      EntityKind.of(Board.TYPE, entity);
+  private final ReplicatedEntity<Board.Command, Board.Event, Board.State> entity;
+  private final EntityKind<Board.Command, Board.Event, Board.State> kind;
   private final EntityStorage<Board.State, Board.Event> archive;
-  private WholeEntities whole = new WholeEntities(() -> 0, 3, Runnable::run);
+  private final FoldLimits limits;
+  private OldEventCache whole;
+  private TentativeCheckpoints<Board.State, Board.Event> tentative;
+
   LiveEntity<Board.Command, Board.Event, Board.State> live;
+  private HybridTimestamp finalSoFar = HybridTimestamp.ZERO;
+  int inexactFolds;
   int tailsRead;
   int checkpointsUsed;
 
   HistoryNode(String name, LongSupplier wallMillis) {
+    this(name, wallMillis, new Board(), FoldLimits.DEFAULT);
+  }
+
+  HistoryNode(
+      String name,
+      LongSupplier wallMillis,
+      ReplicatedEntity<Board.Command, Board.Event, Board.State> entity,
+      FoldLimits limits) {
+    this.entity = entity;
+    this.limits = limits;
+    kind = EntityKind.of(Board.TYPE, entity);
     self = ReplicaId.of(name);
     log = new MemoryLog(self);
     clock = new NodeClock(wallMillis, () -> 0);
-    archive = new EntityStorage<>(KEY, kind, log, log);
-    live = fresh(archive.load(self));
+    archive = new EntityStorage<>(KEY, kind, log, log, () -> true);
+    load(List.of(), false);
   }
 
-  private LiveEntity<Board.Command, Board.Event, Board.State> fresh(
-      EntityMemory<Board.State, Board.Event> memory) {
-    return new LiveEntity<>(kind, "b", entity, memory, clock, () -> level);
+  private void load(Collection<TailWanted> needs, boolean mayDefer) {
+    live = new LiveEntity<>(kind, "b", entity, fold(needs, mayDefer), clock, () -> level);
+    whole = new OldEventCache(() -> 0, limits, 3, MemoryBudget.ofHeap());
+  }
+
+  private EntityMemory<Board.State, Board.Event> fold(
+      Collection<TailWanted> needs, boolean mayDefer) {
+    JournalFold<Board.State, Board.Event> fold =
+        archive.load(new EntityStorage.Load(needs, limits, mayDefer, Long.MAX_VALUE, () -> true));
+    tentative = fold.tentative();
+    return fold.finish();
+  }
+
+  /** Evicts what exceeds the limits, as the actor does after each batch. */
+  void trim() {
+    live.memory().trim(limits.tailBytes());
+    if (live.memory().isTentative()) {
+      tentative.offer(live.memory(), () -> Long.MAX_VALUE, 0);
+    }
   }
 
   /**
@@ -139,12 +172,16 @@ final class HistoryNode {
 
   private void write(Supplier<Decided<Board.State>> decide, Random random) {
     Decided<Board.State> decided;
+    List<TailWanted> needs = new ArrayList<>();
     while (true) {
       try {
         decided = decide.get();
         break;
       } catch (TailWantedException e) {
-        restore(e.wanted());
+        inexactFolds += live.isSpoiled() ? 1 : 0;
+        needs.add(e.wanted());
+        assertThat(needs).as("the search for a checkpoint ends").hasSizeLessThan(20);
+        refold(needs);
       }
     }
     List<LoggedEvent> stored = new ArrayList<>();
@@ -153,7 +190,23 @@ final class HistoryNode {
       long lsn = log.held().get(self) + 1 + random.nextInt(2);
       stored.add(commit(row(self, lsn, log.held(), EventRecordCodec.encode(record))));
     }
-    assertThat(live.take(stored)).isNull();
+    checkAuthorsState(decided);
+    live.take(stored);
+    assertThat(live.memory().hasDeferred()).isFalse();
+    trim();
+  }
+
+  /** Checks that a command saw the naive fold of the events in its context. */
+  private void checkAuthorsState(Decided<Board.State> decided) {
+    if (entity instanceof BoardVariant && !decided.events().isEmpty()) {
+      EventRecord first = decided.events().get(0);
+      String text = kind.schema().decode(first.payload(), first.schemaVersion()).text();
+      if (text.contains(" saw ")) {
+        List<ReplicatedEvent<Board.Event>> seen =
+            events().stream().filter(event -> first.context().contains(event.dot())).toList();
+        assertThat(text).endsWith(BoardVariant.saw(NaiveFold.fold(kind.model(), seen).state()));
+      }
+    }
   }
 
   private static LogRow row(ReplicaId origin, long lsn, VersionVector after, byte[] encoded) {
@@ -185,24 +238,25 @@ final class HistoryNode {
   }
 
   private void take(List<LoggedEvent> rows) {
-    TailWanted wanted = live.take(rows);
-    while (wanted != null) {
-      restore(wanted);
-      wanted = live.take(rows);
+    live.take(rows);
+    TailWanted missed = live.memory().missed();
+    if (missed != null) {
+      inexactFolds++;
+      refold(List.of(missed));
+    } else if (live.memory().hasDeferred()) {
+      refold(live.memory().deferredWants());
     }
+    trim();
   }
 
-  private void restore(TailWanted first) {
-    for (TailWanted wanted = first; wanted != null; ) {
-      assertThat(++tailsRead).as("the search for a checkpoint ends").isLessThan(2_000);
-      EntityStorage.Tail<Board.State, Board.Event> tail = archive.tail(live.needs(wanted));
-      try {
-        live.memory().restore(tail.start(), tail.rows());
-        wanted = null;
-      } catch (TailNeededException e) {
-        wanted = new TailWanted(e.needed(), null);
-      }
+  private void refold(List<TailWanted> needs) {
+    tailsRead++;
+    if (live.isSpoiled()) {
+      load(needs, false);
+    } else {
+      live.replace(fold(needs, false));
     }
+    assertThat(live.memory().hasDeferred()).isFalse();
   }
 
   void promise() {
@@ -240,11 +294,16 @@ final class HistoryNode {
     for (Map.Entry<VersionVector, VersionVector> one : announced.entrySet()) {
       counted = log.held().covers(one.getValue()) ? counted.merge(one.getKey()) : counted;
     }
+    finalSoFar = finalSoFar.max(time);
     live.advance(new Frontier(time, stable, counted, unrepeatable(time)), Long.MAX_VALUE);
-    assertThat(live.memory().replica().fold().cameTooLate()).isEmpty();
+    assertThat(live.cameTooLate()).isEmpty();
   }
 
   void checkpoint() {
+    if (live.memory().isTentative()) {
+      tentative.leaves(live.memory());
+      return;
+    }
     EntityCheckpoint<Board.State, Board.Event> checkpoint = live.memory().checkpoint();
     CheckpointForm<Board.State, Board.Event> form = Objects.requireNonNull(kind.form());
     byte[] bytes = form.encode(checkpoint);
@@ -260,21 +319,25 @@ final class HistoryNode {
     if (random.nextInt(3) == 0) {
       log.checkpoints.pollLastEntry();
     }
-    live = fresh(archive.load(self));
-    whole = new WholeEntities(() -> 0, 3, Runnable::run);
+    load(List.of(), true);
+    take(List.of());
     if (live.released() > 0) {
       checkpointsUsed++;
     }
   }
 
-  /** Checks the state against a fold of all events. */
-  void check() {
+  private List<ReplicatedEvent<Board.Event>> events() {
     List<ReplicatedEvent<Board.Event>> events = new ArrayList<>();
     for (LoggedEvent row :
         log.rows.stream().map(row -> LoggedEvent.of(row, (LogEntry.Event) row.entry())).toList()) {
       events.add(kind.schema().read(KEY, row).event());
     }
-    NaiveFold.Result<Board.State, Board.Event> naive = NaiveFold.fold(kind.model(), events);
+    return events;
+  }
+
+  /** Checks the state against a fold of all events. */
+  void check() {
+    NaiveFold.Result<Board.State, Board.Event> naive = NaiveFold.fold(kind.model(), events());
     assertThat(live.state()).isEqualTo(naive.state());
     assertThat(live.conflicts().stream().map(OpenConflict::escalation).toList())
         .isEqualTo(naive.conflicts());
@@ -293,13 +356,13 @@ final class HistoryNode {
       List<Folded<Board.Event>> events = page.events();
       assertThat(events).hasSizeGreaterThanOrEqualTo((int) Math.min(limit, gone.events() - from));
       for (int i = 0; i < events.size(); i++) {
-        assertThat(events.get(i)).isEqualTo(asFinal(naive.get(from + i)));
+        assertShows(events.get(i), naive.get(from + i), gone.finalTime());
       }
       Dot dot = events.get(events.size() - 1).dot();
       if (gone.dots().contains(dot)) {
         Folded<Board.Event> found =
             old(Wanted.events(List.of(dot)), replica -> replica.eventByDot(dot).orElseThrow());
-        assertThat(found).isEqualTo(events.get(events.size() - 1));
+        assertShows(found, naive.get(from + events.size() - 1), gone.finalTime());
       }
       from += events.size();
     }
@@ -316,11 +379,27 @@ final class HistoryNode {
   }
 
   private <A> A old(Wanted wanted, Function<EntityReplica<Board.State, Board.Event>, A> question) {
-    A answer = whole.lookAtOld(KEY, kind, archive, log, wanted, live.gone(), question);
-    return Objects.requireNonNull(answer, "from a stretch");
+    return whole.look(archive, wanted, live.gone(), question);
   }
 
-  private static Folded<Board.Event> asFinal(Folded<Board.Event> one) {
-    return new Folded<>(one.event(), one.decision(), one.concurrentWith(), one.duplicateOf(), true);
+  /** Checks an old event; only beyond the window may its list of rivals be abbreviated. */
+  private void assertShows(
+      Folded<Board.Event> shown, Folded<Board.Event> naive, HybridTimestamp finalTime) {
+    boolean mayBeShort = limits.window() < log.rows.size();
+    assertThat(shown)
+        .isEqualTo(
+            new Folded<>(
+                naive.event(),
+                naive.decision(),
+                mayBeShort ? shown.concurrentWith() : naive.concurrentWith(),
+                naive.duplicateOf(),
+                shown.isFinal()));
+    assertThat(naive.concurrentWith()).containsAll(shown.concurrentWith());
+    if (shown.event().time().compareTo(finalTime) <= 0) {
+      assertThat(shown.isFinal()).isTrue();
+    } else if (shown.isFinal()) {
+      // A mark may know more than an entity that was just loaded.
+      assertThat(shown.event().time()).isLessThanOrEqualTo(finalSoFar);
+    }
   }
 }

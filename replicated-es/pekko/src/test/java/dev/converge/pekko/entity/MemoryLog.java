@@ -83,6 +83,7 @@ class MemoryLog implements ReplicaLog, CheckpointStore {
 
   @Override
   public CompletionStage<Void> saveMark(String persistenceId, HistoryMark mark, byte[] content) {
+    marks.remove(mark);
     marks.put(mark, content);
     return CompletableFuture.completedFuture(null);
   }

@@ -80,14 +80,8 @@ class StaleWritesTest {
           kind,
           "l",
           log,
-          EntityMemory.load(
-              "log|l",
-              SELF,
-              kind.model(),
-              kind.schema(),
-              EntityMemory.nothing(kind.model()),
-              List.of(),
-              false),
+          new EntityMemory<>(
+              "log|l", SELF, kind, EntityMemory.nothing(kind.model()), FoldLimits.DEFAULT),
           new NodeClock(() -> 1_000),
           () -> 2);
 

@@ -17,6 +17,7 @@ import dev.converge.engine.fold.FoldCheckpoint;
 import dev.converge.engine.fold.FoldOptions;
 import dev.converge.engine.fold.FoldRules;
 import dev.converge.engine.fold.NumberedRequests;
+import dev.converge.engine.fold.Omissions;
 import dev.converge.engine.replica.EntityFrontier;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.engine.sync.SyncLimits;
@@ -120,6 +121,20 @@ class CheckpointFormTest {
         checkpoint(List.of(), phone),
         "900301010c83616e05090983616e05091b0000006ddd00000183616e05098361"
             + "6e05094103808080808283616e05098c24010604000300210b030001");
+  }
+
+  @Test
+  void form_4_has_the_omitted_rivals() {
+    EntityCheckpoint<Long, Long> plain = checkpoint(List.of(), NumberedRequests.NONE);
+    Omissions omissions =
+        new Omissions(
+            VersionVector.empty().with(NODE, 7),
+            List.of(new Omissions.Gap("k", null, new Dot(NODE, 8))));
+    isWrittenAs(
+        new EntityCheckpoint<>(
+            plain.fold(), plain.covered(), plain.position(), Map.of(), omissions),
+        "930401010c83616e05090983616e05091b0000006ddd00000183616e050983616e05094103808080808280"
+            + "808083616e05078183616bf683616e0508");
   }
 
   @Test

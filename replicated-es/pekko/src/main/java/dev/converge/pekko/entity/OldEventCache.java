@@ -1,0 +1,69 @@
+package dev.converge.pekko.entity;
+
+import dev.converge.engine.replica.EntityReplica;
+import dev.converge.pekko.entity.Stretch.Place;
+import dev.converge.pekko.entity.Stretch.Wanted;
+import dev.converge.pekko.memory.MemoryBudget;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * Answers queries about events that have left memory, and keeps each fold for a while, so that a
+ * reader of consecutive pages folds every event once. Thread-safe; blocks on the database.
+ */
+final class OldEventCache {
+  private final KeptFolds<Stretch<?, ?>> stretches;
+  private final FoldLimits limits;
+  private final int spacing;
+
+  /**
+   * Creates the instance for a node.
+   *
+   * @param spacing at least so many events lie between two marks in a history
+   */
+  OldEventCache(LongSupplier nanoTime, FoldLimits limits, int spacing, MemoryBudget budget) {
+    this.limits = limits;
+    this.spacing = spacing;
+    this.stretches =
+        new KeptFolds<>(
+            nanoTime,
+            budget.bytes(MemoryBudget.Share.CACHES) / 4,
+            stretch -> EntityHandle.BASE_BYTES + stretch.fold().bytes());
+  }
+
+  /**
+   * Asks something of old events.
+   *
+   * @param gone the end of what has left memory
+   * @param question asked of a replica that has the wanted events, and maybe more
+   */
+  @SuppressWarnings("unchecked") // an entity is always asked for with its own type
+  <S, E, A> A look(
+      EntityStorage<S, E> storage,
+      Wanted wanted,
+      Place gone,
+      Function<EntityReplica<S, E>, A> question) {
+    OldEvents<S, E> old = new OldEvents<>(storage, limits, spacing);
+    return Objects.requireNonNull(
+        stretches.look(
+            storage.key(),
+            kept -> old.read((Stretch<S, E>) kept, wanted, gone),
+            stretch -> question.apply(((Stretch<S, E>) stretch).memory().replica())));
+  }
+
+  /** Evicts the folds that nobody has looked at for a while. */
+  void forgetIdle() {
+    stretches.forgetIdle();
+  }
+
+  /** Clears the cache after the journal's contents were replaced. */
+  void forgetAll() {
+    stretches.forgetAll();
+  }
+
+  /** Evicts an entity whose rows were repaired or removed. */
+  void forget(String key) {
+    stretches.forget(key);
+  }
+}

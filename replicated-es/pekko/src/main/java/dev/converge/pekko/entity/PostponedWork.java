@@ -1,0 +1,101 @@
+package dev.converge.pekko.entity;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.EntityUnavailableException;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * The work that waits until an entity's journal is folded again. Work sees every row that was
+ * committed before it arrived, except that local reads and writes without a context go on during a
+ * long fold: to them the deferred events are still on their way. Confined to the actor.
+ */
+final class PostponedWork {
+  private static final int CAPACITY = 1_000;
+
+  private List<EntityMsg.Work> waiting = new ArrayList<>(0);
+
+  /** The last journal position that each must see; later rows must not delay it for ever. */
+  private Map<EntityMsg.Work, Long> horizons = Map.of();
+
+  /**
+   * Returns the work that may be done now, and keeps the rest.
+   *
+   * @param isRefolding whether a long fold is in progress
+   * @param ownFloor this replica's floor
+   */
+  List<EntityMsg.Work> admit(
+      List<EntityMsg.Work> batch,
+      EntityMemory<?, ?> memory,
+      boolean isRefolding,
+      Supplier<VersionVector> ownFloor) {
+    if (!isRefolding && !memory.hasDeferred()) {
+      return batch;
+    }
+    boolean mayLag = isRefolding && memory.mayWriteWithoutDeferred(ownFloor.get());
+    List<EntityMsg.Work> ready = new ArrayList<>(batch.size());
+    for (EntityMsg.Work work : batch) {
+      long horizon = horizons.getOrDefault(work, memory.lastPosition());
+      if (isRefolding ? mayLag && mayLag(work) : horizon < memory.deferred().firstPosition()) {
+        ready.add(work);
+      } else {
+        postpone(work, memory);
+      }
+    }
+    return ready;
+  }
+
+  private static boolean mayLag(EntityMsg.Work work) {
+    if (work instanceof EntityMsg.Run run) {
+      LiveEntity.Request request = run.request();
+      return request.seen() == null
+          && request.condition() == null
+          && (request.name() == null || request.name().author() == null);
+    }
+    return work instanceof EntityMsg.Look<?> look
+        ? look.mayLag()
+        : !(work instanceof EntityMsg.Write);
+  }
+
+  private void postpone(EntityMsg.Work work, EntityMemory<?, ?> memory) {
+    if (waiting.size() >= CAPACITY) {
+      forgetAnswered();
+    }
+    if (waiting.size() >= CAPACITY) {
+      work.answer()
+          .completeExceptionally(
+              new EntityUnavailableException(
+                  "the entity is merging late events, and too many requests wait for that; try again",
+                  null));
+    } else {
+      waiting.add(work);
+      arrived(work, memory);
+    }
+  }
+
+  /** Records that work needs the rows that are here now, but no later ones. */
+  void arrived(EntityMsg.Work work, EntityMemory<?, ?> memory) {
+    horizons = horizons.isEmpty() ? new IdentityHashMap<>() : horizons;
+    horizons.putIfAbsent(work, memory.lastPosition());
+  }
+
+  private void forgetAnswered() {
+    waiting.removeIf(work -> work.answer().isDone());
+    if (!horizons.isEmpty()) {
+      horizons.keySet().removeIf(work -> work.answer().isDone());
+    }
+  }
+
+  /** Moves the waiting work to the front of an entity's backlog, to be admitted again. */
+  void returnTo(EntityHandle slot) {
+    forgetAnswered();
+    if (!waiting.isEmpty()) {
+      waiting.addAll(slot.backlog);
+      slot.backlog = waiting;
+      waiting = new ArrayList<>(0);
+    }
+  }
+}

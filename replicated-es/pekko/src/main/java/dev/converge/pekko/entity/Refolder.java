@@ -1,0 +1,193 @@
+package dev.converge.pekko.entity;
+
+import dev.converge.pekko.threads.Daemon;
+import dev.converge.pekko.threads.Failures;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Folds an entity's journal for its actor, to load it or to give it what its memory lacks. A short
+ * fold blocks the entity. A long one runs in the background, and blocks it only to catch up at the
+ * end. Confined to the actor.
+ *
+ * <pre>
+ * idle → blocking → idle
+ * idle → blocking → background → blocking → idle
+ * </pre>
+ */
+final class Refolder<S, E> {
+  /** The most rows that an entity's callers wait for. */
+  private static final long SHORT_ROWS = 5_000;
+
+  /** The most long folds at a time; each has buffers of several MB. */
+  private static final int LONG_FOLDS = 3;
+
+  private enum Phase {
+    IDLE,
+    BLOCKING,
+    BACKGROUND
+  }
+
+  private final EntityStorage<S, E> storage;
+  private final EntityHost host;
+  private final EntityHandle slot;
+
+  /** What {@link #command} has asked for so far; a checkpoint must meet all of it. */
+  private final Set<TailWanted> commandNeeds = new LinkedHashSet<>();
+
+  private EntityMsg.@Nullable Work command;
+  private Phase phase = Phase.IDLE;
+  private List<TailWanted> needs = List.of();
+  private boolean mayDefer;
+
+  /** A long fold that waits for the entity to pause. */
+  private @Nullable JournalFold<S, E> caughtUp;
+
+  /** Keeps the entity in memory during a long fold, which would otherwise be started again. */
+  private @Nullable CompletableFuture<Void> pin;
+
+  private volatile boolean isWanted = true;
+
+  Refolder(EntityStorage<S, E> storage, EntityHost host, EntityHandle slot) {
+    this.storage = storage;
+    this.host = host;
+    this.slot = slot;
+  }
+
+  /** Creates a node's executor for long folds. Its threads end when they are idle. */
+  static Executor longFolds() {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            LONG_FOLDS,
+            LONG_FOLDS,
+            10,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Daemon.threads("converge-fold"));
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+
+  boolean isIdle() {
+    return phase == Phase.IDLE;
+  }
+
+  /** Returns whether the entity must not change until the fold ends. */
+  boolean isBlocking() {
+    return phase == Phase.BLOCKING;
+  }
+
+  /** Records what a command needs of the next folds, until it is answered. */
+  void wantedBy(EntityMsg.Work work, TailWanted wanted) {
+    if (work != command) {
+      commandNeeds.clear();
+    }
+    command = work;
+    commandNeeds.add(wanted);
+  }
+
+  /**
+   * Starts a fold, which ends with {@link EntityMsg.Loaded} or {@link EntityMsg.ReadFailed}.
+   *
+   * @param ofRows what stored events need
+   * @param isLoad whether the entity has no memory, so that one with deferred events will do
+   */
+  void start(Collection<TailWanted> ofRows, boolean isLoad) {
+    if (command != null && command.answer().isDone()) {
+      command = null;
+      commandNeeds.clear();
+    }
+    needs = new ArrayList<>(ofRows);
+    needs.addAll(commandNeeds);
+    mayDefer = isLoad && needs.isEmpty();
+    phase = Phase.BLOCKING;
+    EntityStorage.Load load = load(SHORT_ROWS);
+    run(
+        host.log().mayHave(slot.key) ? host.blocking() : Runnable::run,
+        () -> {
+          if (host.log().isErased(slot.key)) {
+            throw EntityRuntime.erased(host.log(), slot.key);
+          }
+          try {
+            return new EntityMsg.Loaded(storage.load(load));
+          } catch (JournalFold.TooLongException e) {
+            return new EntityMsg.FoldIsLong();
+          }
+        });
+  }
+
+  private EntityStorage.Load load(long maxRows) {
+    return new EntityStorage.Load(
+        needs, FoldLimits.of(host.tailBytes()), mayDefer, maxRows, () -> isWanted);
+  }
+
+  /** Starts the fold again in the background. */
+  void isLong() {
+    phase = Phase.BACKGROUND;
+    pin = new CompletableFuture<>();
+    slot.asked.add(pin);
+    EntityStorage.Load load = load(Long.MAX_VALUE);
+    run(
+        host.longFolds(),
+        () -> {
+          JournalFold<S, E> fold = storage.load(load);
+          long rows;
+          do {
+            rows = fold.catchUp(load.isWanted());
+          } while (rows > SHORT_ROWS && !fold.memory().hasDeferred());
+          return new EntityMsg.CaughtUp(fold);
+        });
+  }
+
+  void caughtUp(JournalFold<S, E> fold) {
+    caughtUp = fold;
+  }
+
+  /** Blocks the entity for the last rows of a long fold, if one waits; nothing is being stored. */
+  void finishIfCaughtUp() {
+    JournalFold<S, E> fold = caughtUp;
+    if (fold != null) {
+      caughtUp = null;
+      phase = Phase.BLOCKING;
+      slot.inbox.dropRows(); // they are in the journal
+      run(
+          host.blocking(),
+          () -> {
+            fold.catchUp(() -> isWanted);
+            return new EntityMsg.Loaded(fold);
+          });
+    }
+  }
+
+  /** Records the end of a fold. */
+  @SuppressWarnings("CollectionUndefinedEquality") // which future it is, is what counts
+  void ended() {
+    phase = Phase.IDLE;
+    if (pin != null) {
+      slot.asked.remove(pin);
+      pin = null;
+    }
+  }
+
+  /** Ends a fold in progress, as the entity has stopped. */
+  void cancel() {
+    isWanted = false;
+    ended();
+  }
+
+  private void run(Executor executor, Supplier<EntityMsg> fold) {
+    CompletableFuture.supplyAsync(fold, executor)
+        .exceptionally(error -> new EntityMsg.ReadFailed(Failures.cause(error)))
+        .thenAccept(slot::tell);
+  }
+}
