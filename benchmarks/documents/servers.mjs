@@ -71,6 +71,23 @@ async function freePort() {
   return port;
 }
 
+/** Returns the first of some consecutive free ports, below those that the system gives to connections. */
+async function freePorts(count) {
+  const isFree = (port) =>
+    new Promise((resolve) => {
+      const server = net.createServer().on('error', () => resolve(false));
+      server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
+    });
+  const first = 10_000 + Math.floor(Math.random() * 20_000);
+  const free = await Promise.all(Array.from({ length: count }, (_, i) => isFree(first + i)));
+  return free.every(Boolean) ? first : freePorts(count);
+}
+
+function childrenOf(pid) {
+  const lists = fs.readdirSync(`/proc/${pid}/task`).map((id) => fs.readFileSync(`/proc/${pid}/task/${id}/children`, 'utf8'));
+  return lists.join(' ').split(' ').filter(Boolean).map(Number);
+}
+
 /** Starts a process and waits until `isUp` yields true. */
 async function start(name, command, args, env, isUp) {
   const log = path.join(folder, `${name}.log`);
@@ -100,11 +117,45 @@ export async function startConverge() {
   const args = ['local', '--nodes', '1', '--data', data, '--http-port', httpPort, '--remote-port', remotePort];
   const env = { CONVERGE_JAVA_OPTS: `${process.env.CONVERGE_JAVA_OPTS ?? ''} -Xlog:gc:file=${gcLog}::filecount=0` };
   const supervisor = await start('converge', launcher, args, env, () => isActive(url));
-  const tasks = `/proc/${supervisor.pid}/task`;
-  const pid = Number(fs.readdirSync(tasks).map((id) => fs.readFileSync(`${tasks}/${id}/children`, 'utf8')).join(''));
+  const [pid] = childrenOf(supervisor.pid);
   const pauses = () =>
     [...fs.readFileSync(gcLog, 'utf8').matchAll(/Pause .* ([\d.]+)ms$/gm)].map((match) => Number(match[1]));
   return { url, pid, httpPort, remotePort, pauses };
+}
+
+/** Starts `converge local` with three nodes and its default JVM options. */
+export async function startCluster() {
+  const [httpPort, remotePort] = [await freePorts(3), await freePorts(3)];
+  const urls = [0, 1, 2].map((i) => `http://127.0.0.1:${httpPort + i}`);
+  const args = ['local', '--data', path.join(folder, 'converge'), '--http-port', httpPort, '--remote-port', remotePort];
+  const env = { CONVERGE_JAVA_OPTS: `${process.env.CONVERGE_JAVA_OPTS ?? ''} -Xlog:gc:file=${folder}/gc-%p.log::filecount=0` };
+  const supervisor = await start('converge', launcher, args, env, async () => (await Promise.all(urls.map(isActive))).every(Boolean));
+  const nodes = urls.map((url, i) => {
+    const name = `node-${i + 1}`;
+    const find = () => childrenOf(supervisor.pid).find((child) => fs.readFileSync(`/proc/${child}/cmdline`, 'utf8').includes(name));
+    let pid = find();
+    return {
+      name,
+      url,
+      /** Fails if the supervisor has replaced the process, as it does after an OutOfMemoryError. */
+      pid() {
+        if (find() !== pid) throw new Error(`${name} has died`);
+        return pid;
+      },
+      /** Returns the least heap in MB that one of the last twenty collections has left. */
+      heap() {
+        const after = [...fs.readFileSync(`${folder}/gc-${this.pid()}.log`, 'utf8').matchAll(/->(\d+)M/g)];
+        return Math.min(...after.slice(-20).map((match) => Number(match[1])));
+      },
+      /** Kills the node, and waits until the supervisor's new one is active. */
+      async restart() {
+        process.kill(pid, 'SIGKILL');
+        while (fs.existsSync(`/proc/${pid}`) || !(await isActive(url).catch(() => false))) await pause(100);
+        pid = find();
+      },
+    };
+  });
+  return { nodes };
 }
 
 /** Starts an empty node with the JVM options of `first`; returns when it has joined and holds all data. */
