@@ -26,6 +26,9 @@ final class Lifecycle implements AutoCloseable {
   /** Enough events for an entity to write a checkpoint when its node stops. */
   private static final int BURST = 110;
 
+  /** Enough bursts for an entity's events to exceed the most memory that it gets for them. */
+  private static final int BURSTS_BEYOND_MEMORY = 100;
+
   private static final List<Duration> ABSENCES =
       List.of(
           Duration.ofMinutes(5),
@@ -43,6 +46,7 @@ final class Lifecycle implements AutoCloseable {
   private record Step(String name, Action action) {}
 
   private final Random random;
+  private final boolean hasBusyPartition;
   private final TestClock clock = TestClock.inThePast();
   private final long began = clock.wallMillis();
   private final Oracle oracle = new Oracle();
@@ -55,6 +59,7 @@ final class Lifecycle implements AutoCloseable {
 
   Lifecycle(long seed, Path folder, Supplier<DatabaseConfig> databases) {
     this.random = new Random(seed * 0x9E3779B97F4A7C15L);
+    this.hasBusyPartition = seed % 3 == 0;
     this.cluster = new ClockedCluster(folder, versions.length, clock, databases);
     this.workload = new Workload(random, oracle);
     this.consumers = new Consumers(cluster);
@@ -85,6 +90,9 @@ final class Lifecycle implements AutoCloseable {
     List<Step> later = season();
     later.add(new Step("deploy version " + Ledgers.NEWEST, () -> deploy(Ledgers.NEWEST)));
     later.add(new Step("erasure", this::erase));
+    if (hasBusyPartition) {
+      later.add(new Step("busy partition", () -> partition(BURSTS_BEYOND_MEMORY)));
+    }
     later.add(
         random.nextBoolean()
             ? new Step("backup and restore", this::restore)
@@ -114,7 +122,7 @@ final class Lifecycle implements AutoCloseable {
     steps.add(
         random.nextBoolean()
             ? new Step("outage", this::outage)
-            : new Step("partition", this::partition));
+            : new Step("partition", () -> partition(0)));
     return steps;
   }
 
@@ -186,12 +194,15 @@ final class Lifecycle implements AutoCloseable {
   }
 
   private void burst(int node, String entity) {
-    BitSet seen = oracle.everything();
+    burst(node, entity, oracle.everything());
+    cluster.replicate();
+  }
+
+  private void burst(int node, String entity, BitSet seen) {
     List<JsonNode> commands =
         Stream.generate(() -> workload.addition(entity, versions[node])).limit(BURST).toList();
     cluster.writeAll(node, entity, commands);
     commands.forEach(command -> acknowledged(node, entity, command, seen));
-    cluster.replicate();
   }
 
   /** Replaces the nodes one by one, while old and new code take writes side by side. */
@@ -227,7 +238,7 @@ final class Lifecycle implements AutoCloseable {
     cluster.start(deployment(versions[node]), node);
   }
 
-  private void partition() {
+  private void partition(int bursts) {
     int alone = anyNode();
     int other = (alone + 1) % versions.length;
     int third = (alone + 2) % versions.length;
@@ -240,6 +251,10 @@ final class Lifecycle implements AutoCloseable {
     for (int i = 0; i < 8; i++) {
       write(alone, minority);
       write(other, majority);
+    }
+    for (int i = 0; i < bursts; i++) {
+      write(alone, "ledger/a", workload.addition("ledger/a", versions[alone]), minority);
+      burst(other, "ledger/a", majority);
     }
     cluster.running().forEach(node -> cluster.node(node).faults().heal());
     cluster.replicate();
