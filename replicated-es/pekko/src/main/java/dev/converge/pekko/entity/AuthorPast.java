@@ -35,6 +35,7 @@ final class AuthorPast<S, E> {
   private VersionVector dots;
   private boolean isStale;
   private boolean hasFailed;
+  private int keptAfterOmitting;
 
   AuthorPast(String key, EntityModel<S, E> model, EntityCheckpoint<S, E> start, Author author) {
     this.author = author;
@@ -72,10 +73,23 @@ final class AuthorPast<S, E> {
     fold.insert(events);
     try {
       fold.eviction().evict(fold.size());
-      fold.eviction().omit(Trimmer.before(fold.releasedVector(), window), needs);
+      if (fold.kept() > keptAfterOmitting + Math.max(keptAfterOmitting / 2, window)) {
+        fold.eviction().omit(Trimmer.before(fold.releasedVector(), window), needs);
+        keptAfterOmitting = fold.kept();
+      }
     } catch (FoldException e) {
       hasFailed = true; // state() reports it, if the command handler asks at all
     }
+  }
+
+  /** Returns the number of events that it keeps as rivals. */
+  int kept() {
+    return fold.kept();
+  }
+
+  /** Drops all rivals, which the author's next events have seen. */
+  void finish() {
+    fold.eviction().drop(fold.releasedVector(), new RivalNeeds());
   }
 
   /** Adds the events of the author's request, which the author's next request builds on. */
@@ -84,6 +98,7 @@ final class AuthorPast<S, E> {
     events.forEach(event -> own.add(event.dot()));
     author = new Author(author.seen(), author.floor(), own);
     fold(events, 0, new RivalNeeds());
+    finish();
   }
 
   Author author() {

@@ -126,7 +126,7 @@ final class Checkpointing<S, E> {
     }
     try {
       byte[] bytes = UserCode.call("the state codec", () -> form.encode(checkpoint));
-      memory.measured(bytes.length);
+      memory.stateSize().measured(bytes.length);
       if (covered - marked >= OldEvents.spacing(bytes, OldEvents.SPACING)) {
         marked = covered;
         host.checkpoints().saveMark(key, OldEvents.markOf(checkpoint), bytes);

@@ -172,6 +172,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   @Override
   public void stopped() {
     endMinting();
+    slot.hasUnfoldedRows = !refolder.isIdle() || (live != null && live.memory().hasDeferred());
     refolder.cancel();
     postponed.returnTo(slot);
     host.waitsForFrontier(slot, false);
@@ -260,7 +261,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       return;
     }
     if (refolder.isIdle() && (isWantedByCommand || memory.hasDeferred())) {
-      refolder.start(memory.deferredWants(), false);
+      refolder.start(memory.deferred().wants(), false);
     } else {
       refolder.finishIfCaughtUp();
     }
@@ -455,7 +456,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     }
     EntityMemory<S, E> memory = present.memory();
     try {
-      memory.trim(host.tailBytes());
+      memory.trim(refolder.tailBytes());
       checkpointing.trimmed(memory);
     } catch (FoldException e) {
       folded(e);
@@ -573,6 +574,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     slot.changed = false;
     if (!stopping) {
       try {
+        present.memory().evictLate();
         Unsettled waitsFor = present.unsettled();
         if (waitsFor != null && waitsFor.isMovedBy(frontier)) {
           present.advance(frontier, host.holdBehind(kind.type()));

@@ -78,6 +78,9 @@ final class EntityHandle {
 
   final List<Feed<?>> feeds = new ArrayList<>();
 
+  /** True if the actor stopped while stored events were waiting for a fold of the journal. */
+  boolean hasUnfoldedRows;
+
   /** True if the actor stopped normally. */
   boolean clean;
 

@@ -71,6 +71,9 @@ interface EntityHost {
   /** Returns the executor for long folds of the journal, which runs only a few at a time. */
   Executor longFolds();
 
+  /** Returns the same for entities that answer nothing meanwhile, and must not wait for others. */
+  Executor longLoads();
+
   /** Returns this replica's floor as {origin → LSN}. */
   VersionVector ownFloor();
 

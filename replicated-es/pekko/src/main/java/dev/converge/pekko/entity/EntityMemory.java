@@ -52,12 +52,6 @@ final class EntityMemory<S, E> {
 
   private static final int MAX_PASTS = 8;
 
-  /** The heap of a state for each byte of its checkpoint, or of the events that built it. */
-  private static final int STATE_EXPANSION = 4;
-
-  /** The most that events add to the estimate of a state until a checkpoint measures it. */
-  private static final int MAX_UNMEASURED_BYTES = 256 << 10;
-
   private final String entity;
   private final ReplicaId self;
   private final Schema<E> schema;
@@ -70,13 +64,8 @@ final class EntityMemory<S, E> {
   /** Returns the events that a state names; null unless the entity decides stale commands. */
   private final @Nullable Function<S, Collection<Dot>> named;
 
-  /** The events that wait for a new fold of the journal, and those that follow them. */
-  private final Parked deferred = new Parked();
-
-  /** The LSN of each origin's first deferred event. */
-  private Map<ReplicaId, Long> firstDeferred = Map.of();
-
-  private final List<TailWanted> deferredWants = new ArrayList<>(0);
+  private final Deferred deferred = new Deferred();
+  private final StateSize stateSize = new StateSize();
   private final ArrayDeque<AuthorPast<S, E>> pasts = new ArrayDeque<>(0);
 
   /** Of each replica, the first event that was folded without one of its properties. */
@@ -95,8 +84,6 @@ final class EntityMemory<S, E> {
   private boolean requiresOrder;
   private long lateEvents;
   private long lastPosition;
-  private long checkpointBytes;
-  private long bytesSinceCheckpoint;
 
   /**
    * Creates the memory of an entity whose first events are in a checkpoint.
@@ -240,13 +227,8 @@ final class EntityMemory<S, E> {
     }
     boolean follows = deferred.isBefore(record);
     TailWanted wanted = follows ? null : wantedBy(event);
-    if (wanted != null) {
-      deferredWants.add(wanted);
-    }
     if (follows || wanted != null) {
-      deferred.add(record.dot(), record.time(), read.row().position());
-      firstDeferred = firstDeferred.isEmpty() ? new HashMap<>() : firstDeferred;
-      firstDeferred.putIfAbsent(record.dot().replica(), read.row().lsn());
+      deferred.add(read, wanted);
       return false;
     }
     return true;
@@ -296,7 +278,7 @@ final class EntityMemory<S, E> {
         fresh.add(read);
         events.add(Objects.requireNonNull(read.event()));
         notePartial(read);
-        added(read.record().payload().length);
+        added(read.record().payload().length, events.size() - 1);
       } else {
         places.passed(read.row().position());
       }
@@ -328,17 +310,16 @@ final class EntityMemory<S, E> {
     return new UnreadableException("the journal of " + entity + " is not whole: " + why, null);
   }
 
-  private void added(int payloadBytes) {
-    trimmer.added(payloadBytes);
-    bytesSinceCheckpoint =
-        Math.max(
-            Math.max(bytesSinceCheckpoint, payloadBytes),
-            Math.min(MAX_UNMEASURED_BYTES, bytesSinceCheckpoint + payloadBytes));
+  private void added(int payloadBytes, int index) {
+    trimmer.added(payloadBytes, index);
+    stateSize.added(payloadBytes);
   }
 
   /** Applies newly minted local events; their log positions {@linkplain #take arrive later}. */
   void minted(List<ReplicatedEvent<E>> events, List<byte[]> payloads) {
-    payloads.forEach(payload -> added(payload.length));
+    for (int i = 0; i < payloads.size(); i++) {
+      added(payloads.get(i).length, i);
+    }
     replica.applied(events);
     events.forEach(event -> places.add(event.dot(), event.time(), 0, 0));
   }
@@ -346,19 +327,6 @@ final class EntityMemory<S, E> {
   /** Returns whether stored events are left out until the journal is folded again. */
   boolean hasDeferred() {
     return !deferred.isEmpty();
-  }
-
-  /** Returns whether a new own event may lack the deferred events in its context. */
-  boolean mayWriteWithoutDeferred(VersionVector ownFloor) {
-    return firstDeferred.entrySet().stream()
-        .allMatch(
-            first ->
-                !first.getKey().equals(self) && first.getValue() > ownFloor.get(first.getKey()));
-  }
-
-  /** Returns what the deferred events need. */
-  List<TailWanted> deferredWants() {
-    return deferredWants;
   }
 
   /** Returns the highest journal position of the rows that it was given. */
@@ -394,6 +362,11 @@ final class EntityMemory<S, E> {
       replica.evict(count);
       released();
     }
+  }
+
+  /** Evicts the late events of a commuting model, so that the released ones are a prefix again. */
+  void evictLate() {
+    evict(eviction().late());
   }
 
   /** Evicts events and omits rivals until about {@code tailBytes} of them are left. */
@@ -442,21 +415,9 @@ final class EntityMemory<S, E> {
     return deferred.heldBack(parked.heldBack(finalTime));
   }
 
-  /** Records the size of a checkpoint, which corrects the estimate of the state. */
-  void measured(int bytes) {
-    checkpointBytes = bytes;
-    bytesSinceCheckpoint = 0;
-  }
-
-  /** Records the size of the checkpoint that this memory started from. */
-  void loadedFrom(int bytes) {
-    checkpointBytes = Math.max(checkpointBytes, bytes);
-  }
-
   /** Returns the estimated heap of the state and the events. */
   long bytes() {
-    long state = STATE_EXPANSION * (checkpointBytes + bytesSinceCheckpoint);
-    return trimmer.bytes() + state * (1 + pasts.size());
+    return trimmer.bytes() + stateSize.bytes() * (1 + pasts.size());
   }
 
   /**
@@ -466,6 +427,7 @@ final class EntityMemory<S, E> {
    */
   void advance(Frontier frontier, long ownHold) {
     HybridTimestamp finalTime = heldBack(frontier.finalTime());
+    evictLate();
     if (eviction().time().compareTo(finalTime) <= 0 && frontier.stable().covers(places.covered())) {
       eviction().confirm();
     }
@@ -534,7 +496,11 @@ final class EntityMemory<S, E> {
     return trimmer;
   }
 
-  Parked deferred() {
+  StateSize stateSize() {
+    return stateSize;
+  }
+
+  Deferred deferred() {
     return deferred;
   }
 

@@ -65,7 +65,7 @@ public final class EntityRuntime implements EntityHost {
   private static final Duration QUIET = Duration.ofMillis(40);
 
   private static final long MIN_TAIL_BYTES = 16 << 10;
-  private static final long MAX_TAIL_BYTES = 8 << 20;
+  static final long MAX_TAIL_BYTES = 8 << 20;
 
   private final EntityEnvironment parts;
   private final MemoryBudget budget;
@@ -74,6 +74,7 @@ public final class EntityRuntime implements EntityHost {
   private final EntityEnvironment.Settings settings;
   private final Executor blocking;
   private final Executor longFolds = Refolder.longFolds();
+  private final Executor longLoads = Refolder.longFolds();
   private final Executor executor;
   private final Registry.Directory directory = new Registry.Directory();
   private final ActorRef<Registry.Msg> registry;
@@ -468,6 +469,11 @@ public final class EntityRuntime implements EntityHost {
   @Override
   public Executor longFolds() {
     return longFolds;
+  }
+
+  @Override
+  public Executor longLoads() {
+    return longLoads;
   }
 
   @Override

@@ -99,15 +99,15 @@ final class EntityStorage<S, E> {
    * @throws IncompatibleDataException if the deployed code cannot rebuild it
    */
   JournalFold<S, E> load(Load load) {
-    List<StoredCheckpoint> all = checkpoints.checkpoints(key);
-    EntityCheckpoint<S, E> newest = all.isEmpty() ? nothing() : usable(all.get(0));
+    StoredCheckpoint stored = checkpoints.newest(key).orElse(null);
+    EntityCheckpoint<S, E> newest = stored == null ? nothing() : usable(stored);
     JournalFold<S, E> fold = null;
     if (newest != null && load.needs().isEmpty()) {
       // With few rows to fold, a tentative checkpoint is not worth a query.
       fold = new JournalFold<>(this, newest, null, List.of(), load.limits());
       if (fold.scan(load.limits().spacing() / 20, load.isWanted())) {
         fold.run(load.isWanted());
-        fold.memory().loadedFrom(all.isEmpty() ? 0 : all.get(0).bytes().length);
+        fold.memory().stateSize().loadedFrom(stored == null ? 0 : stored.bytes().length);
       } else {
         fold = null;
       }
@@ -116,7 +116,7 @@ final class EntityStorage<S, E> {
       List<HistoryMark> tentative =
           checkpoints.marks(key).stream().filter(TentativeCheckpoints::isTentative).toList();
       fold =
-          new FoldSearch<>(this, all, tentative, load.needs())
+          new FoldSearch<>(this, checkpoints.checkpoints(key), tentative, load.needs())
               .find(place -> true, attempt(load, null));
     }
     if (newest != null) {

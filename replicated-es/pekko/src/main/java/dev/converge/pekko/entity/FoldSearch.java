@@ -101,7 +101,7 @@ final class FoldSearch<S, E> {
       try {
         JournalFold<S, E> fold = from(start, attempt, false);
         if (fold != null) {
-          fold.memory().loadedFrom(bytes.length);
+          fold.memory().stateSize().loadedFrom(bytes.length);
           return fold;
         }
       } catch (UnreadableException | IllegalArgumentException | FoldException e) {

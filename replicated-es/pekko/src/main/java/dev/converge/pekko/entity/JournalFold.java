@@ -155,7 +155,9 @@ final class JournalFold<S, E> {
     } catch (FoldException e) {
       // The entity reports it. Its events stay, so that its history shows them.
     }
-    if (memory.trimmer().bytes() > limits.maxBytes()) {
+    long ofAuthors =
+        pasts.stream().mapToLong(AuthorPast::kept).sum() * memory.trimmer().eventBytes();
+    if (memory.trimmer().bytes() + ofAuthors > limits.maxBytes()) {
       throw new TooLargeException(
           ("%s cannot be folded in %d MB: too many of its events are concurrent for a resolver that"
                   + " lists all rivals or has many conflict keys, or its handler fails. Give the"
@@ -166,7 +168,7 @@ final class JournalFold<S, E> {
 
   /** Returns what another fold must provide; empty if this one is right so far. */
   List<TailWanted> wants() {
-    List<TailWanted> wants = new ArrayList<>(mayDefer ? List.of() : memory.deferredWants());
+    List<TailWanted> wants = new ArrayList<>(mayDefer ? List.of() : memory.deferred().wants());
     TailWanted missed = memory.missed();
     if (missed != null) {
       wants.add(missed);
@@ -199,6 +201,7 @@ final class JournalFold<S, E> {
 
   /** Ends the fold, and returns the memory for a live entity. */
   EntityMemory<S, E> finish() {
+    pasts.forEach(AuthorPast::finish);
     pasts.forEach(memory::remember);
     memory.trimmer().goLive();
     return memory;

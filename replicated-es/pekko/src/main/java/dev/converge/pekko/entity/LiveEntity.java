@@ -119,7 +119,7 @@ final class LiveEntity<C, E, S> {
   /** Returns the events that arrived although they are ordered before final ones. */
   List<Dot> cameTooLate() {
     List<Dot> late = replica().fold().cameTooLate();
-    for (TailWanted wanted : memory.deferredWants()) {
+    for (TailWanted wanted : memory.deferred().wants()) {
       if (wanted.needed() != null && wanted.needed().time().compareTo(settledTime) <= 0) {
         tooLate.add(wanted.needed().dot());
       }
@@ -587,7 +587,10 @@ final class LiveEntity<C, E, S> {
   private @Nullable String lost(List<Dot> written) {
     Optional<Folded<E>> first;
     try {
-      first = written.stream().findFirst().flatMap(this::event);
+      first =
+          memory.missed() == null
+              ? written.stream().findFirst().flatMap(this::event)
+              : Optional.empty();
     } catch (FoldException e) {
       return null; // a peer's event that arrived during the commit; the write is stored
     }

@@ -35,11 +35,14 @@ final class PostponedWork {
     if (!isRefolding && !memory.hasDeferred()) {
       return batch;
     }
-    boolean mayLag = isRefolding && memory.mayWriteWithoutDeferred(ownFloor.get());
+    boolean mayWrite = memory.deferred().allowsWrites(memory.replica().self(), ownFloor.get());
     List<EntityMsg.Work> ready = new ArrayList<>(batch.size());
     for (EntityMsg.Work work : batch) {
       long horizon = horizons.getOrDefault(work, memory.lastPosition());
-      if (isRefolding ? mayLag && mayLag(work) : horizon < memory.deferred().firstPosition()) {
+      boolean writes = work instanceof EntityMsg.Write || work instanceof EntityMsg.Erase;
+      // A write that arrived before an own event was deferred would otherwise take its dot.
+      boolean hasItsRows = horizon < memory.deferred().firstPosition() && (mayWrite || !writes);
+      if (isRefolding ? mayWrite && mayLag(work) : hasItsRows) {
         ready.add(work);
       } else {
         postpone(work, memory);

@@ -29,7 +29,7 @@ final class Refolder<S, E> {
   /** The most rows that an entity's callers wait for. */
   private static final long SHORT_ROWS = 5_000;
 
-  /** The most long folds at a time; each has buffers of several MB. */
+  /** The most long folds at a time on one executor; each has buffers of several MB. */
   private static final int LONG_FOLDS = 3;
 
   private enum Phase {
@@ -48,7 +48,12 @@ final class Refolder<S, E> {
   private EntityMsg.@Nullable Work command;
   private Phase phase = Phase.IDLE;
   private List<TailWanted> needs = List.of();
-  private boolean mayDefer;
+  private boolean isLoad;
+
+  /**
+   * Grows with each late event, so that ordinary replication lag does not cause fold after fold.
+   */
+  private long leastTailBytes;
 
   /** A long fold that waits for the entity to pause. */
   private @Nullable JournalFold<S, E> caughtUp;
@@ -76,6 +81,11 @@ final class Refolder<S, E> {
             Daemon.threads("converge-fold"));
     pool.allowCoreThreadTimeOut(true);
     return pool;
+  }
+
+  /** Returns how many bytes of events the entity may keep in memory. */
+  long tailBytes() {
+    return Math.max(leastTailBytes, host.tailBytes());
   }
 
   boolean isIdle() {
@@ -109,7 +119,10 @@ final class Refolder<S, E> {
     }
     needs = new ArrayList<>(ofRows);
     needs.addAll(commandNeeds);
-    mayDefer = isLoad && needs.isEmpty();
+    this.isLoad = isLoad;
+    if (!ofRows.isEmpty()) {
+      leastTailBytes = Math.min(EntityRuntime.MAX_TAIL_BYTES, 4 * tailBytes());
+    }
     phase = Phase.BLOCKING;
     EntityStorage.Load load = load(SHORT_ROWS);
     run(
@@ -128,7 +141,7 @@ final class Refolder<S, E> {
 
   private EntityStorage.Load load(long maxRows) {
     return new EntityStorage.Load(
-        needs, FoldLimits.of(host.tailBytes()), mayDefer, maxRows, () -> isWanted);
+        needs, FoldLimits.of(tailBytes()), isLoad && needs.isEmpty(), maxRows, () -> isWanted);
   }
 
   /** Starts the fold again in the background. */
@@ -138,7 +151,7 @@ final class Refolder<S, E> {
     slot.asked.add(pin);
     EntityStorage.Load load = load(Long.MAX_VALUE);
     run(
-        host.longFolds(),
+        isLoad ? host.longLoads() : host.longFolds(),
         () -> {
           JournalFold<S, E> fold = storage.load(load);
           long rows;

@@ -286,7 +286,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       }
     }
     // After its slot is gone: who commits a row from now on sees that nobody takes it.
-    if (!goesOn || slot.inbox.hasRows()) {
+    if (!goesOn || slot.inbox.hasRows() || slot.hasUnfoldedRows) {
       unseen.accept(slot.key);
     }
     again.forEach(work -> deliver(slot.key, work));

@@ -81,7 +81,7 @@ final class TentativeCheckpoints<S, E> {
       EntityCheckpoint<S, E> checkpoint = memory.thinCheckpoint(position).tentative();
       byte[] bytes = UserCode.call("the state codec", () -> form.encode(checkpoint));
       lastBytes = bytes.length;
-      memory.measured(bytes.length);
+      memory.stateSize().measured(bytes.length);
       String dots = PeerForms.vector(checkpoint.fold().vector());
       storage
           .checkpoints()

@@ -63,12 +63,17 @@ final class Trimmer<S, E> {
     isLive = true;
   }
 
-  /** Records the size of an event that enters memory. */
-  void added(int payloadBytes) {
-    averagePayload += (payloadBytes - averagePayload) / (fold.size() + 1);
+  /**
+   * Records the size of an event that is about to enter the fold.
+   *
+   * @param index the number of those that enter it together with this one, and before it
+   */
+  void added(int payloadBytes, int index) {
+    averagePayload += (payloadBytes - averagePayload) / (fold.size() + index + 1);
   }
 
-  private long eventBytes() {
+  /** Returns the estimated heap of one event. */
+  long eventBytes() {
     return EVENT_BYTES + EXPANSION * (long) averagePayload;
   }
 

@@ -319,9 +319,16 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
    * only copy of compacted events.
    */
   public List<StoredCheckpoint> checkpointsWithDamaged(String persistenceId) {
+    return checkpointsWithDamaged(persistenceId, Integer.MAX_VALUE);
+  }
+
+  /** Works like {@link #checkpointsWithDamaged(String)} for the newest checkpoints only. */
+  public List<StoredCheckpoint> checkpointsWithDamaged(String persistenceId, int limit) {
     return isErased(persistenceId) || !keys.mayHaveSnapshot(persistenceId)
         ? List.of()
-        : read("the checkpoints of " + persistenceId, () -> snapshots.withDamaged(persistenceId));
+        : read(
+            "the checkpoints of " + persistenceId,
+            () -> snapshots.withDamaged(persistenceId, limit));
   }
 
   /**

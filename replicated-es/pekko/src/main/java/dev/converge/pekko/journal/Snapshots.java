@@ -46,16 +46,17 @@ final class Snapshots {
 
   /** Returns all readable checkpoints of an entity, newest first. */
   List<StoredCheckpoint> checkpoints(String persistenceId) throws SQLException {
-    List<StoredCheckpoint> found = withDamaged(persistenceId);
+    List<StoredCheckpoint> found = withDamaged(persistenceId, Integer.MAX_VALUE);
     found.removeIf(checkpoint -> checkpoint.bytes() == DAMAGED);
     return found;
   }
 
-  /** Returns all checkpoints of an entity, newest first; a damaged one has no bytes. */
-  List<StoredCheckpoint> withDamaged(String persistenceId) throws SQLException {
+  /** Returns the newest checkpoints of an entity, newest first; a damaged one has no bytes. */
+  List<StoredCheckpoint> withDamaged(String persistenceId, int limit) throws SQLException {
     try (Connection connection = source.getConnection()) {
       List<StoredCheckpoint> found = new ArrayList<>();
-      for (long position : SnapshotSql.checkpoints(connection, persistenceId)) {
+      List<Long> positions = SnapshotSql.checkpoints(connection, persistenceId);
+      for (long position : positions.subList(0, Math.min(limit, positions.size()))) {
         try {
           Snapshot snapshot =
               SnapshotSql.newest(

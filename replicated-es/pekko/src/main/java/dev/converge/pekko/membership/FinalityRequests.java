@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finality on demand. Replicas promise only after an event, so the final time of an idle cluster
- * stands still. A caller that waits for a time asks all members for a promise instead. All callers
- * share one round per second.
+ * does not advance. A caller that waits for a time asks all members for a promise instead. All
+ * callers share one round per second.
  */
 final class FinalityRequests {
   static final String TOPIC = "promise";

@@ -34,6 +34,11 @@ public interface CheckpointStore {
    */
   List<StoredCheckpoint> checkpoints(String persistenceId);
 
+  /** Returns the first of {@link #checkpoints}, without reading the others. */
+  default Optional<StoredCheckpoint> newest(String persistenceId) {
+    return checkpoints(persistenceId).stream().findFirst();
+  }
+
   /** See {@link JournalDatabase#replaceCheckpoints}. Blocks. */
   default void replaceAll(String persistenceId, Supplier<Optional<StoredCheckpoint>> replacement) {
     throw new UnsupportedOperationException("this checkpoint store cannot replace checkpoints");
@@ -64,6 +69,11 @@ public interface CheckpointStore {
       @Override
       public List<StoredCheckpoint> checkpoints(String persistenceId) {
         return database.checkpointsWithDamaged(persistenceId);
+      }
+
+      @Override
+      public Optional<StoredCheckpoint> newest(String persistenceId) {
+        return database.checkpointsWithDamaged(persistenceId, 1).stream().findFirst();
       }
 
       @Override

@@ -109,6 +109,11 @@ final class HistoryNode {
     return fold.finish();
   }
 
+  /** Returns another memory of the entity, beside the live one. */
+  EntityMemory<Board.State, Board.Event> foldAgain() {
+    return archive.load(EntityStorage.Load.complete(List.of(), limits)).finish();
+  }
+
   /** Evicts what exceeds the limits, as the actor does after each batch. */
   void trim() {
     live.memory().trim(limits.tailBytes());
@@ -244,7 +249,7 @@ final class HistoryNode {
       inexactFolds++;
       refold(List.of(missed));
     } else if (live.memory().hasDeferred()) {
-      refold(live.memory().deferredWants());
+      refold(live.memory().deferred().wants());
     }
     trim();
   }
