@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -32,6 +33,12 @@ import org.jspecify.annotations.Nullable;
 /** Commands to entities: one, or a batch of them. */
 final class EntityWrites {
   private static final int MAX_BATCH = 1_000;
+
+  /** The number of a batch's commands to one entity that may share a commit. */
+  private static final int PIPELINE_DEPTH = 100;
+
+  /** Few batches are pipelined at a time, so that they cannot fill an entity's queue of 1,000. */
+  private final Semaphore pipelines = new Semaphore(4);
 
   private final EntityHost entities;
   private final HostedTypes types;
@@ -146,27 +153,34 @@ final class EntityWrites {
               + " 'Idempotency-Key' would be that of all");
     }
     boolean isLocal = how.options().level() instanceof WriteLevel.Local && how.session().isEmpty();
-    Map<String, CompletableFuture<Done>> lastOf = new HashMap<>();
+    Iterable<JsonNode> commands = Batches.of(call, "commands", MAX_BATCH);
+    // Others wait for rows or replicas before they reach the entity, and could change places.
+    boolean isPipelined = isLocal && pipelines.tryAcquire();
+    Map<String, Pipeline> byId = new HashMap<>();
     List<CompletableFuture<Done>> results = new ArrayList<>();
-    for (JsonNode each : Batches.of(call, "commands", MAX_BATCH)) {
+    for (JsonNode each : commands) {
       String where = "command " + results.size();
-      String id = each.path("id").asText();
-      CompletableFuture<?> before =
-          lastOf.getOrDefault(id, CompletableFuture.completedFuture(null));
-      if (isLocal && !before.isDone()) {
-        // A command behind another to its entity is queued work that the entity does not see yet.
+      Pipeline pipeline =
+          byId.computeIfAbsent(
+              each.path("id").asText(), id -> new Pipeline(isPipelined ? PIPELINE_DEPTH : 1));
+      // A command behind another to its entity is queued work that the entity does not see yet.
+      boolean isQueued = isLocal && pipeline.wouldWait();
+      if (isQueued) {
         entities.backlog().add(1);
-        before = before.whenComplete((done, error) -> entities.backlog().handOver(1));
       }
-      CompletableFuture<Done> result =
-          before
-              .thenCompose(
-                  Context.current().wrapFunction(done -> one(call, type, how, where, each)))
-              .toCompletableFuture();
-      lastOf.put(id, result);
-      results.add(result);
+      results.add(
+          pipeline.add(
+              Context.current()
+                  .wrapSupplier(
+                      () -> {
+                        if (isQueued) {
+                          entities.backlog().handOver(1);
+                        }
+                        return one(call, type, how, where, each);
+                      })));
     }
     return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
+        .whenComplete((done, error) -> pipelines.release(isPipelined ? 1 : 0))
         .thenApply(done -> together(call, results.stream().map(CompletableFuture::join).toList()));
   }
 
