@@ -191,6 +191,9 @@ export class Machine {
 
   /** @param {Frame[]} frames */
   receive(frames) {
+    // A busy gateway is still working on the answer.
+    if (!frames.length && (this.phase === 'syncing' || this.phase === 'handshake'))
+      this.due = Math.max(this.due, this.now.steady + this.settings.answer);
     const isNews = frames.some((frame) => frame.items?.length || frame.safe || frame.peers || frame.more);
     for (const frame of frames) {
       const { session } = this;

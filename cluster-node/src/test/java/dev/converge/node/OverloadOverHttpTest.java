@@ -19,13 +19,16 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.WebSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -144,6 +147,7 @@ class OverloadOverHttpTest {
               singles.add(post("/single?timeout=60s", "{'command':'add'}"));
               return singles.stream().anyMatch(one -> one.isDone() && isRefusal(one.join()));
             });
+    assertThat(firstMessageToADevice()).as("a sign of progress").isEqualTo("[]");
     assertThat(get("/health/ready").statusCode()).isEqualTo(200);
     assertThat(get("/v1/status").statusCode()).isEqualTo(200);
     assertThat(metric("converge_admission_refused_total{reason=\"queue-time\"}")).isPositive();
@@ -167,6 +171,29 @@ class OverloadOverHttpTest {
     await().atMost(LIMIT).until(() -> metric("converge_admission_backlog") == 0);
     assertThat(waiting).isNotDone();
     waiting.cancel(true);
+  }
+
+  private static String firstMessageToADevice() throws Exception {
+    CompletableFuture<String> first = new CompletableFuture<>();
+    WebSocket.Listener listener =
+        new WebSocket.Listener() {
+          @Override
+          public CompletionStage<?> onText(WebSocket socket, CharSequence text, boolean last) {
+            first.complete(text.toString());
+            return first;
+          }
+        };
+    WebSocket socket =
+        HTTP.newWebSocketBuilder()
+            .subprotocols("converge-sync.1")
+            .buildAsync(URI.create("ws://" + url.getAuthority() + "/v1/sync"), listener)
+            .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+    try {
+      socket.sendText("[{\"frame\":\"got\",\"ask\":1}]", true);
+      return first.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+    } finally {
+      socket.abort();
+    }
   }
 
   private static boolean isRefusal(HttpResponse<String> response) {

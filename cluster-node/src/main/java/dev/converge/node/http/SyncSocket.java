@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.NotUsed;
@@ -46,6 +47,11 @@ final class SyncSocket {
 
   /** Enough for a full batch on a thin link. */
   private static final Duration MESSAGE_TIME = Duration.ofMinutes(2);
+
+  private static final Duration SIGNAL_EVERY = Duration.ofSeconds(4);
+
+  /** Few enough that devices leave a gateway which is stuck. */
+  private static final int MOST_SIGNALS = 10;
 
   private static final Message STOPS =
       TextMessage.create(new String(FrameCodec.write(List.of(Gateway.STOPS)), UTF_8));
@@ -123,7 +129,7 @@ final class SyncSocket {
     return Source.unfoldAsync(
             link,
             same -> same.next().thenApply(next -> next.map(frames -> Pair.create(same, frames))))
-        .filterNot(List::isEmpty);
+        .filter(SyncLink::isMessage);
   }
 
   /**
@@ -132,18 +138,41 @@ final class SyncSocket {
    */
   private CompletionStage<CompletionStage<byte[]>> submit(SyncLink link, Message message) {
     ByteLimit.Reservation reservation = bytes.reservation();
+    AtomicBoolean isAwaited = new AtomicBoolean(true);
+    signalProgress(link, isAwaited, MOST_SIGNALS);
     return whole(message, reservation)
         .thenApplyAsync(
             whole -> {
               if (whole.isEmpty()) {
+                isAwaited.set(false);
                 metrics.problem(Frame.Problem.OVERLOADED);
                 return completedFuture(NO_MEMORY);
               }
               metrics.bytes("up", "sent", whole.get().size());
-              return link.answer(whole.get().toArray());
+              return link.answer(whole.get().toArray(), () -> isAwaited.set(false))
+                  .whenComplete((answer, error) -> isAwaited.set(false));
             },
             workers)
         .whenComplete((answer, error) -> reservation.release());
+  }
+
+  /** Keeps a device from giving up while its message waits: reconnecting would add to the load. */
+  private void signalProgress(SyncLink link, AtomicBoolean isAwaited, int times) {
+    var unused =
+        materializer
+            .system()
+            .scheduler()
+            .scheduleOnce(
+                SIGNAL_EVERY,
+                () -> {
+                  if (isAwaited.get()) {
+                    link.signalProgress();
+                    if (times > 1) {
+                      signalProgress(link, isAwaited, times - 1);
+                    }
+                  }
+                },
+                materializer.executionContext());
   }
 
   /**

@@ -130,6 +130,7 @@ public final class Gateway implements AutoCloseable {
     private final List<Frame> answer = new ArrayList<>();
     private @Nullable OpenSession session;
     private @Nullable String onlyDevice;
+    private Runnable onLongPoll = () -> {};
 
     /** The name in the session, or in a hello that was turned away; empty without either. */
     private String device = "";
@@ -145,6 +146,11 @@ public final class Gateway implements AutoCloseable {
     /** Holds a hello to this name; null for any. */
     Exchange onlyFor(@Nullable String device) {
       onlyDevice = device;
+      return this;
+    }
+
+    Exchange onLongPoll(Runnable action) {
+      onLongPoll = action;
       return this;
     }
 
@@ -279,8 +285,14 @@ public final class Gateway implements AutoCloseable {
       return upstream.write(open, run.write(), exchange.size);
     }
     if (work instanceof Work.Send send) {
+      if (send.got().delay() > 0) {
+        exchange.onLongPoll.run();
+      }
+      long decisions = open.with(GatewaySession::decisions);
       upstream.watch(open);
-      return downstream.changes(open, send.got()).thenApply(changes -> withNews(open, changes));
+      return downstream
+          .changes(open, send.got())
+          .thenApply(changes -> withNews(open, changes, decisions));
     }
     if (work instanceof Work.Look look) {
       return downstream.read(open, look.read()).thenApply(List::of);
@@ -341,13 +353,13 @@ public final class Gateway implements AutoCloseable {
         : rooms.take(open, presence);
   }
 
-  private List<Frame> withNews(OpenSession open, Frame.Changes changes) {
+  private List<Frame> withNews(OpenSession open, Frame.Changes changes, long decisionsBefore) {
     Frame.Problem end = open.end();
     if (end != null && !end.equals(STOPS)) {
       return List.of(end);
     }
     List<Frame> answer = new ArrayList<>(open.hasLink() ? List.of() : rooms.news(open));
-    List<WriteName> safe = open.with(GatewaySession::takeNews);
+    List<WriteName> safe = open.with(session -> session.takeNews(decisionsBefore));
     if (!safe.isEmpty()) {
       answer.add(new Frame.Verdicts(0, List.of(), safe));
     }

@@ -40,6 +40,11 @@ final class GatewaySession {
   /** Writes that have got there, which the device has not been told. */
   private final List<WriteName> news = new ArrayList<>();
 
+  /** News that may have overtaken its verdicts, in which case the device has ignored it. */
+  private final List<WriteName> toRepeat = new ArrayList<>();
+
+  private long decisions;
+
   /** The work that a frame causes. */
   sealed interface Work {
     /** Say this. */
@@ -155,6 +160,10 @@ final class GatewaySession {
 
   /** Returns the work for a frame other than {@link Frame.Hello}. */
   Work take(Frame frame) {
+    if (frame instanceof Frame.Write || frame instanceof Frame.Got) {
+      news.addAll(toRepeat);
+      toRepeat.clear();
+    }
     if (frame instanceof Frame.Write write) {
       return new Work.Run(write);
     }
@@ -175,6 +184,7 @@ final class GatewaySession {
 
   /** Takes note of what stands here. */
   void decided(List<Verdict> verdicts) {
+    decisions++;
     for (Verdict verdict : verdicts) {
       String place = verdict.place();
       if (place != null) {
@@ -204,6 +214,25 @@ final class GatewaySession {
 
   boolean hasNews() {
     return !news.isEmpty();
+  }
+
+  /** Returns how many batches have been decided. */
+  long decisions() {
+    return decisions;
+  }
+
+  /**
+   * Takes the news for the answer to a {@code got}. If a batch was decided while that waited, the
+   * answer can arrive before the verdicts, so its news is repeated after the device's next request.
+   *
+   * @param decisionsBefore {@link #decisions} when the {@code got} arrived
+   */
+  List<WriteName> takeNews(long decisionsBefore) {
+    List<WriteName> all = takeNews();
+    if (decisions != decisionsBefore) {
+      toRepeat.addAll(all);
+    }
+    return all;
   }
 
   /** Takes what the device is to be told of writes that are safe now. */

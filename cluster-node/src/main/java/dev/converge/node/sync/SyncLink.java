@@ -5,10 +5,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.node.security.access.Principal;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * gateway speak unasked. Thread-safe.
  */
 public final class SyncLink {
+  /** The empty message that {@link #signalProgress} pushes; compared by identity. */
+  private static final List<Frame> PROGRESS = Collections.unmodifiableList(new ArrayList<>());
+
+  private final AtomicBoolean isProgressDue = new AtomicBoolean();
   private final Gateway gateway;
   private final Principal who;
   private final String transport;
@@ -34,6 +41,22 @@ public final class SyncLink {
   /** Answers a message, compressed or not. Does not fail. */
   public CompletionStage<byte[]> answer(byte[] message) {
     return gateway.answer(exchange(), message);
+  }
+
+  /** Answers a message, and calls {@code onLongPoll} if the device allows the answer to wait. */
+  public CompletionStage<byte[]> answer(byte[] message, Runnable onLongPoll) {
+    return gateway.answer(exchange().onLongPoll(onLongPoll), message);
+  }
+
+  /** Pushes an empty message, which tells the device that its answer is still being worked on. */
+  public void signalProgress() {
+    isProgressDue.set(true);
+    wake();
+  }
+
+  /** Returns whether a result of {@link #next} is to be sent. */
+  public static boolean isMessage(List<Frame> frames) {
+    return !frames.isEmpty() || frames == PROGRESS;
   }
 
   /** Answers a frame that a transport makes in the device's place. Does not fail. */
@@ -82,6 +105,9 @@ public final class SyncLink {
     if (end != null) {
       isClosed = true;
       return completedFuture(Optional.of(List.of(end)));
+    }
+    if (isProgressDue.getAndSet(false)) {
+      return completedFuture(Optional.of(PROGRESS));
     }
     List<Frame> news = open == null ? List.of() : gateway.rooms().news(open);
     // An empty message makes the caller ask again; a chain of stages would grow with the link's

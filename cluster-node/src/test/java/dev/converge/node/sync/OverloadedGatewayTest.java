@@ -159,6 +159,18 @@ class OverloadedGatewayTest {
   }
 
   @Test
+  void aConfirmationThatMayHaveOvertakenItsVerdictIsRepeatedOnce() {
+    String session = session("phone", ids("unchanged", 1));
+    CompletableFuture<Frame> poll = ask(session, new Frame.Got(1, null, List.of(), 50_000));
+    assertThat(write(session, 1, "other", 1).join()).isInstanceOf(Frame.Verdicts.class);
+    Frame safe = new Frame.Verdicts(0, List.of(), List.of(new WriteName("r", 1)));
+    assertThat(poll.join()).isEqualTo(safe);
+
+    assertThat(got(session, null).join()).isEqualTo(safe);
+    assertThat(got(session, null).join()).isInstanceOf(Frame.Changes.class);
+  }
+
+  @Test
   void aGatewayThatCannotReadAlthoughItIsIdleSendsTheDeviceElsewhere() {
     simulated.write("a");
     simulated.node.readGate =

@@ -50,6 +50,9 @@ final class Messages {
   }
 
   static void take(Turn turn, List<Frame> frames) {
+    if (frames.isEmpty() && (turn.phase == Phase.SYNCING || turn.phase == Phase.HANDSHAKE)) {
+      turn.expect(); // a busy gateway is still working on the answer
+    }
     boolean isNews = frames.stream().anyMatch(Messages::isNews);
     for (Frame frame : frames) {
       if (frame instanceof Frame.Problem problem) {
