@@ -1,5 +1,5 @@
 // Starts the servers under test on loopback, in a temporary folder, and ends them with the script. Linux only.
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import http from 'node:http';
@@ -142,10 +142,11 @@ export async function startCluster() {
         if (find() !== pid) throw new Error(`${name} has died`);
         return pid;
       },
-      /** Returns the least heap in MB that one of the last twenty collections has left. */
+      /** Forces a full collection, and returns the MB of heap that it leaves. */
       heap() {
-        const after = [...fs.readFileSync(`${folder}/gc-${this.pid()}.log`, 'utf8').matchAll(/->(\d+)M/g)];
-        return Math.min(...after.slice(-20).map((match) => Number(match[1])));
+        execFileSync('jcmd', [String(this.pid()), 'GC.run']);
+        const after = [...fs.readFileSync(`${folder}/gc-${this.pid()}.log`, 'utf8').matchAll(/Pause Full.*->(\d+)M/g)];
+        return Number(after.at(-1)[1]);
       },
       /** Kills the node, and waits until the supervisor's new one is active. */
       async restart() {

@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** An entity that has evicted its events, and then gets one that precedes them. */
+@SuppressWarnings("NullAway.Init") // each test calls start()
 class DeferredEventsTest {
   private static final FoldLimits SMALL = new FoldLimits(3_000, 1, 1 << 30, 2, 4);
   private static final Board.Command COMMAND = new Board.Command("a", List.of("t"));

@@ -42,6 +42,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One entity at one node, with a journal in memory: what the actor does, without one. */
+@SuppressWarnings("NullAway.Init") // the constructor loads the entity
 final class HistoryNode {
   static final String KEY = Board.TYPE.key("b");
   private static final String DEVICE = "~phone.run.";
