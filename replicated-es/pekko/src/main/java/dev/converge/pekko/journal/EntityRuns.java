@@ -99,7 +99,7 @@ final class EntityRuns {
         query.setLong(2, next);
         int runs = 0;
         try (ResultSet rows = query.executeQuery()) {
-          while (rows.next()) {
+          while (count < limit && rows.next()) {
             runs++;
             next = rows.getLong(1) + 1;
             long[] fit = within(run(key, rows), from, to);
