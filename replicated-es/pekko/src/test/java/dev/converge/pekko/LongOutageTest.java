@@ -4,15 +4,6 @@ import static dev.converge.pekko.TestCluster.eventually;
 import static dev.converge.pekko.TestCluster.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.pekko.CommandAuthor;
-import dev.converge.pekko.Effect;
-import dev.converge.pekko.EntityAnswer;
-import dev.converge.pekko.EntityRef;
-import dev.converge.pekko.EntityType;
-import dev.converge.pekko.ReadLevel;
-import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.RunOptions;
-import dev.converge.pekko.SessionToken;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.conflict.ConflictResolver;
@@ -42,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One entity takes many times more events than fit its share of memory while a node is cut off. */
+@SuppressWarnings("NullAway.Init") // the loop of the set-up runs at least once
 class LongOutageTest {
   private static final int ROUNDS = 16;
   private static final int BATCH = 500;

@@ -1,7 +1,5 @@
 package dev.converge.pekko.wire;
 
-import dev.converge.pekko.wire.EventRecord;
-import dev.converge.pekko.wire.WireException;
 import dev.converge.crdt.clock.ReplicaId;
 import java.util.Arrays;
 import java.util.Objects;
