@@ -25,6 +25,18 @@ public final class Capabilities {
   /** The gateway takes WebSockets with the subprotocol {@link #SUBPROTOCOL}. */
   public static final String WEBSOCKET = "websocket";
 
+  /** The device takes a {@link EntityState#problem} in place of a state. */
+  public static final String PROBLEMS = "problems";
+
+  /** The device takes {@link Frame.Mark} and {@link Frame.Reset}; the gateway sends them. */
+  public static final String HISTORY = "history";
+
+  /** A name in {@link WriteItem#own} also stands for the earlier writes of its run. */
+  public static final String RUNS = "runs";
+
+  /** Either side reads {@link Deltas} on a WebSocket. */
+  public static final String DELTA = "delta";
+
   /** The name of this protocol in {@code Sec-WebSocket-Protocol}. */
   public static final String SUBPROTOCOL = "converge-sync.1";
 

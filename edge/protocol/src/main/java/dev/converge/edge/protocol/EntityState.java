@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param patch the difference to an earlier state, sent in place of the state; see {@link #patched}
  * @param gone whether the entity no longer meets the conditions of the device's filters. There is
  *     no state then
+ * @param problem why the gateway sends no state of this entity; null if it does
  */
 public record EntityState(
     String type,
@@ -30,7 +31,23 @@ public record EntityState(
     @Nullable String version,
     @Nullable String erased,
     @Nullable StatePatch patch,
-    boolean gone) {
+    boolean gone,
+    Frame.@Nullable Problem problem) {
+  /** Creates an item without a problem. */
+  public EntityState(
+      String type,
+      String id,
+      String seen,
+      long time,
+      @Nullable JsonNode state,
+      int form,
+      @Nullable String version,
+      @Nullable String erased,
+      @Nullable StatePatch patch,
+      boolean gone) {
+    this(type, id, seen, time, state, form, version, erased, patch, gone, null);
+  }
+
   /** Creates a whole state, or the notice of an erasure. */
   public EntityState(
       String type,
@@ -42,6 +59,11 @@ public record EntityState(
       @Nullable String version,
       @Nullable String erased) {
     this(type, id, seen, time, state, form, version, erased, null, false);
+  }
+
+  /** Creates the notice that the gateway cannot send an entity. */
+  public static EntityState failed(String type, String id, Frame.Problem problem) {
+    return new EntityState(type, id, "", 0, null, 0, null, null, null, false, problem);
   }
 
   /** Creates the notice that an entity has left the device's filters. */

@@ -38,6 +38,7 @@ public sealed interface Frame {
    * @param pending how many writes it has that no gateway has taken
    * @param oldest the age of the oldest of them, in milliseconds
    * @param can the {@link Capabilities} that the gateway may use towards the device
+   * @param history the last {@link Mark#history} that it has stored; null for none
    */
   record Hello(
       int lowest,
@@ -52,13 +53,34 @@ public sealed interface Frame {
       long lastSync,
       int pending,
       long oldest,
-      Set<String> can)
+      Set<String> can,
+      @Nullable String history)
       implements Frame {
     public Hello {
       types = Map.copyOf(types);
       want = List.copyOf(want);
       code = Collections.unmodifiableSortedSet(new TreeSet<>(code));
       can = Set.copyOf(can);
+    }
+
+    /** Creates the hello of a device without a history. */
+    public Hello(
+        int lowest,
+        int highest,
+        String device,
+        String run,
+        String client,
+        Map<String, Integer> types,
+        List<Filter> want,
+        SortedSet<String> code,
+        long now,
+        long lastSync,
+        int pending,
+        long oldest,
+        Set<String> can) {
+      this(
+          lowest, highest, device, run, client, types, want, code, now, lastSync, pending, oldest,
+          can, null);
     }
 
     /** Creates the hello of a device without capabilities. */
@@ -78,6 +100,13 @@ public sealed interface Frame {
       this(
           lowest, highest, device, run, client, types, want, code, now, lastSync, pending, oldest,
           Set.of());
+    }
+
+    /** Returns a copy that wants other entities. */
+    public Hello withWant(List<Filter> other) {
+      return new Hello(
+          lowest, highest, device, run, client, types, other, code, now, lastSync, pending, oldest,
+          can, history);
     }
   }
 
@@ -135,11 +164,23 @@ public sealed interface Frame {
    * @param delay how long the answer may wait for something new, in milliseconds
    * @param room the bytes of states, before compression, after which the answer ends; 0 leaves that
    *     to the gateway
+   * @param digest of the states that the device holds at {@code from}, or null
    */
-  record Got(long ask, @Nullable String from, List<Filter> behind, long delay, int room)
+  record Got(
+      long ask,
+      @Nullable String from,
+      List<Filter> behind,
+      long delay,
+      int room,
+      @Nullable Digest digest)
       implements Frame {
     public Got {
       behind = List.copyOf(behind);
+    }
+
+    /** Creates a question without a digest. */
+    public Got(long ask, @Nullable String from, List<Filter> behind, long delay, int room) {
+      this(ask, from, behind, delay, room, null);
     }
 
     /** Creates a question that leaves the size of the answer to the gateway. */
@@ -157,13 +198,25 @@ public sealed interface Frame {
   record Presence(String type, String id, @Nullable JsonNode state) implements Frame {
     /** The most bytes of a state, as JSON. */
     public static final int MAX_STATE = 1_024;
+
+    /** The most levels of arrays and objects in a state. */
+    public static final int MAX_DEPTH = 32;
   }
 
-  /** From the gateway: all other members of a room. The list replaces the one before. */
-  record Peers(String type, String id, List<Peer> peers) implements Frame {
+  /**
+   * From the gateway: all other members of a room. The list replaces the one before.
+   *
+   * @param denied whether the caller may not read the entity, and so has not joined
+   */
+  record Peers(String type, String id, List<Peer> peers, boolean denied) implements Frame {
     /** Copies the list. */
     public Peers {
       peers = List.copyOf(peers);
+    }
+
+    /** Creates the list of a room that the caller may join. */
+    public Peers(String type, String id, List<Peer> peers) {
+      this(type, id, peers, false);
     }
   }
 
@@ -204,6 +257,8 @@ public sealed interface Frame {
    * @param limits what the gateway takes
    * @param remember for how many milliseconds the names of writes count
    * @param can the {@link Capabilities} of the gateway
+   * @param denied the filters and ids of {@link Hello#want} that are not granted in full
+   * @param user the caller's name; null for an anonymous caller or an enrolled device
    */
   record Welcome(
       int protocol,
@@ -214,12 +269,29 @@ public sealed interface Frame {
       List<Filter> want,
       Limits limits,
       long remember,
-      Set<String> can)
+      Set<String> can,
+      List<Filter> denied,
+      @Nullable String user)
       implements Frame {
     public Welcome {
       types = Map.copyOf(types);
       want = List.copyOf(want);
       can = Set.copyOf(can);
+      denied = List.copyOf(denied);
+    }
+
+    /** Creates a welcome that denies nothing and names no user. */
+    public Welcome(
+        int protocol,
+        String node,
+        String sync,
+        long now,
+        Map<String, Versions> types,
+        List<Filter> want,
+        Limits limits,
+        long remember,
+        Set<String> can) {
+      this(protocol, node, sync, now, types, want, limits, remember, can, List.of(), null);
     }
 
     /** Creates the welcome of a gateway without capabilities. */
@@ -234,7 +306,33 @@ public sealed interface Frame {
         long remember) {
       this(protocol, node, sync, now, types, want, limits, remember, Set.of());
     }
+
+    /** Returns whether the device has asked for an entity that it may not read. */
+    public boolean denies(String type, String id) {
+      return denied.stream().anyMatch(filter -> filter.has(type, id))
+          && want.stream().noneMatch(filter -> filter.has(type, id));
+    }
   }
+
+  /**
+   * From the gateway, before the verdicts or states of a message: the history that they belong to.
+   *
+   * @param history text that only nodes understand, for the next {@link Hello}
+   * @param now the cluster's time, in the response to a {@link Write}; else 0
+   */
+  record Mark(String history, long now) implements Frame {}
+
+  /**
+   * From the gateway: the device holds something that the cluster does not. The device discards its
+   * confirmed states and its checkpoint, and begins a new session.
+   *
+   * @param history replaces the stored {@link Mark#history}
+   * @param kept a token that covers the events which the cluster still has; null if no write is
+   *     lost
+   * @param removed whether an operator removed the other events on purpose, so that the device must
+   *     not resend their writes by itself
+   */
+  record Reset(String history, @Nullable String kept, boolean removed) implements Frame {}
 
   /**
    * The versions of a type that a gateway reads.
@@ -332,6 +430,12 @@ public sealed interface Frame {
 
     /** The version of a write's type is none that the gateway reads. */
     public static final String SCHEMA = "schema";
+
+    /** The gateway has no entity type of that name. */
+    public static final String UNKNOWN_TYPE = "unknown-type";
+
+    /** The gateway cannot load or encode this entity at present. */
+    public static final String UNAVAILABLE = "unavailable";
 
     /** Returns a problem with only a code and a detail. */
     public static Problem of(String code, String detail) {

@@ -29,7 +29,11 @@ final class FrameReader {
               part.textOrNull("from"),
               filters(part, "behind"),
               part.number("delay", 0),
-              part.small("room", 0));
+              part.small("room", 0),
+              part.has("digest") ? digest(part) : null);
+      case "mark" -> new Frame.Mark(part.text("history"), part.number("now", 0));
+      case "reset" ->
+          new Frame.Reset(part.text("history"), part.textOrNull("kept"), part.flag("removed"));
       case "presence" -> presence(part);
       case "peers" -> peers(part);
       case "slow" -> new Frame.Slow(part.number("ms", 0), part.small("items", 0));
@@ -86,7 +90,22 @@ final class FrameReader {
         part.number("lastSync", 0),
         part.small("pending", 0),
         part.number("oldest", 0),
-        new TreeSet<>(part.texts("can")));
+        new TreeSet<>(part.texts("can")),
+        part.textOrNull("history"));
+  }
+
+  private static Digest digest(Part part) {
+    List<JsonNode> numbers = part.list("digest");
+    if (numbers.size() != 3
+        || !numbers.get(0).isInt()
+        || !numbers.get(1).isInt()
+        || !(numbers.get(2).isInt() || numbers.get(2).isLong())) {
+      throw part.wrong("digest", "three numbers: part, parts and sum");
+    }
+    return part.checked(
+        "digest",
+        numbers,
+        all -> new Digest(all.get(0).intValue(), all.get(1).intValue(), all.get(2).longValue()));
   }
 
   private static Frame presence(Part part) {
@@ -94,7 +113,18 @@ final class FrameReader {
     if (state != null && FrameCodec.bytes(state).length > Frame.Presence.MAX_STATE) {
       throw part.tooLarge("state", Frame.Presence.MAX_STATE + " bytes");
     }
+    if (state != null && depth(state) > Frame.Presence.MAX_DEPTH) {
+      throw part.tooLarge("state", Frame.Presence.MAX_DEPTH + " levels");
+    }
     return new Frame.Presence(part.text("t"), part.text("k"), state);
+  }
+
+  private static int depth(JsonNode value) {
+    int deepest = 0;
+    for (JsonNode inner : value) {
+      deepest = Math.max(deepest, depth(inner));
+    }
+    return value.isContainerNode() ? deepest + 1 : 0;
   }
 
   private static Frame peers(Part part) {
@@ -102,7 +132,7 @@ final class FrameReader {
     for (Part one : part.parts("peers")) {
       peers.add(new Frame.Peer(one.text("device"), one.text("run"), one.any("state")));
     }
-    return new Frame.Peers(part.text("t"), part.text("k"), peers);
+    return new Frame.Peers(part.text("t"), part.text("k"), peers, part.flag("denied"));
   }
 
   private static Frame write(Part part, Limits limits) {
@@ -171,7 +201,9 @@ final class FrameReader {
                     is.small("item", Limits.DEFAULT.item()),
                     is.small("message", Limits.DEFAULT.message()))),
         part.number("remember"),
-        new TreeSet<>(part.texts("can")));
+        new TreeSet<>(part.texts("can")),
+        filters(part, "denied"),
+        part.textOrNull("user"));
   }
 
   private static Frame verdicts(Part part) {
@@ -215,9 +247,14 @@ final class FrameReader {
             part.textOrNull("version"),
             part.textOrNull("erased"),
             part.has("patch") ? new StatePatch(part.text("base"), part.any("patch")) : null,
-            part.flag("gone"));
-    if (state.state() == null && state.erased() == null && state.patch() == null && !state.gone()) {
-      throw part.wrong("state", "there, unless there is 'patch', 'gone' or 'erased'");
+            part.flag("gone"),
+            part.has("problem") ? problem(part.part("problem")) : null);
+    if (state.state() == null
+        && state.erased() == null
+        && state.patch() == null
+        && state.problem() == null
+        && !state.gone()) {
+      throw part.wrong("state", "there, unless there is 'patch', 'gone', 'erased' or 'problem'");
     }
     return state;
   }

@@ -29,7 +29,17 @@ final class FrameWriter {
     } else if (frame instanceof Frame.Got got) {
       ObjectNode node = text(named("got").put("ask", got.ask()), "from", got.from());
       filters(node, "behind", got.behind());
-      return number(number(node, "delay", got.delay()), "room", got.room());
+      number(number(node, "delay", got.delay()), "room", got.room());
+      Digest digest = got.digest();
+      if (digest != null) {
+        node.putArray("digest").add(digest.part()).add(digest.parts()).add(digest.sum());
+      }
+      return node;
+    } else if (frame instanceof Frame.Mark mark) {
+      return number(named("mark").put("history", mark.history()), "now", mark.now());
+    } else if (frame instanceof Frame.Reset reset) {
+      ObjectNode node = text(named("reset").put("history", reset.history()), "kept", reset.kept());
+      return reset.removed() ? node.put("removed", true) : node;
     } else if (frame instanceof Frame.Presence presence) {
       ObjectNode node = named("presence").put("t", presence.type()).put("k", presence.id());
       return presence.state() == null ? node : node.set("state", presence.state());
@@ -83,7 +93,8 @@ final class FrameWriter {
     node.put("now", hello.now());
     number(node, "lastSync", hello.lastSync());
     number(node, "pending", hello.pending());
-    return capabilities(number(node, "oldest", hello.oldest()), hello.can());
+    capabilities(number(node, "oldest", hello.oldest()), hello.can());
+    return text(node, "history", hello.history());
   }
 
   private static ObjectNode capabilities(ObjectNode node, Set<String> can) {
@@ -102,7 +113,7 @@ final class FrameWriter {
           .put("run", peer.run())
           .set("state", peer.state());
     }
-    return node;
+    return peers.denied() ? node.put("denied", true) : node;
   }
 
   private static ObjectNode write(Frame.Write write) {
@@ -142,7 +153,9 @@ final class FrameWriter {
         .put("items", limits.items())
         .put("item", limits.item())
         .put("message", limits.message());
-    return capabilities(node.put("remember", welcome.remember()), welcome.can());
+    capabilities(node.put("remember", welcome.remember()), welcome.can());
+    filters(node, "denied", welcome.denied());
+    return text(node, "user", welcome.user());
   }
 
   private static ObjectNode verdicts(Frame.Verdicts verdicts) {
@@ -182,7 +195,8 @@ final class FrameWriter {
     }
     number(node, "form", item.form());
     text(node, "version", item.version());
-    return text(node, "erased", item.erased());
+    text(node, "erased", item.erased());
+    return item.problem() == null ? node : node.set("problem", problem(object(), item.problem()));
   }
 
   private static ObjectNode problem(ObjectNode node, Frame.Problem problem) {

@@ -32,6 +32,15 @@ public record Verdict(
    */
   public static final String STALE_CONTEXT = "stale-context";
 
+  /**
+   * The rule of a {@link Is#REFUSED} write to a document that was deleted before the device loaded
+   * it. The application may send it again, as made from the present state.
+   */
+  public static final String NOT_LOADED = "not-loaded";
+
+  /** The rule of the verdict {@link Is#NONE}. */
+  public static final String NO_EFFECT = "no-effect";
+
   /** Kinds of verdicts. */
   public enum Is {
     /** An event has come of it, and is stored at the gateway. */
