@@ -10,7 +10,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { launch, startProxy } from '../../edge/js/test/chromium.js'
+import { launch } from '../../edge/js/test/chromium.js'
+import { startProxy } from '../../edge/js/test/proxy.js'
 
 const require = createRequire(import.meta.url)
 const [node = 'http://127.0.0.1:8551', count = 10_000, rounds = 3] = process.argv.slice(2)

@@ -1,21 +1,48 @@
 /** @import { Ledger } from './ledger.js' */
-/** @import { JsonObject, Named, Session } from './types.js' */
+/** @import { JsonObject, Named, Problem, Session } from './types.js' */
+import { isEqual } from './json.js';
+import { UNLOADED } from './ledger.js';
 import { patched } from './patches.js';
-import { isOnTop, keyOf } from './queue.js';
+import { matches } from './query.js';
+import { ERASED, hasFailed, isOnTop, keyOf, lacksVerdict, resend } from './queue.js';
 import { covers, NOTHING, positions } from './tokens.js';
-import { resend } from './upload.js';
+
+/** Takes a state, or sets its entity aside. @param {Ledger} ledger @param {Session} session @param {JsonObject} item */
+export function takeItem(ledger, session, item, finalTo = 0) {
+  const entity = { type: item.t, id: item.k };
+  if (!ledger.states.has(keyOf(entity)) && (item.gone || !ledger.filtersOf(entity).length)) return;
+  try {
+    if (item.problem) takeProblem(ledger, session, entity, item.problem);
+    else takeState(ledger, session, entity, item, finalTo);
+  } catch (error) {
+    takeProblem(ledger, session, entity, { code: 'unreadable', detail: /** @type {Error} */ (error).message });
+  }
+}
+
+/**
+ * Stops asking for an entity until the next regular sync. A denied one loses its state, and waits for a new `welcome`.
+ * @param {Ledger} ledger @param {Session} session @param {Named} entity @param {Problem} problem
+ */
+export function takeProblem(ledger, session, entity, problem) {
+  const isRefusal = problem.code === 'not-allowed';
+  session.held.delete(keyOf(entity));
+  session.deferred.set(keyOf(entity), isRefusal);
+  ledger.confirm(entity, { ...(isRefusal && UNLOADED), isBehind: true, problem });
+  // No state will ever show that it contains these writes.
+  for (const write of isRefusal ? ledger.queue.of(entity) : []) if (write.place) ledger.update(write, { isIn: true });
+}
 
 /**
  * Takes a state if it has all that the present one has, or if the rest was lost with its node.
  * Otherwise the entity is behind.
- * @param {Ledger} ledger @param {Session} session @param {JsonObject} item
+ * @param {Ledger} ledger @param {Session} session @param {Named} entity @param {JsonObject} item @param {number} finalTo
  */
-export function takeState(ledger, session, item, finalTo = 0) {
-  const { t: type, k: id, seen, time = 0, erased } = item;
-  const entity = { type, id };
+function takeState(ledger, session, entity, item, finalTo) {
+  const { seen, time = 0, erased } = item;
   const key = keyOf(entity);
+  // The answer to a request from before the last `hello` may bring what that has denied.
+  if (session.deferred.get(key)) return;
   const known = ledger.states.get(key);
-  if (!known && (item.gone || !ledger.filtersOf(entity).length)) return;
   positions(seen); // refuses a broken token before it is stored
   const held = session.held.get(key);
   let state = item.state;
@@ -38,16 +65,18 @@ export function takeState(ledger, session, item, finalTo = 0) {
     if (isAmbiguous && session.flying.size) session.held.set(key, { ...item, state, patch: undefined });
     return ledger.confirm(entity, { isBehind: true });
   }
-  if (known?.seen === seen && !known?.isBehind && !item.gone && known?.erased === erased) return;
-  ledger.confirm(
-    entity,
-    item.gone ? null : { seen: seen || NOTHING, time, state, erased, isBehind: ledger.isStale && known?.isBehind },
-  );
+  // The gateway still sends by id what the device has released since its last `hello`.
+  const isWanted = known?.isNamed || ledger.filtersOf(entity).some((filter) => matches(state, filter.where));
+  const isGone = item.gone || (!isWanted && erased === undefined);
+  const isKnown = known?.seen === seen && known?.erased === erased && isEqual(known?.state, state);
+  if (isKnown && !known?.isBehind && !isGone) return;
+  const isBehind = (ledger.isStale || ledger.untold.has(key)) && known?.isBehind;
+  ledger.confirm(entity, isGone ? null : { seen: seen || NOTHING, time, state, erased, isBehind, problem: undefined });
   for (const write of ledger.queue.of(entity)) {
-    if (!write.place) continue;
-    const isIn = (isNewer && write.isIn) || covers(seen, write.place);
-    if (erased !== undefined && !session.flying.has(write)) ledger.update(write, null);
-    else if (isIn !== write.isIn) ledger.update(write, { isIn });
+    const isIn = !!write.place && ((isNewer && write.isIn) || covers(seen, write.place));
+    if (erased !== undefined && !lacksVerdict(write) && !session.flying.has(write))
+      ledger.update(write, hasFailed(write) ? ERASED : null);
+    else if (write.place && isIn !== write.isIn) ledger.update(write, { isIn });
   }
 }
 

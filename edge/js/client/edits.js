@@ -1,13 +1,22 @@
 /** @import { Edit, Json } from './types.js' */
-import { add, isEqual, isNumber, isObject, own, stringify, withField } from './json.js';
+import { add, isEqual, isNumber, isObject, own, plain, withField } from './json.js';
+
+/** The most pulls and pushes for one array: each costs a pass over it, at every replica. */
+const MAX_ARRAY_EDITS = 1000;
 
 /** @param {Json} a @param {Json} b */
 const isSameElement = (a, b) => (own(a, 'id') !== undefined ? isEqual(a.id, own(b, 'id')) : isEqual(a, b));
 
+/** @param {Json} value @returns {number} */
+const depthOf = (value) =>
+  Object(value) === value ? Object.values(value).reduce((most, inner) => Math.max(most, 1 + depthOf(inner)), 0) : 0;
+
 /** Returns the fields after an edit by path. @param {Json} fields @param {Edit} edit */
 export function edited(fields, { op, path, value }) {
   const names = Array.isArray(path) ? path : path.split('.');
-  if (!names.length || names.length > 32) throw new TypeError('a path has 1 to 32 field names');
+  if (!names.length || names.length > 32 || (names !== path && names.includes('')))
+    throw new TypeError('a path has 1 to 32 field names, such as a.b.c');
+  if (names.length + depthOf(value) > 48) throw new TypeError('a path and its value are nested at most 48 deep');
   if (op !== 'unset' && value === undefined) throw new TypeError(`${op} needs a value`);
   /** @param {Json} old @param {number} depth @returns {Json} */
   const descend = (old, depth) => {
@@ -36,9 +45,22 @@ export function edited(fields, { op, path, value }) {
   return descend(fields, 0);
 }
 
-/** Finds edits that turn one version into another. @param {Json} before @param {Json} after @param {string[]} names @returns {Edit[]} */
+/** Returns the edits that a function makes to a copy of the fields. @param {(draft: Json) => void} change @param {Json} fields */
+export function editsBy(change, fields) {
+  const draft = structuredClone(fields);
+  change(draft);
+  return between(fields, plain(draft));
+}
+
+/**
+ * Finds edits that turn one version into another. Arrays become pulls and pushes, which merge with concurrent ones,
+ * if these give the same order. A missing field counts as an empty object or array.
+ * @param {Json} before @param {Json} after @param {string[]} names @returns {Edit[]}
+ */
 export function between(before, after, names = []) {
   if (isEqual(before, after)) return [];
+  if (before === undefined && Object(after) === after && Object.keys(after).length)
+    return between(Array.isArray(after) ? [] : {}, after, names);
   if (isObject(before) && isObject(after) && names.length < 32) {
     return Object.keys({ ...before, ...after })
       .sort()
@@ -60,9 +82,7 @@ export function between(before, after, names = []) {
       after.filter((now) => !before.some((old) => isEqual(old, now))),
     ),
   ];
-  const isShort = edits.map((edit) => stringify(edit)).join('').length < 0.8 * stringify(whole[0]).length;
-  return isShort &&
-    isEqual(edits.reduce((it, edit) => edited(it, { ...edit, path: 'array' }), { array: before }).array, after)
-    ? edits
-    : whole;
+  if (edits.length > MAX_ARRAY_EDITS) return whole;
+  const { array } = edits.reduce((it, edit) => edited(it, { ...edit, path: 'array' }), { array: before });
+  return isEqual(array, after) ? edits : whole;
 }

@@ -2,7 +2,7 @@
 export class Election {
   #candidacy = new AbortController();
 
-  /** @param {string} name @param {(signal: AbortSignal) => Promise<unknown>} lead runs until the signal, or a failure */
+  /** @param {string | undefined} name none for a store that tabs do not share @param {(signal: AbortSignal) => Promise<unknown>} lead runs until the signal, or a failure */
   constructor(name, lead) {
     this.name = name;
     this.lead = lead;
@@ -14,7 +14,8 @@ export class Election {
     this.#candidacy = new AbortController();
     const { signal } = this.#candidacy;
     try {
-      await navigator.locks.request(this.name, steal ? { steal } : { signal }, () => this.lead(signal));
+      const lead = () => this.lead(signal);
+      await (this.name ? navigator.locks.request(this.name, steal ? { steal } : { signal }, lead) : lead());
     } catch (error) {
       if (/** @type {Error} */ (error).name !== 'AbortError') throw error;
     }

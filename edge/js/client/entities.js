@@ -1,8 +1,9 @@
 /** @import { Tab } from './tab.js' */
-/** @import { Command, DocumentState, Edit, Json, JsonObject, ListState, Peer, TextState, ValueState, View } from './types.js' */
-import { between } from './edits.js';
+/** @import { Code, Command, DocumentState, Edit, Json, JsonObject, ListState, Named, Peer, TextState, ValueState, View } from './types.js' */
+import { editsBy } from './edits.js';
+import { demand, failure, guarded } from './errors.js';
 import { presence } from './frames.js';
-import { parse, stringify } from './json.js';
+import { plain, stringify, utf8 } from './json.js';
 import { keyOf } from './queue.js';
 import { checkRange, neighbours, piecesOf, positionAfter, splice } from './sequences.js';
 import { randomName } from './tab.js';
@@ -13,9 +14,8 @@ export class Entity {
   /** @param {Tab} tab @param {string} type @param {string} id */
   constructor(tab, type, id) {
     tab.mirror.model(type);
-    if (typeof id !== 'string' || !/^[^\p{Cs}]+$/u.test(id) || new TextEncoder().encode(id).length > 512) {
-      throw new TypeError('an id is a string of 1 to 512 bytes of UTF-8');
-    }
+    const isId = typeof id === 'string' && /^[^\p{Cs}\0]+$/u.test(id) && utf8(id).length <= 512;
+    demand(isId, 'an id is a string of 1 to 512 bytes of UTF-8, without U+0000');
     /** @protected */
     this.tab = tab;
     this.name = { type, id };
@@ -26,25 +26,24 @@ export class Entity {
     return this.tab.mirror.view(this.name);
   }
 
-  #want() {
-    this.tab.tell('filter', 'want', { type: this.name.type, ids: [this.name.id] });
-  }
-
   /** Keeps the entity on the device, and calls back now and at each change. @param {(view: View<T>) => void} listener */
   watch(listener) {
     let last = this.view();
-    this.#want();
-    listener(last);
-    return this.tab.on('change', () => {
+    const check = () => {
       if (last === this.view()) return;
       last = this.view();
       listener(last);
-    });
+    };
+    const stops = [this.tab.hold(this.name), this.tab.on('staged', check), this.tab.on('change', check)];
+    guarded(() => listener(last));
+    return () => {
+      for (const stop of stops) stop();
+    };
   }
 
   /** Shows a command at once, and resolves when it is stored. Throws if it is invalid. @param {Command} command */
   write(command) {
-    return this.tab.write(this.name, command);
+    return this.tab.writer.write(this.name, command);
   }
 
   /**
@@ -52,25 +51,27 @@ export class Entity {
    * @param {{ after?: string }} options @returns {Promise<T>}
    */
   async read({ after } = {}) {
-    if (after && covers(this.view().seen, after)) return this.view().value;
-    const { item, problem } = await this.tab.call('read', this.name, after ? 'causal' : 'strong', after);
-    if (problem || 'erased' in item)
-      throw new Error(`cannot read ${this.name.id}: ${problem?.detail ?? 'it was erased'}`);
-    return item.state;
+    const { isLoaded, seen, value } = this.view();
+    if (after && isLoaded && covers(seen, after)) return value;
+    const answer = await this.tab.call('read', this.name, after ? 'causal' : 'strong', after);
+    const erased = answer.item?.erased === undefined ? undefined : { code: 'erased', detail: 'it was erased' };
+    const problem = answer.problem ?? answer.item.problem ?? erased;
+    if (problem) throw failure(problem.code, `cannot read ${this.name.id}: ${problem.detail}`);
+    return answer.item.state;
   }
 
-  /** Joins the entity's room with a state such as a cursor. @param {Json} state @param {(peers: Peer[]) => void} listener */
+  /** Joins the entity's room with a state such as a cursor. @param {Json} state @param {(peers: Peer[], code?: Code) => void} listener */
   join(state, listener) {
     const { tab, name } = this;
     const member = randomName();
     /** @param {Json} next */
     const update = (next) => {
-      const copy = parse(stringify(presence(next, 'state')));
+      const copy = plain(presence(next, 'state'));
       tab.members.set(member, [name, copy]);
       tab.tell('presence', member, name, copy);
     };
     update(state);
-    const stop = tab.on('peers', ({ room, peers }) => (!room || room === keyOf(name)) && listener(peers));
+    const stop = tab.on('peers', ({ room, peers, code }) => (!room || room === keyOf(name)) && listener(peers, code));
     const leave = () => {
       stop();
       tab.members.delete(member);
@@ -97,17 +98,35 @@ export class SharedDocument extends Entity {
     return this.write({ command: 'edit', edits });
   }
 
-  /** Lets a function change a copy of the fields, and writes the difference. @param {(draft: Partial<F>) => void} change */
-  async update(change) {
-    const { fields } = this.view().value;
-    const draft = structuredClone(fields);
-    change(draft);
-    const edits = between(fields, parse(stringify(draft)));
-    return edits.length ? this.edit(...edits) : undefined;
+  /**
+   * Lets a function change a copy of the fields, and writes the difference. Loads an unknown document first, and
+   * rejects with `not-loaded` if it cannot.
+   * @param {(draft: Partial<F>) => void} change
+   */
+  update(change) {
+    return withKnown(this.tab, this.name, () => {
+      const edits = editsBy(change, this.view().value.fields);
+      return edits.length ? this.write({ command: 'edit', edits }) : undefined;
+    });
   }
 
   delete() {
     return this.write({ command: 'delete' });
+  }
+}
+
+/** Runs a task at once if an entity is known, otherwise after loading it. @template R @param {Tab} tab @param {Named} entity @param {() => R} task */
+async function withKnown(tab, entity, task) {
+  if (tab.mirror.isKnown(entity)) return task();
+  const release = tab.hold(entity);
+  try {
+    const { error = 'the node has not sent it' } = await tab.call('sync');
+    const view = tab.mirror.view(entity);
+    const why = `cannot update ${entity.id}, which is not loaded (${view.error ?? error}); patch or replace creates one`;
+    demand(tab.mirror.isKnown(entity), why, view.code ?? 'not-loaded', Error);
+    return task();
+  } finally {
+    release();
   }
 }
 

@@ -1,14 +1,15 @@
 /** @import { Frame, Json, JsonObject } from './types.js' */
 /** @typedef {(value: Json, field?: string) => Json} Check */
-import { checksum, isObject, own, parse, stringify } from './json.js';
+import { binary } from './deltas.js';
+import { checksum, isObject, own, parse, sha256, stringify, utf8 } from './json.js';
 
 /** @param {string | undefined} field @param {string} rule @returns {never} */
-function refuse(field, rule, code = 'bad-frame') {
+function malformed(field, rule, code = 'bad-frame') {
   throw Object.assign(new TypeError(`${field ? `'${field}'` : 'a message'} must be ${rule}`), { code, field });
 }
 
 /** @param {string} rule @param {(value: Json) => unknown} test @returns {Check} */
-const is = (rule, test) => (value, field) => (test(value) ? value : refuse(field, rule));
+const is = (rule, test) => (value, field) => (test(value) ? value : malformed(field, rule));
 /** @param {RegExp} pattern */
 const like = (pattern) => is(`like ${pattern}`, (value) => typeof value === 'string' && pattern.test(value));
 /** Leaves out a field that is missing or has its usual value. @param {Check} check @param {Json} usual @returns {Check} */
@@ -20,8 +21,8 @@ const optional =
 const list =
   (check, most = Infinity) =>
   (value = [], field) => {
-    if (!Array.isArray(value)) refuse(field, 'an array');
-    if (value.length > most) refuse(field, `at most ${most} long`, 'too-large');
+    if (!Array.isArray(value)) malformed(field, 'an array');
+    if (value.length > most) malformed(field, `at most ${most} long`, 'too-large');
     return value.map((item) => check(item, field));
   };
 /** Keeps the known fields, in their order. @param {Record<string, Check>} fields @param {(result: JsonObject) => unknown} [rule] @returns {Check} */
@@ -61,10 +62,11 @@ const conditions = is(
 );
 export const filter = shape(
   { type: text, ids: words, prefix: maybeText, where: optional(conditions) },
-  (it) => it.ids && 'prefix' in it && refuse('ids', 'left out where there is a prefix'),
+  (it) => it.ids && 'prefix' in it && malformed('ids', 'left out where there is a prefix'),
 );
 const filters = optional(list(filter));
 const entity = { t: text, k: text };
+const problem = shape({ code: text, detail: maybeText, field: maybeText, after: maybeNumber, lowest: maybeNumber });
 const state = shape(
   {
     ...entity,
@@ -77,10 +79,13 @@ const state = shape(
     form: maybeNumber,
     version: maybeText,
     erased: maybeText,
+    problem: optional(problem),
   },
-  (it) => (it.patch ? text(it.base, 'base') : 'state' in it || 'erased' in it || it.gone || refuse('state', 'there')),
+  (it) =>
+    it.patch
+      ? text(it.base, 'base')
+      : 'state' in it || 'erased' in it || it.gone || it.problem || malformed('state', 'there'),
 );
-const problem = shape({ code: text, detail: maybeText, field: maybeText, after: maybeNumber, lowest: maybeNumber });
 const item = shape({
   n: writeName,
   ...entity,
@@ -102,7 +107,8 @@ const verdict = shape({
   conflict: maybeText,
   after: maybeNumber,
 });
-export const presence = is('at most 1,024 bytes', (value) => new Blob([stringify(value ?? null)]).size <= 1024);
+// A depth of 41 leaves the 32 levels that nodes take.
+export const presence = is('at most 1,024 bytes', (value) => utf8(stringify(value ?? null, false, 41)).length <= 1024);
 
 const FRAMES = {
   hello: shape({
@@ -118,11 +124,12 @@ const FRAMES = {
     pending: maybeNumber,
     oldest: maybeNumber,
     can: words,
+    history: maybeText,
   }),
   write: shape(
     { batch: number, until: number, run: text, seen: list(text), items: list(item, 500) },
     ({ items, seen }) => {
-      for (const { s = 0 } of items) if (s >= seen.length) refuse('s', "an index into 'seen'");
+      for (const { s = 0 } of items) if (s >= seen.length) malformed('s', "an index into 'seen'");
     },
   ),
   read: shape({
@@ -131,7 +138,14 @@ const FRAMES = {
     level: (value, field) => like(/^(causal|strong)$/)(value ?? 'causal', field),
     after: maybeText,
   }),
-  got: shape({ ask: number, from: maybeText, behind: filters, delay: maybeNumber, room: maybeNumber }),
+  got: shape({
+    ask: number,
+    from: maybeText,
+    behind: filters,
+    delay: maybeNumber,
+    room: maybeNumber,
+    digest: optional(list(number)),
+  }),
   presence: shape({ ...entity, state: presence }),
   welcome: shape({
     protocol: number,
@@ -143,11 +157,15 @@ const FRAMES = {
     limits: shape({ items: number, item: number, message: number }),
     remember: number,
     can: words,
+    denied: filters,
+    user: maybeText,
   }),
+  mark: shape({ history: text, now: maybeNumber }),
+  reset: shape({ history: text, kept: maybeText, removed: flag }),
   verdicts: shape({ batch: maybeNumber, run: text, items: list(verdict), safe: names }),
   changes: shape({ ask: number, items: list(state), from: text, finalTo: maybeNumber, more: flag }),
   answer: shape({ ask: number, item: optional(state), problem: optional(problem) }),
-  peers: shape({ ...entity, peers: list(shape({ device: text, run: text, state: any })) }),
+  peers: shape({ ...entity, peers: list(shape({ device: text, run: text, state: any })), denied: flag }),
   part: shape({ ask: number, sum: like(/^[0-9a-f]{64}$/), size: number, at: maybeNumber, bytes: maybeText }),
   have: shape({ ask: number, upTo: maybeNumber, size: number }),
   slow: shape({ ms: maybeNumber, items: maybeNumber }),
@@ -161,18 +179,24 @@ export function decode(json) {
   try {
     return message(parse(json));
   } catch (error) {
-    if (error instanceof SyntaxError) refuse(undefined, `JSON: ${error.message}`);
+    if (error instanceof SyntaxError) malformed(undefined, `JSON: ${error.message}`);
     throw error;
   }
 }
 
-/** Writes a message, and adds the checksums of its writes. @param {Frame[]} frames */
+/** Writes a message. Adds the checksums of its writes, and cuts the pieces of large commands. @param {Frame[]} frames */
 export async function encode(frames) {
   const items = frames.flatMap((frame) => (frame.frame === 'write' ? frame.items : []));
   await Promise.all(
     items.map(async (it) => {
       it.sum ??= await checksum(it.t, it.k, it.c);
+      if (it.isInParts) it.c = { command: '~parts', sum: await sha256(utf8(stringify(it.c))) };
     }),
   );
+  for (const part of frames.filter((frame) => frame.command)) {
+    const whole = utf8(stringify(part.command));
+    const bytes = btoa(binary(whole.subarray(part.at, part.at + part.length)));
+    Object.assign(part, { sum: await sha256(whole), size: whole.length, bytes });
+  }
   return stringify(message(frames));
 }

@@ -18,8 +18,8 @@ function append(map, key, ...values) {
   if (!map.get(key)?.push(...values)) map.set(key, values);
 }
 
-/** Cuts runs at each place that a neighbour or a deletion names. @param {Piece[]} runs @param {Piece[]} deletions */
-function cut(runs, deletions) {
+/** Cuts runs where another begins or ends, and at each place that a neighbour or a deletion names. @param {Piece[]} runs @param {Piece[]} deletions */
+export function cut(runs, deletions = []) {
   /** @type {Map<string, number[]>} */
   const cuts = new Map();
   for (const run of [...runs, ...deletions]) {

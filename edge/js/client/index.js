@@ -1,35 +1,56 @@
-/** @import { Events, Filter, Json, JsonObject, Options, Query, SyncResult, View, Write } from './types.js' */
+/** @import { Events, Filter, Json, JsonObject, Options, Query, Row, SetAside, Status, SyncResult, Write } from './types.js' */
+/** @import { Opened } from './typed.js' */
 import { Entity, SharedDocument, SharedList, SharedText, SharedValue } from './entities.js';
+import { demand, demandNoMore, failure, guarded, storageFailure } from './errors.js';
 import { deviceName, filter } from './frames.js';
-import { parse, stringify } from './json.js';
-import { DEFAULTS } from './machine.js';
+import { isEqual, plain } from './json.js';
 import { select } from './query.js';
 import { lacksVerdict } from './queue.js';
+import { isSameList, Snapshots } from './snapshots.js';
 import { Store } from './store.js';
 import { randomName, Tab } from './tab.js';
 
-/** A device in a browser. Methods that take a listener return a function that removes it. */
+export { Entity, SharedDocument, SharedList, SharedText, SharedValue } from './entities.js';
+
+/** @param {Options} options */
+async function storeOf({ name = 'converge', store, durability }) {
+  if (store) return store;
+  if (!globalThis.location && !globalThis.indexedDB) return new (await import('./memory.js')).MemoryStore();
+  const why = 'Converge needs IndexedDB and Web Locks, which browsers offer over HTTPS and on localhost';
+  demand(globalThis.navigator?.locks && globalThis.indexedDB, why, 'unsupported', Error);
+  return new Store(name, durability);
+}
+
+/** A device in a browser or on Node.js. Methods that take a listener return a function that removes it. */
 export class EdgeClient {
   #tab;
+  #snapshots = new Snapshots();
+  /** @type {Status & { setAside: SetAside[], isLeader: boolean, lastSync: number } | undefined} */
+  #status;
 
-  /** Opens the local database and starts to sync. Does not wait for a network. @param {Options} options */
+  /**
+   * Opens the local database and starts to sync. Does not wait for a network.
+   * @template [Documents=never] the fields of each document type, for a typed client
+   * @param {Options & { documents?: [Documents] extends [never] ? string[] : NoInfer<keyof Documents>[] }} options
+   * @returns {Promise<Opened<Documents>>}
+   */
   static async open(options = {}) {
-    if (!globalThis.navigator?.locks || !globalThis.indexedDB) {
-      throw new Error('Converge needs IndexedDB and Web Locks, which browsers offer over HTTPS and on localhost');
-    }
-    const { name = 'converge', device = `web-${randomName()}`, gateways, settings = {} } = options;
-    if (gateways && !(gateways.length && gateways.every((address) => /^https?:\/\/./.test(address)))) {
-      throw new TypeError('gateways are one or more addresses such as https://node-1:8551');
-    }
-    for (const [key, value] of Object.entries(settings)) {
-      const least = ['debounce', 'poll', 'keepSynced'].includes(key) ? 0 : 1;
-      const isValid = key === 'jitter' ? value >= 0 && value < 1 : value === (value | 0) && value >= least;
-      if (!(key in DEFAULTS && isValid))
-        throw new RangeError(`the setting ${key}: ${value} is unknown or out of range`);
-    }
-    const tab = new Tab(await Store.open(name, deviceName(device, 'device'), options.durability), options);
-    await tab.start();
-    return new EdgeClient(tab);
+    const { device = `web-${randomName()}`, gateways, transport } = options;
+    const areAddresses = gateways?.length && gateways.every((address) => /^https?:\/\/./.test(address));
+    demand(
+      gateways ? areAddresses : globalThis.location,
+      'gateways are one or more addresses such as https://node-1:8551',
+    );
+    demand(transport !== 'websocket' || globalThis.WebSocket, 'this runtime has no WebSocket', 'unsupported', Error);
+    deviceName(device, 'device');
+    const tab = new Tab(await storeOf(options), options);
+    await tab.start(device).catch((thrown) => {
+      const error = storageFailure(thrown);
+      // A store that another client uses is not this one's to close.
+      if (error.code !== 'in-use') tab.close(error.message);
+      throw error;
+    });
+    return /** @type {Opened<Documents>} */ (new EdgeClient(tab));
   }
 
   /** @private @param {Tab} tab */
@@ -69,7 +90,7 @@ export class EdgeClient {
     return this.#filter('want', wanted);
   }
 
-  /** Undoes `want`, and deletes the states that nothing else needs. @param {Filter} wanted */
+  /** Undoes `want`, and deletes the states once no watcher, write or other filter needs them. @param {Filter} wanted */
   leave(wanted) {
     return this.#filter('leave', wanted);
   }
@@ -78,76 +99,103 @@ export class EdgeClient {
   async #filter(method, { type, ids, prefix = ids ? undefined : '', where }) {
     this.#tab.mirror.model(type);
     for (const id of ids ?? []) this.entity(type, id);
-    if (ids && where) throw new TypeError("'where' goes with a prefix, not with ids");
-    if (ids?.length !== 0)
-      await this.#tab.call('filter', method, parse(stringify(filter({ type, ids, prefix, where }))));
+    demand(!(ids && where), "'where' goes with a prefix, not with ids");
+    const values = Object.values(where ?? {}).flat();
+    demand(
+      !values.some((value) => value === undefined) && values.length <= 1000,
+      "'where' has up to 1,000 values, none undefined",
+    );
+    if (ids?.length !== 0) await this.#call('filter', method, filter(plain({ type, ids, prefix, where })));
   }
 
-  /** Searches the entities on the device. @param {Query} query */
+  /** Asks the leader once it knows of this tab's earlier writes. @type {Tab['call']} */
+  #call = async (method, ...args) => {
+    await Promise.allSettled([this.#tab.writer.saved]);
+    return this.#tab.call(method, ...args);
+  };
+
+  /** Searches the entities on the device. Returns the same array until the result changes. @template [F=never] @param {Query} query @returns {Row<F>[]} */
   query(query) {
-    return select(this.#tab.mirror.all(query.type), query);
+    const key = JSON.stringify(query, (_, value) => (typeof value === 'bigint' ? `${value}n` : value));
+    return /** @type {Row<F>[]} */ (this.#snapshots.stable(key, select(this.#tab.mirror.all(query.type), query)));
   }
 
-  /** Calls back with the result of a query, now and whenever it changes. @param {Query} query @param {(views: View[]) => void} listener */
+  /** Calls back with the result of a query, now and whenever it changes. @template [F=never] @param {Query} query @param {(views: Row<F>[]) => void} listener */
   watch(query, listener) {
-    let last = this.query(query);
-    listener([...last]);
-    return this.on('change', (types) => {
-      const views = types.has(query.type) ? this.query(query) : last;
-      if (views.length === last.length && views.every((view, index) => view === last[index])) return;
+    const run = () => /** @type {Row<F>[]} */ (select(this.#tab.mirror.all(query.type), query));
+    let last = run();
+    const stop = this.on('change', (types) => {
+      const views = types.has(query.type) ? run() : last;
+      if (isSameList(views, last)) return;
       last = views;
       listener([...views]);
     });
+    guarded(() => listener([...last]));
+    return stop;
   }
 
-  /** @template {keyof Events} N @param {N} name @param {(detail: Events[N]) => void} listener */
+  /** @template {keyof Events} N @param {N} name @param {(detail: Events[N]) => void} listener @returns {() => void} */
   on(name, listener) {
-    return this.#tab.on(name, listener);
+    return this.#tab.on(name, /** @type {(detail: Json) => void} */ (listener));
   }
 
+  /** Is the same object until something changes. */
   get status() {
-    return { ...this.#tab.status, isLeader: !!this.#tab.leader, lastSync: this.#tab.mirror.lastSync };
+    const { status, leader, mirror } = this.#tab;
+    const now = { setAside: [], ...status, isLeader: !!leader, lastSync: mirror.progress.lastSync };
+    if (!this.#status || !isEqual(now, this.#status)) this.#status = now;
+    return this.#status;
   }
 
   /** Returns the stored writes of all tabs, oldest first. @returns {Readonly<Write>[]} */
   queue() {
-    return this.#tab.mirror.queue.all();
+    return this.#snapshots.stable('', this.#tab.mirror.queue.all());
   }
 
-  /** Waits until a node has applied or refused a write, or the one it was joined with. @param {Write} write @returns {Promise<Write>} */
+  /**
+   * Waits until a node has applied or refused a write, or the one it was joined with. Rejects if the client stops or
+   * is closed first, or the write leaves the queue.
+   * @param {Write} write @returns {Promise<Write>}
+   */
   verdict(write) {
-    return new Promise((resolve) => {
+    const { mirror } = this.#tab;
+    return new Promise((resolve, reject) => {
       const check = () => {
-        const now = this.#tab.mirror.queue.of(write).find(({ seq }) => seq >= write.seq);
-        if (!now || lacksVerdict(now)) return;
-        stop();
-        resolve(now);
+        const { phase, code = 'closed', error = '' } = this.#tab.status;
+        const now = mirror.queue.of(write).find(({ seq }) => seq >= write.seq);
+        if (now && !lacksVerdict(now)) resolve(now);
+        else if (phase === 'stopped') reject(failure(code, error));
+        else if (!now && mirror.seq >= write.seq) reject(failure('not-queued', 'the write has left the queue'));
+        else return;
+        for (const stop of stops) stop();
       };
-      const stop = this.on('change', check);
+      const stops = [this.on('change', check), this.on('status', check)];
       check();
     });
   }
 
   /** Sends a refused write again. @param {Write} write */
   async retry(write) {
-    await this.#tab.call('settle', write.seq, true);
+    await this.#call('settle', write.seq, true);
   }
 
-  /** Forgets a refused write. @param {Write} write */
+  /** Forgets a refused write, or one whose type the nodes do not read. @param {Write} write */
   async drop(write) {
-    await this.#tab.call('settle', write.seq, false);
+    await this.#call('settle', write.seq, false);
   }
 
   /** Settles the conflict of a write. @param {Write} write @param {string | JsonObject} choose `as-it-is`, a side, or a command in place of all sides */
   decide(write, choose) {
-    if (!write.conflict) throw new TypeError('this write has no open conflict');
-    return this.#tab.write(write, { command: '~decide', conflict: write.conflict, choose });
+    demand(write.conflict, 'this write has no open conflict');
+    return this.#tab.writer.write(write, { command: '~decide', conflict: write.conflict, choose });
   }
 
-  /** Syncs now. The result has `error` if that did not get through. @returns {Promise<SyncResult>} */
-  async sync() {
-    await Promise.allSettled([this.#tab.saved]);
-    return this.#tab.call('sync');
+  /** Syncs all that was wanted or written before. The result has `code` and `error` if that did not get through. @returns {Promise<SyncResult>} */
+  sync() {
+    return this.#call('sync').catch((error) => {
+      if (error.code === 'closed') throw error;
+      return { uploaded: 0, downloaded: 0, conflicts: 0, refused: 0, code: error.code, error: error.message };
+    });
   }
 
   /** Stops syncing in all tabs; writes are queued. */
@@ -159,8 +207,23 @@ export class EdgeClient {
     await this.#tab.call('resume');
   }
 
+  /**
+   * Deletes the database and closes the clients of all tabs. Returns the writes that were not safe, and are lost.
+   * With `ifSent`, rejects with `unsent` and deletes nothing if there are any.
+   * @param {{ ifSent?: boolean }} options @returns {Promise<Write[]>}
+   */
+  async signOut({ ifSent, ...others } = {}) {
+    const tab = this.#tab;
+    demandNoMore(others);
+    await Promise.allSettled([tab.writer.saved]);
+    tab.closed.signal.throwIfAborted();
+    const unsent = await tab.store.wipe(!ifSent).catch((error) => Promise.reject(storageFailure(error)));
+    tab.close('the user has signed out');
+    return unsent;
+  }
+
   async close() {
-    await Promise.allSettled([this.#tab.saved]);
+    await Promise.allSettled([this.#tab.writer.saved]);
     this.#tab.close('the client is closed');
   }
 }

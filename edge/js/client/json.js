@@ -1,4 +1,5 @@
 /** @import { Json, JsonObject } from './types.js' */
+import { failure } from './errors.js';
 
 /** @param {Json} value @returns {value is JsonObject} */
 export const isObject = (value) => typeof value === 'object' && value !== null && !Array.isArray(value);
@@ -60,22 +61,38 @@ export function add(...numbers) {
   return toNumber(least ? `${sum}e${least}` : `${sum}`);
 }
 
-/** Writes JSON, and refuses values that it cannot hold. @param {Json} value @returns {string} */
-export function stringify(value, isCanonical = false, depth = 0) {
-  /** @param {Json} inner */
-  const write = (inner) => stringify(inner, isCanonical, depth + 1);
-  if (depth > 72) throw new TypeError('a value is circular or nested too deeply');
+/** Writes JSON, and refuses values that it cannot hold or that nodes cannot read. @param {Json} value @returns {string} */
+export function stringify(value, isCanonical = false, depth = 0, path = '') {
+  /** @param {Json} inner @param {string | number} name */
+  const write = (inner, name) => stringify(inner, isCanonical, depth + 1, path ? `${path}.${name}` : `${name}`);
+  /** @param {string} reason @returns {never} */
+  const refuse = (reason) => {
+    throw failure('invalid-value', path ? `${path.slice(0, 100)}: ${reason}` : reason, TypeError);
+  };
+  if (depth > 72) refuse('a value is circular or nested too deeply');
   if (typeof value === 'bigint' || Number.isFinite(value) || value instanceof Digits) {
+    if (typeof value === 'bigint' && String(value).length > 1000) refuse('a number has more than 1,000 digits');
     return isCanonical ? decimal(value).join('e').replace(/e0$/, '') : String(value);
   }
-  if (typeof value === 'string' && /\p{Cs}/u.test(value)) throw new TypeError('a string has half a surrogate pair');
+  if (typeof value === 'string' && /\p{Cs}/u.test(value)) refuse('a string has half a surrogate pair');
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return JSON.stringify(value);
   if (Array.isArray(value)) return `[${Array.from(value, write)}]`;
-  if (typeof value?.toJSON === 'function') return write(value.toJSON());
-  if (!isObject(value) || Symbol.toStringTag in value) throw new TypeError(`${String(value)} is no JSON value`);
+  if (value instanceof Date && !value.toJSON()) refuse('a Date is invalid');
+  if (typeof value?.toJSON === 'function') return stringify(value.toJSON(), isCanonical, depth + 1, path);
+  if (!isObject(value) || Symbol.toStringTag in value || value instanceof RegExp || value instanceof Error) {
+    refuse(`${Object(value) === value ? value.constructor?.name : String(value)} is no JSON value`);
+  }
   const names = Object.keys(value).filter((name) => value[name] !== undefined);
-  return `{${(isCanonical ? names.sort() : names).map((name) => `${write(name)}:${write(value[name])}`)}}`;
+  if (names.some((name) => name.length > 16_000)) refuse('a field name has more than 16,000 characters');
+  if (isCanonical) names.sort();
+  return `{${names.map((name) => `${write(name, name)}:${write(value[name], name)}`)}}`;
 }
+
+/** Copies a caller's value as it will be stored and sent. @param {Json} value */
+export const plain = (value, depth = 0) => parse(stringify(value, false, depth));
+
+/** @param {string} text */
+export const utf8 = (text) => new TextEncoder().encode(text);
 
 class Digits extends String {}
 
@@ -86,9 +103,13 @@ export const canonical = (text) =>
     true,
   );
 
-/** @param {Json} a @param {Json} b */
-export const isEqual = (a, b) =>
-  a === b || (a !== undefined && b !== undefined && stringify(a, true) === stringify(b, true));
+/** @param {Json} a @param {Json} b @returns {boolean} */
+export function isEqual(a, b) {
+  if (isNumber(a) && isNumber(b)) return a <= b && a >= b;
+  if (a === b || Object(a) !== a || Object(b) !== b || Array.isArray(a) !== Array.isArray(b)) return a === b;
+  if (Array.isArray(a)) return a.length === b.length && a.every((element, index) => isEqual(element, b[index]));
+  return Object.keys({ ...a, ...b }).every((name) => isEqual(own(a, name), own(b, name)));
+}
 
 /** Orders numbers before strings, and both before the rest. @param {Json} a @param {Json} b */
 export function compare(a, b) {
@@ -97,8 +118,12 @@ export function compare(a, b) {
   return rank(a) - rank(b) || (isObject(a) || isObject(b) ? 0 : a < b ? -1 : a > b ? 1 : 0);
 }
 
+/** Returns SHA-256 in hexadecimal digits. @param {Uint8Array<ArrayBuffer>} bytes */
+export const sha256 = async (bytes) =>
+  Array.from(new Uint8Array(await crypto.subtle.digest('SHA-256', bytes)), (byte) =>
+    byte.toString(16).padStart(2, '0'),
+  ).join('');
+
 /** @param {string} type @param {string} id @param {Json} command */
-export async function checksum(type, id, command) {
-  const bytes = new TextEncoder().encode(canonical(stringify([type, id, command])));
-  return new DataView(await crypto.subtle.digest('SHA-256', bytes)).getBigUint64(0).toString(16).padStart(16, '0');
-}
+export const checksum = async (type, id, command) =>
+  (await sha256(utf8(canonical(stringify([type, id, command]))))).slice(0, 16);

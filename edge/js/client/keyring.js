@@ -1,13 +1,11 @@
 /** @import { Json, Named, Unreadable } from './types.js' */
-import { parse, stringify } from './json.js';
+import { demand, failure } from './errors.js';
+import { parse, stringify, utf8 } from './json.js';
 
 const NONCE = 12;
 const TAG = 16;
 const BLOCK = 32;
 const SPACE = 32;
-
-/** @param {string} text */
-const utf8 = (text) => new TextEncoder().encode(text);
 
 /** Returns the id of the key that a value names, if it has the form of an encrypted one. @param {Json} value */
 export function keyIdOf(value) {
@@ -28,7 +26,11 @@ function imported(key) {
   if (key instanceof CryptoKey && key.algorithm.name === 'AES-GCM' && key.usages.includes('decrypt')) return key;
   if (key instanceof Uint8Array && key.length === 32)
     return crypto.subtle.importKey('raw', key, 'AES-GCM', false, ['encrypt', 'decrypt']);
-  throw new TypeError('a key is 32 bytes in a Uint8Array, or a CryptoKey that decrypts AES-GCM');
+  throw failure(
+    'invalid-argument',
+    'a key is 32 bytes in a Uint8Array, or a CryptoKey that decrypts AES-GCM',
+    TypeError,
+  );
 }
 
 /** Keys by their ids, which encrypt and decrypt the value of a field. */
@@ -39,7 +41,11 @@ export class Keyring {
   constructor(keys) {
     this.#keys = new Map(keys.map(({ id, key }) => [id, imported(key)]));
     if (this.#keys.size < keys.length || !keys.every(({ id }) => typeof id === 'string' && /^[\w.-]{1,64}$/.test(id))) {
-      throw new TypeError('each key has an id of its own, 1 to 64 characters of [A-Za-z0-9._-]');
+      throw failure(
+        'invalid-argument',
+        'each key has an id of its own, 1 to 64 characters of [A-Za-z0-9._-]',
+        TypeError,
+      );
     }
     this.current = keys[0]?.id ?? '';
   }
@@ -47,7 +53,7 @@ export class Keyring {
   /** @param {Named} entity @param {string} field @param {Json} value */
   async encrypt(entity, field, value) {
     const key = await this.#keys.get(this.current);
-    if (!key) throw new Error(`field '${field}' is sealed, and this device has no key to write it`);
+    demand(key, `field '${field}' is sealed, and this device has no key to write it`, 'no-key', Error);
     const json = utf8(stringify(value, false, 16)); // no deeper than all clients parse
     const padded = new Uint8Array(Math.ceil(json.length / BLOCK) * BLOCK).fill(SPACE);
     padded.set(json);

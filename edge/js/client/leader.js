@@ -2,7 +2,7 @@
 /** @import { Contents, Effect, Filter, Frame, Json, Named, Status, SyncResult } from './types.js' */
 import { isEqual } from './json.js';
 import { Link } from './link.js';
-import { DEFAULTS, Machine } from './machine.js';
+import { Machine } from './machine.js';
 import { keyOf } from './queue.js';
 
 export const moment = () => ({ wall: Date.now(), steady: Math.round(performance.now()), chance: Math.random() });
@@ -21,6 +21,8 @@ export class Leader {
   #reads = new Map();
   /** @type {Map<string, Frame>} presence by member; of several in one room the latest counts */
   #members = new Map();
+  /** @type {Map<string, Named>} the entities of all tabs' watchers */
+  #watchers = new Map();
   #tab;
   #term;
   #machine;
@@ -33,23 +35,32 @@ export class Leader {
     this.#term = term;
     this.#onFailure = onFailure;
     this.#seq = contents.head.seq;
-    this.#machine = new Machine(tab.self, { ...DEFAULTS, ...tab.options.settings }, contents, moment());
-    this.step((machine) => tab.status.phase === 'paused' && machine.end('paused', 'paused'));
+    this.#machine = new Machine(tab.self, tab.settings, contents, moment());
+    if (tab.status.phase === 'paused') this.#machine.end('paused', 'paused', 'paused');
+    this.step();
   }
 
   /** The requests of all tabs. Each may come again after a change of leader. */
   calls = {
     status: () => this.#tab.announce('status', this.#status()),
-    /** @param {'want' | 'leave'} method @param {Filter} filter */
-    filter: (method, filter) => this.step((machine) => machine.filter(method, filter)),
+    /**
+     * A watcher comes as a `want` of one id, so that a leading tab with an older client understands it too.
+     * @param {'want' | 'leave'} method @param {Filter} filter @param {string} [watcher]
+     */
+    filter: (method, filter, watcher) =>
+      this.step((machine) =>
+        watcher
+          ? this.#watch(watcher, { type: filter.type, id: String(filter.ids?.[0]) })
+          : machine.filter(method, filter),
+      ),
     /** @param {number} seq @param {boolean} isRetry */
     settle: (seq, isRetry) => this.step((machine) => machine.settle(seq, isRetry)),
-    pause: () => this.step((machine) => machine.end('paused', 'paused')),
+    pause: () => this.step((machine) => machine.end('paused', 'paused', 'paused')),
     resume: () => this.step((machine) => machine.isAtRest && machine.connect()),
     sync: () =>
       new Promise((resolve) =>
         this.step((machine) => {
-          if (machine.isAtRest) return resolve({ ...machine.result, error: machine.error });
+          if (machine.isAtRest) return resolve({ ...machine.result, ...machine.failure });
           this.#syncs.add({ round: machine.round, resolve });
           machine.wake(true);
         }),
@@ -58,7 +69,7 @@ export class Leader {
     read: ({ type, id }, level, after) =>
       new Promise((resolve) =>
         this.step((machine) => {
-          if (machine.isAtRest) return resolve({ problem: { detail: machine.error } });
+          if (machine.isAtRest) return resolve(this.#noAnswer());
           const frame = { frame: 'read', ask: ++machine.counter, t: type, k: id, level, after };
           this.#reads.set(frame.ask, { frame, resolve });
           machine.session ? machine.send(frame) : machine.wake(true);
@@ -74,6 +85,26 @@ export class Leader {
           machine.send([...this.#members.values()].findLast(({ t, k }) => t === type && k === id) ?? frame);
       }),
   };
+
+  #noAnswer() {
+    const { code, error } = this.#machine.failure;
+    return { problem: { code, detail: error } };
+  }
+
+  /** @param {string} watcher @param {Named} entity */
+  #watch(watcher, entity) {
+    if (this.#watchers.has(watcher)) return;
+    this.#watchers.set(watcher, entity);
+    this.#machine.watch(entity, 1);
+  }
+
+  /** @param {string} watcher */
+  unwatch(watcher) {
+    this.step((machine) => {
+      const entity = this.#watchers.get(watcher);
+      if (entity && this.#watchers.delete(watcher)) machine.watch(entity, -1);
+    });
+  }
 
   /** Runs one input after all earlier ones. Its changes are stored before anything is sent. @param {(machine: Machine) => unknown} [input] */
   step(input) {
@@ -110,10 +141,12 @@ export class Leader {
 
   /** @returns {Status} */
   #status() {
-    const { phase, error, session } = this.#machine;
+    const { phase, failure, session, notSynced, ledger } = this.#machine;
     return {
       phase,
-      error,
+      ...failure,
+      setAside: notSynced,
+      user: ledger.progress.user,
       node: session?.welcome.node,
       session: session?.welcome.sync,
       types: session && Object.keys(session.welcome.types),
@@ -131,13 +164,15 @@ export class Leader {
         return this.#link?.send(effect.frame);
       case 'close':
         this.#link?.close();
-        for (const { resolve } of this.#reads.values()) resolve({ problem: { detail: this.#machine.error } });
+        for (const { resolve } of this.#reads.values()) resolve(this.#noAnswer());
         this.#reads.clear();
         return this.#tab.announce('peers', { peers: [] });
       case 'welcome':
         for (const { frame } of this.#reads.values()) await this.#link?.send(frame);
         for (const frame of this.#members.values()) await this.#link?.send(frame);
         return;
+      case 'audit':
+        return void this.#loadRecovery();
       case 'answer':
         this.#reads.get(effect.frame.ask)?.resolve(effect.frame);
         return this.#reads.delete(effect.frame.ask);
@@ -145,17 +180,25 @@ export class Leader {
         return this.#tab.announce('peers', {
           room: keyOf({ type: effect.frame.t, id: effect.frame.k }),
           peers: effect.frame.peers,
+          code: effect.frame.denied && 'not-allowed',
         });
+      case 'refused':
+        return this.#tab.announce('refused', effect.write);
       case 'conflicts':
         for (const write of effect.writes) this.#tab.emit('conflict', write);
         this.step((machine) => machine.resolved());
         return;
       case 'synced':
+        if (effect.round < Infinity) this.#tab.failures = 0;
         for (const sync of this.#syncs) {
-          if ((effect.result.error || effect.round > sync.round) && this.#syncs.delete(sync))
-            sync.resolve(effect.result);
+          if (effect.round > sync.round && this.#syncs.delete(sync)) sync.resolve(effect.result);
         }
     }
+  }
+
+  /** After a failure the gateway repeats its `reset`, and a later sync sends the digest. */
+  async #loadRecovery() {
+    this.#machine.recovery ??= await import('./recovery.js').catch(() => undefined);
   }
 
   /** @param {number} link @param {number} gateway */
@@ -167,8 +210,11 @@ export class Leader {
     this.#link?.close();
     this.#link = new Link(String(gateways[gateway % gateways.length]), options, {
       opened: () => ifCurrent((machine) => machine.opened()),
-      received: (frames) => ifCurrent((machine) => machine.receive(frames)),
-      lost: (why, after) => ifCurrent((machine) => machine.fail(why, after)),
+      received: async (frames) => {
+        if (frames.some(({ frame }) => frame === 'reset')) await this.#loadRecovery();
+        ifCurrent((machine) => machine.receive(frames));
+      },
+      lost: (code, why, after) => ifCurrent((machine) => machine.lost(code, why, after)),
       traffic: (traffic) => this.#tab.announce('traffic', traffic),
     });
   }

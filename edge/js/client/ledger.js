@@ -4,28 +4,50 @@ import { matches } from './query.js';
 import { isDone, keyOf, Queue } from './queue.js';
 import { NOTHING } from './tokens.js';
 
-const MAX_IDS = 10_000;
+export const MAX_IDS = 10_000;
+/** What is left of an entity whose state is deleted. */
+export const UNLOADED = { seen: NOTHING, time: 0, state: undefined, erased: undefined, isBehind: true };
+
+/** @param {Confirmed | undefined} known */
+export const isDenied = (known) => known?.problem?.code === 'not-allowed';
+/** Tells whether `want` has named an entity. @param {Confirmed | undefined} known */
+const isPinned = (known) => known?.isNamed && !known.use;
+/** @param {Filter} filter @param {Named} entity */
+export const hasPrefixOf = ({ type, ids, prefix = '' }, entity) =>
+  !ids && type === entity.type && entity.id.startsWith(prefix);
 
 /** The sync's working copy of the database: writes, states and filters, and their unsaved changes. */
 export class Ledger {
   queue = new Queue();
-  /** True if the gateway has not been told the present filters. */
+  /** True if the gateway has not been told the present filters by prefix. */
   isStale = false;
+  /** @type {Set<string>} the keys of entities that are wanted by id, of which the gateway has not been told */
+  untold = new Set();
+  /** True if the gateway was told of entities that the device does not keep. */
+  isNarrower = false;
+  /** @type {Map<string, number>} the number of watchers in all tabs, by key */
+  #watchers = new Map();
+  /** @type {Set<string>} */
+  #touched = new Set();
   /** @type {Change} */
   #change = {};
+  #keepUsed;
 
   /** @param {Contents} contents */
-  constructor({ head, writes, states }) {
+  constructor({ head, writes, states }, keepUsed = true) {
+    this.#keepUsed = keepUsed;
     this.progress = head.progress;
     this.states = new Map(states.map((state) => [keyOf(state), state]));
     for (const write of writes) {
       // The database may be a copy that was put back, so any write may have been sent.
       this.queue.put({ ...write, status: write.status === 'pending' ? 'sending' : write.status, notBefore: 0 });
-      if (!isDone(write)) this.need(write);
+      if (!isDone(write) && !this.states.get(keyOf(write))?.isNamed) this.need(write);
     }
   }
 
   takeChange() {
+    for (const key of this.#touched) this.#release(this.states.get(key));
+    this.#touched.clear();
     const change = this.#change;
     this.#change = {};
     return Object.keys(change).length ? change : undefined;
@@ -34,6 +56,7 @@ export class Ledger {
   /** @param {Write} write @param {Partial<Write> | null} fields null forgets it */
   update(write, fields) {
     if (!fields) this.queue.remove(write);
+    this.#touched.add(keyOf(write));
     this.#change.writes = (this.#change.writes ?? new Map()).set(
       write.seq,
       fields && { ...Object.assign(write, fields) },
@@ -46,6 +69,7 @@ export class Ledger {
     const state = fields && { type, id, seen: NOTHING, time: 0, ...this.states.get(key), ...fields };
     if (state) this.states.set(key, state);
     else this.states.delete(key);
+    this.#touched.add(key);
     this.#change.states = (this.#change.states ?? new Map()).set(key, state);
   }
 
@@ -56,10 +80,8 @@ export class Ledger {
   }
 
   /** @param {Named} entity */
-  filtersOf({ type, id }) {
-    return this.progress.areas
-      .map((area) => area.filter)
-      .filter((it) => it.type === type && id.startsWith(it.prefix ?? ''));
+  filtersOf(entity) {
+    return this.progress.areas.map((area) => area.filter).filter((filter) => hasPrefixOf(filter, entity));
   }
 
   /** Tells whether a filter brings an entity whatever its state. @param {Named} entity */
@@ -67,60 +89,111 @@ export class Ledger {
     return this.filtersOf(entity).some((filter) => !filter.where);
   }
 
-  /** Makes sure that the states of an entity come. @param {Named} entity */
-  need(entity, isNamed = !this.#isCovered(entity)) {
+  /** @param {Named} entity */
+  isInUse(entity) {
+    return this.#watchers.has(keyOf(entity)) || !this.queue.of(entity).every(isDone);
+  }
+
+  /** Makes sure that the states of an entity come. @param {Named} entity @param {boolean} pins until `leave` */
+  need(entity, pins = false) {
     const known = this.states.get(keyOf(entity));
-    if (known && (known.isNamed || !isNamed)) return;
-    this.confirm(entity, { isBehind: !known || known.isBehind || !this.#isCovered(entity), isNamed });
-    this.isStale ||= !this.#isCovered(entity);
+    const isNew = !known?.isNamed && !this.#isCovered(entity);
+    const isNamed = pins || isNew || known?.isNamed;
+    const use = isNamed && !pins && !isPinned(known) ? 'used' : undefined;
+    if (known && known.isNamed === isNamed && known.use === use) return;
+    this.confirm(entity, { isBehind: !known || known.isBehind || isNew, isNamed, use });
+    if (isNew) this.untold.add(keyOf(entity));
+  }
+
+  /** @param {Named} entity @param {1 | -1} change in the number of its watchers */
+  watch(entity, change) {
+    const key = keyOf(entity);
+    const count = (this.#watchers.get(key) ?? 0) + change;
+    count ? this.#watchers.set(key, count) : this.#watchers.delete(key);
+    if (change > 0) this.need(entity);
+    this.#touched.add(key);
   }
 
   /** @param {Filter} filter */
   want(filter) {
-    const { areas, isPaging } = this.progress;
     for (const id of filter.ids ?? []) this.need({ type: filter.type, id }, true);
-    if (filter.ids || areas.some((area) => isEqual(area.filter, filter))) return;
-    // A listing that is under way may be past some entities of the new filter.
-    this.advance({ areas: [...areas, { filter, listings: isPaging ? 2 : 1 }] });
+    if (filter.ids || this.progress.areas.some((area) => isEqual(area.filter, filter))) return;
+    this.advance({ areas: [...this.progress.areas, this.#unlisted(filter)] });
     this.isStale = true;
+  }
+
+  /** A listing that is under way may be past some entities of a new filter. @param {Filter} filter */
+  #unlisted(filter) {
+    return { filter, listings: this.progress.isPaging ? 2 : 1 };
+  }
+
+  /** Fetches all wanted states again, whatever the checkpoint says. @param {(type: string) => boolean} isMeant */
+  reload(isMeant) {
+    const { areas } = this.progress;
+    this.advance({ areas: areas.map((area) => (isMeant(area.filter.type) ? this.#unlisted(area.filter) : area)) });
+    for (const known of this.states.values()) {
+      if (known.isNamed && isMeant(known.type)) this.confirm(known, { isBehind: true });
+    }
   }
 
   /** @param {Filter} filter */
   leave(filter) {
+    const ids = new Set(filter.ids);
     this.advance({ areas: this.progress.areas.filter((area) => !isEqual(area.filter, filter)) });
     this.isStale = true;
     for (const known of this.states.values()) {
-      const isMeant = filter.ids
-        ? filter.ids.includes(known.id)
-        : known.id.startsWith(filter.prefix ?? '') && !known.isNamed;
-      if (known.type !== filter.type || !isMeant) continue;
-      const isNamed = !this.queue.of(known).every(isDone);
-      const stays = isNamed || this.filtersOf(known).some((other) => matches(known.state, other.where));
-      this.confirm(known, stays ? { isNamed } : null);
+      if (ids.has(known.id) ? known.type === filter.type : hasPrefixOf(filter, known) && !isPinned(known))
+        this.confirm(known, { isNamed: true, use: 'left' });
     }
   }
 
+  /**
+   * Deletes an entity that only a watcher or a write has kept, once these have ended. If a filter takes it, it stays,
+   * and the next `hello` need not name it. @param {Confirmed | undefined} known
+   */
+  #release(known, isBeforeHello = false) {
+    if (!known || isPinned(known) || !(known.use || isDenied(known)) || this.isInUse(known)) return;
+    // Its writes go first: they hold its contents too.
+    if (isDenied(known) && this.queue.of(known).some((write) => write.status === 'safe')) return;
+    const filters = this.filtersOf(known);
+    const stays = filters.length
+      ? known.isBehind || filters.some((filter) => matches(known.state, filter.where))
+      : this.#keepUsed && known.use === 'used';
+    if (isDenied(known) || !stays) {
+      this.confirm(known, null);
+      this.isNarrower = true;
+    } else if (filters.length && isBeforeHello) this.confirm(known, { isNamed: false, use: undefined });
+  }
+
   /** Returns `hello.want`. Too many ids become whole types, of which unwanted states are dropped. */
-  wanted() {
+  tellWanted() {
+    for (const known of this.states.values()) this.#release(known, true);
     const named = [...this.states.values()].filter((known) => known.isNamed && !this.#isCovered(known));
-    const filters = byType(named).map((it) => (named.length > MAX_IDS ? { type: it.type, prefix: '' } : it));
+    this.isStale = false;
+    this.untold.clear();
+    this.isNarrower = named.length > MAX_IDS;
+    const filters = byType(named).map((it) => (this.isNarrower ? { type: it.type, prefix: '' } : it));
     return [...filters, ...this.progress.areas.map((area) => area.filter)];
   }
 
-  /** Returns `got.behind`. */
-  behind() {
-    const named = [...this.states.values()].filter(
-      (known) => known.isBehind && !this.queue.of(known).some((write) => write.status === 'sending'),
+  /** Returns the entities to ask for by name. @param {{ has(key: string): boolean }} deferred */
+  behind(deferred) {
+    return [...this.states.values()].filter(
+      (known) =>
+        known.isBehind &&
+        !(known.problem && deferred.has(keyOf(known))) &&
+        !this.queue.of(known).some((write) => write.status === 'sending'),
     );
-    return [
-      ...byType(named.slice(0, MAX_IDS)),
-      ...this.progress.areas.filter((area) => area.listings).map((area) => area.filter),
-    ];
+  }
+
+  /** Returns the filters whose entities have not all come. */
+  unlisted() {
+    return this.progress.areas.filter((area) => area.listings).map((area) => area.filter);
   }
 }
 
 /** @param {Named[]} entities */
-const byType = (entities) =>
+export const byType = (entities) =>
   [...new Set(entities.map((it) => it.type))]
     .sort(compare)
     .map((type) => ({ type, ids: entities.filter((it) => it.type === type).map((it) => it.id) }));

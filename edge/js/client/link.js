@@ -1,11 +1,29 @@
-/** @import { Frame, Options, Traffic } from './types.js' */
-/** @typedef {{ opened(): void, received(frames: Frame[]): void, lost(why: string, after?: number): void, traffic(traffic: Traffic): void }} Listener */
+/** @import { Code, CodedError, Frame, Options, Traffic } from './types.js' */
+/** @typedef {{ opened(): void, received(frames: Frame[]): void, lost(code: Code, why: string, after?: number): void, traffic(traffic: Traffic): void }} Listener */
+import { Deltas, LARGEST_DELTA } from './deltas.js';
+import { failure } from './errors.js';
 import { decode, encode } from './frames.js';
+import { utf8 } from './json.js';
 
 const SOCKET_TIME = 4000;
+/** A load balancer may pick a node that cannot reach the session's gateway, and the next time one that can. */
+const REPEATS = 4;
+const CLOSED = 'the connection was closed';
+/** @type {Record<number, Code>} by HTTP status, or by the code with which a WebSocket was closed */
+const CODES = {
+  401: 'unauthenticated',
+  403: 'not-allowed',
+  404: 'no-gateway',
+  413: 'too-large',
+  429: 'overloaded',
+  503: 'overloaded',
+  1008: 'unauthenticated',
+  1009: 'too-large',
+};
 
-/** @param {Blob} blob @param {GenericTransformStream} transform */
-const piped = (blob, transform) => new Response(blob.stream().pipeThrough(transform));
+/** @param {BlobPart} data @param {GenericTransformStream} transform */
+const piped = async (data, transform) =>
+  new Uint8Array(await new Response(new Blob([data]).stream().pipeThrough(transform)).arrayBuffer());
 
 /** One connection to a gateway: a WebSocket, or HTTP requests where none can be opened. */
 export class Link {
@@ -13,47 +31,68 @@ export class Link {
   socket;
   #abort = new AbortController();
   #headers = new Headers({ 'Content-Type': 'application/json' });
-  #canGzip = false;
-  #url;
+  /** @type {string[] | undefined} the gateway's capabilities, once it has answered */
+  #can;
+  #sent = new Deltas();
+  #gateway;
   #listener;
 
   /** @param {string} gateway @param {Options} options @param {Listener} listener */
   constructor(gateway, options, listener) {
-    this.#url = `${gateway.replace(/\/$/, '')}/v1/sync`;
+    this.#gateway = gateway.replace(/\/$/, '');
     this.#listener = listener;
     this.#open(options).then(listener.opened, this.#lose);
   }
 
-  /** @param {Error} error */
-  #lose = (error) => this.#listener.lost(error.message);
+  /** @param {CodedError & { after?: number }} error */
+  #lose = ({ code, message, after }) =>
+    this.#listener.lost(typeof code === 'string' ? code : 'offline', message, after);
 
   /** @param {Options} options */
-  async #open(options) {
-    const token = await (typeof options.token === 'function' ? options.token() : options.token);
-    if (token) this.#headers.set('Authorization', `Bearer ${token}`);
+  async #open({ token: given, transport }) {
+    let token;
+    try {
+      token = await (typeof given === 'function' ? given() : given);
+      if (token) this.#headers.set('Authorization', `Bearer ${token}`);
+    } catch (error) {
+      throw failure('unauthenticated', `no token: ${error}`);
+    }
     // A subprotocol cannot carry all characters.
-    if (options.transport === 'http' || /[^\w.~+-]/.test(token ?? '') || this.#abort.signal.aborted) return;
-    const socket = new WebSocket(this.#url.replace(/^http/, 'ws'), [
+    if (transport === 'http' || !globalThis.WebSocket || /[^\w.~+-]/.test(token ?? '') || this.#abort.signal.aborted)
+      return;
+    const socket = new WebSocket(`${this.#gateway.replace(/^http/, 'ws')}/v1/sync`, [
       'converge-sync.1',
       ...(token ? [`bearer.${token}`] : []),
     ]);
+    let timer;
     await new Promise((resolve) => {
-      socket.onopen = socket.onclose = resolve;
-      this.#abort.signal.onabort = resolve;
-      if (options.transport !== 'websocket') setTimeout(resolve, SOCKET_TIME);
+      socket.onopen = socket.onerror = socket.onclose = this.#abort.signal.onabort = resolve;
+      if (transport !== 'websocket') timer = setTimeout(resolve, SOCKET_TIME);
     });
-    if (socket.readyState !== WebSocket.OPEN || this.#abort.signal.aborted) {
-      socket.close();
-      if (options.transport === 'websocket') throw new Error('the connection was closed');
-      return;
-    }
-    this.socket = socket;
+    clearTimeout(timer);
+    if (socket.readyState === WebSocket.OPEN && !this.#abort.signal.aborted) return this.#listen(socket);
+    socket.close();
+    if (transport !== 'websocket') return;
+    await this.#post('[]'); // scripts cannot see why a WebSocket was refused
+    throw failure('offline', CLOSED);
+  }
+
+  /** @param {WebSocket} socket */
+  #listen(socket) {
+    const received = new Deltas();
     let inOrder = Promise.resolve();
-    socket.onclose = () => inOrder.then(() => this.#listener.lost('the connection was closed'));
+    this.socket = socket;
+    socket.binaryType = 'arraybuffer';
+    socket.onclose = ({ code, reason }) =>
+      inOrder.then(() => this.#listener.lost(CODES[code] ?? 'offline', reason ? `${CLOSED}: ${reason}` : CLOSED));
     socket.onmessage = ({ data }) => {
       inOrder = inOrder
-        .then(() => (data instanceof Blob ? piped(data, new DecompressionStream('gzip')).text() : data))
-        .then((text) => this.#receive(text, data.size))
+        .then(async () => {
+          if (typeof data === 'string') return this.#listener.received(this.#read(data));
+          const bytes = new Uint8Array(data);
+          const json = bytes[0] === 0x1f ? await piped(bytes, new DecompressionStream('gzip')) : received.decode(bytes);
+          this.#listener.received(this.#read(new TextDecoder().decode(json), bytes.length));
+        })
         .catch(this.#lose);
     };
   }
@@ -61,35 +100,60 @@ export class Link {
   /** @param {Frame} frame */
   async send(frame) {
     const text = await encode([frame]);
-    const { length } = new TextEncoder().encode(text);
-    const gzip =
-      this.#canGzip && length >= 256 && (await piped(new Blob([text]), new CompressionStream('gzip')).arrayBuffer());
-    const packed = gzip && gzip.byteLength <= 0.9 * length ? gzip : undefined;
-    this.#report('up', packed?.byteLength ?? length, [frame], text);
-    if (!this.socket) this.#post(packed ?? text).catch(this.#lose);
+    const bytes = utf8(text);
+    let packed;
+    if (this.socket && this.#can?.includes('delta') && bytes.length <= LARGEST_DELTA) packed = this.#sent.encode(bytes);
+    else if (this.#can?.includes('gzip') && bytes.length >= 256) {
+      const gzip = await piped(bytes, new CompressionStream('gzip'));
+      if (gzip.length <= 0.9 * bytes.length) packed = gzip;
+    }
+    this.#report('up', (packed ?? bytes).length, [frame], text);
+    if (!this.socket) this.#post(packed ?? text).then(this.#listener.received, this.#lose);
     else if (this.socket.readyState === WebSocket.OPEN) this.socket.send(packed ?? text);
   }
 
-  /** @param {string | ArrayBuffer} body */
-  async #post(body) {
+  /** @param {string | Uint8Array<ArrayBuffer>} body @returns {Promise<Frame[]>} */
+  async #post(body, repeats = REPEATS) {
     const headers = new Headers(this.#headers);
+    const { signal } = this.#abort;
     if (typeof body !== 'string') headers.set('Content-Encoding', 'gzip');
-    const response = await fetch(this.#url, { method: 'POST', headers, body, signal: this.#abort.signal });
-    if (response.ok) return this.#receive(await response.text(), Number(response.headers.get('Content-Length')));
-    const { detail = response.statusText } = await response.json().catch(() => ({}));
-    this.#listener.lost(`${response.status}: ${detail}`, 1000 * Number(response.headers.get('Retry-After')) || 0);
+    const response = await fetch(`${this.#gateway}/v1/sync`, { method: 'POST', headers, body, signal }).catch(
+      async (error) => {
+        throw (await this.#originProblem()) ?? error;
+      },
+    );
+    if (!response.ok) {
+      const { detail = response.statusText } = await response.json().catch(() => ({}));
+      const after = 1000 * Number(response.headers.get('Retry-After')) || 0;
+      // A node answers 429 in place of 401 after many wrong tokens.
+      const code = CODES[/wrong tokens/.test(detail) ? 401 : response.status] ?? 'offline';
+      throw Object.assign(failure(code, `${response.status}: ${detail}`), { after });
+    }
+    const frames = this.#read(await response.text(), Number(response.headers.get('Content-Length')));
+    const isElsewhere = frames[0]?.code === 'hello-first' && frames[0].field === 'session';
+    return isElsewhere && repeats ? this.#post(body, repeats - 1) : frames;
+  }
+
+  /** Browsers report a response without CORS headers like a lost network. A request that needs none tells them apart. */
+  async #originProblem() {
+    const origin = globalThis.location?.origin;
+    if (this.#can || !origin || origin === new URL(this.#gateway).origin) return;
+    return fetch(`${this.#gateway}/health/live`, { mode: 'no-cors', signal: this.#abort.signal }).then(
+      () => failure('origin-not-allowed', `${this.#gateway} answers, but not to ${origin}; see converge.http.origins`),
+      () => undefined,
+    );
   }
 
   /** @param {string} text @param {number} [bytes] */
-  #receive(text, bytes) {
+  #read(text, bytes) {
     const frames = decode(text);
     const welcome = frames.find(({ frame }) => frame === 'welcome');
     if (welcome) {
       this.#headers.set('X-Session-Id', welcome.sync);
-      this.#canGzip = welcome.can?.includes('gzip');
+      this.#can = welcome.can ?? [];
     }
-    this.#report('down', bytes || new TextEncoder().encode(text).length, frames, text);
-    this.#listener.received(frames);
+    this.#report('down', bytes || utf8(text).length, frames, text);
+    return frames;
   }
 
   /** @param {Traffic['direction']} direction @param {number} bytes @param {Frame[]} frames @param {string} text */

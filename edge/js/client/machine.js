@@ -1,25 +1,21 @@
-/** @import { Contents, Effect, Filter, Frame, Identity, Moment, Phase, Session, Settings, Write } from './types.js' */
-import { takeState } from './download.js';
-import { Ledger } from './ledger.js';
-import { hasFailed, isDone, keyOf, lacksVerdict, runOf } from './queue.js';
-import { BATCH_TIME, expire, sendBatch, takeVerdicts, UNSENT } from './upload.js';
+/** @import { Code, Contents, Effect, Filter, Frame, Identity, Moment, Named, Phase, Session, SetAside, Settings, Write } from './types.js' */
+import { takeItem } from './download.js';
+import { guarded } from './errors.js';
+import { helloOf, newSession, offers, setAsideOf, takeWelcome } from './handshake.js';
+import { byType, isDenied, Ledger, MAX_IDS } from './ledger.js';
+import { FIRST_PIECE, takeHave } from './parts.js';
+import { hasFailed, isDone, keyOf, lacksVerdict, runOf, UNSENT } from './queue.js';
+import { backoffOf } from './settings.js';
+import { BATCH_TIME, expire, sendNext } from './upload.js';
+import { blame, takeVerdicts } from './verdicts.js';
 
-/** @type {Settings} */
-export const DEFAULTS = {
-  firstBackoff: 1000,
-  longestBackoff: 30_000,
-  jitter: 0.25,
-  every: 30_000,
-  debounce: 50,
-  poll: 25_000,
-  answer: 10_000,
-  batch: 100,
-  batchSize: 1 << 18,
-  maxTries: 5,
-  keepSynced: 3_600_000,
-};
 const DECISION_TIME = 5000;
 const RESEND_UNSAFE_AFTER = 60_000;
+const DIGEST_INTERVAL = 3_600_000;
+/** After so many messages and milliseconds of uploads, states get a turn. */
+const TURN = { uploads: 3, time: 2000 };
+/** Older gateways do not end a long poll at a new `hello`, and work on few messages of a socket at once. */
+const MAX_ABANDONED = 3;
 const NO_RESULT = { uploaded: 0, downloaded: 0, conflicts: 0, refused: 0 };
 
 /**
@@ -33,19 +29,39 @@ export class Machine {
   effects = [];
   /** @type {Session | undefined} */
   session;
-  /** @type {string | undefined} */
-  error;
+  /** @type {{ code?: Code, error?: string }} the last failure, until a gateway answers again */
+  failure = {};
+  /** @type {SetAside[]} */
+  notSynced = [];
   result = { ...NO_RESULT };
   due = 0;
   failures = 0;
   link = 0;
   counter = 0;
   round = 0;
-  /** The last write of this round. Later ones wait for the next, or steady writing would keep states from coming. */
+  /** The last write that this round has to send. */
+  goal = 0;
+  /** The last write that it may send. Later ones wait for a page or a piece, or they would keep states from coming. */
   horizon = 0;
+  /** The bytes of the next piece of a large command. */
+  piece = FIRST_PIECE;
+  /** @type {WeakSet<Write>} writes of a refused message, which go alone */
+  suspects = new WeakSet();
+  /** @type {WeakMap<Write, number>} how often in a row each write was told to come again */
+  postponed = new WeakMap();
+  /** @type {Set<Code>} the reasons for which a new session has begun without a pause since the last sync */
+  #restarts = new Set();
+  /** @type {typeof import('./recovery.js') | undefined} set by the shell before a `reset`, and on the effect `audit` */
+  recovery;
   #gateway;
+  #digestAt = 0;
   #isNew = true;
   #isWanted = false;
+  #isDirty = false;
+  /** True if states go before the next upload, which may fail again. */
+  #hasLostPiece = false;
+  /** True if the round only has to send writes, as a long poll will bring their states. */
+  #isQuick = false;
 
   /** @param {Identity} self @param {Settings} settings @param {Contents} contents @param {Moment} now */
   constructor(self, settings, contents, now) {
@@ -53,7 +69,7 @@ export class Machine {
     this.settings = settings;
     /** The characters of a batch: fewer after a loss, so that a thin link gets one through. */
     this.room = settings.batchSize;
-    this.ledger = new Ledger(contents);
+    this.ledger = new Ledger(contents, self.keepUsed);
     this.now = now;
     this.#gateway = Math.floor(now.chance * 1000);
   }
@@ -64,10 +80,7 @@ export class Machine {
 
   /** @param {number} failures */
   backoff(failures) {
-    const { firstBackoff, longestBackoff, jitter } = this.settings;
-    return Math.round(
-      Math.min(firstBackoff * 2 ** (failures - 1), longestBackoff) * (1 + jitter * (2 * this.now.chance - 1)),
-    );
+    return backoffOf(this.settings, failures, this.now.chance);
   }
 
   /** Takes over a write that a tab has stored. @param {Write} write */
@@ -80,8 +93,8 @@ export class Machine {
       for (const other of ledger.queue.of(write)) {
         if (other.conflict === write.command.conflict) ledger.update(other, { conflict: undefined, why: undefined });
       }
-    } else if (last?.status === 'pending' && runOf(last) === runOf(write)) {
-      const command = this.self.models.get(write.type)?.coalesce?.(last.command, write.command);
+    } else if (last?.status === 'pending' && runOf(last) === runOf(write) && !this.#isPartOfRound(last)) {
+      const command = guarded(() => this.self.models.get(write.type)?.coalesce?.(last.command, write.command));
       if (command) {
         ledger.update(last, null);
         ledger.update(write, { command });
@@ -90,18 +103,33 @@ export class Machine {
     this.#soon();
   }
 
-  /** Sends a failed write again, or drops it. @param {number} seq @param {boolean} isRetry */
+  /** Joining such a write with a later one would let `sync` end without it. @param {Write} write */
+  #isPartOfRound(write) {
+    return this.phase === 'syncing' && write.seq <= this.goal;
+  }
+
+  /** Leaves a write to the application. @param {Write} write @param {'refused' | 'asked'} status @param {string} rule @param {string} why */
+  setAside(write, status, rule, why) {
+    this.ledger.update(write, { status, rule, why, isIn: false, place: undefined });
+    this.session?.lacking.delete(write);
+    this.effects.push({ kind: 'refused', write: { ...write } });
+  }
+
+  /** Sends a failed write again, or drops it or one that waits for an upgrade. @param {number} seq @param {boolean} isRetry */
   settle(seq, isRetry) {
-    const write = this.ledger.queue.get(seq);
-    if (!write || !hasFailed(write)) return;
-    // With its old context a write from beyond the offline horizon would be held again.
-    const { seen } = (write.rule === 'stale-context' && this.ledger.states.get(keyOf(write))) || write;
-    this.ledger.update(
+    const { ledger, session } = this;
+    const write = ledger.queue.get(seq);
+    if (!write || session?.flying.has(write) || !(hasFailed(write) || (write.rule === 'schema' && !isRetry))) return;
+    // With its old context such a write would be held again.
+    const isOutdated = /^(stale-context|not-loaded|rolled-back)$/.test(write.rule ?? '');
+    const { seen } = (isOutdated && ledger.states.get(keyOf(write))) || write;
+    ledger.update(
       write,
       isRetry ? { ...UNSENT, seen, name: write.status === 'refused' ? this.self.nextName() : write.name } : null,
     );
-    if (isRetry) this.ledger.need(write);
-    this.session?.verified.delete(write);
+    if (isRetry) ledger.need(write);
+    this.postponed.delete(write);
+    session?.verified.delete(write);
     this.#soon();
   }
 
@@ -111,19 +139,27 @@ export class Machine {
     this.#soon();
   }
 
+  /** @param {Named} entity @param {1 | -1} change in the number of its watchers */
+  watch(entity, change) {
+    this.ledger.watch(entity, change);
+    if (change > 0 && this.ledger.states.get(keyOf(entity))?.isBehind) this.#soon();
+  }
+
   #soon() {
+    this.#isDirty = true;
     if (this.phase === 'idle') this.due = Math.min(this.due, this.now.steady + this.settings.debounce);
   }
 
   /** Does what is due; with `isWanted`, a new round begins as soon as it can. */
   wake(isWanted = false) {
+    const { ledger, session, phase } = this;
     const isDue = this.now.steady >= this.due;
     this.#isWanted ||= isWanted;
     if (this.isAtRest || !(isDue || isWanted)) return;
-    if (this.phase === 'idle' && this.session && !this.ledger.isStale) this.#start(this.session);
-    else if (this.phase === 'idle' || this.phase === 'offline') this.connect();
-    else if (this.phase === 'resolving') this.resolved();
-    else if (isDue) this.fail(`no answer within ${this.settings.answer} ms`);
+    if (phase === 'idle' && session) ledger.isStale || ledger.untold.size ? this.#greet(session) : this.#start(session);
+    else if (phase === 'idle' || phase === 'offline') this.connect();
+    else if (phase === 'resolving') this.resolved();
+    else if (isDue) this.fail('timeout', `no answer within ${this.settings.answer} ms`);
   }
 
   connect() {
@@ -134,25 +170,15 @@ export class Machine {
   }
 
   opened() {
-    const { ledger, now } = this;
-    const { device, run, client, can, models } = this.self;
-    const pending = ledger.queue.open().filter(lacksVerdict);
     this.phase = 'handshake';
-    ledger.isStale = false;
-    this.request({
-      frame: 'hello',
-      protocol: [1, 1],
-      device,
-      run,
-      client,
-      can,
-      types: Object.fromEntries([...models].map(([name, model]) => [name, model.version ?? 1])),
-      want: ledger.wanted(),
-      now: now.wall,
-      lastSync: ledger.progress.lastSync,
-      pending: pending.length,
-      oldest: pending.reduce((age, write) => Math.max(age, now.wall - write.at), 0),
-    });
+    this.request(helloOf(this));
+  }
+
+  /** Tells the gateway of an open session what the device wants now. @param {Session} session */
+  #greet(session) {
+    if (session.poll && ++session.abandoned > MAX_ABANDONED) return this.connect();
+    session.poll = 0;
+    this.opened();
   }
 
   /** @param {Frame} frame */
@@ -166,48 +192,80 @@ export class Machine {
     this.send(frame);
   }
 
-  /** Tries the next gateway after a pause. @param {string} why */
-  fail(why, after = 0) {
+  /** Takes a failure of the transport. @param {Code} code @param {string} why */
+  lost(code, why, after = 0) {
+    if (code === 'too-large' && this.session) blame(this, this.session, code, why);
+    // The token may just have expired, and the application have a new one.
+    if (code === 'unauthenticated' && this.session) this.#restart(code, why);
+    else this.fail(code, why, after);
+  }
+
+  /** Tries the next gateway after a pause. @param {Code} code @param {string} why */
+  fail(code, why, after = 0) {
     if (this.session?.flying.size) this.room = Math.max(1024, this.room / 4);
-    this.end('offline', why);
+    if (this.session?.upload?.ask) {
+      this.piece = Math.max(1024, this.piece >> 2);
+      this.#hasLostPiece = true;
+    }
+    this.end('offline', code, why);
     this.#gateway++;
     this.due = this.now.steady + Math.max(after, this.backoff(++this.failures));
   }
 
-  /** @param {Phase} phase @param {string} error */
-  end(phase, error) {
+  /** Begins a new session: at once, unless that has not helped before. @param {Code} code @param {string} why */
+  #restart(code, why) {
+    if (this.#restarts.has(code)) return this.fail(code, why);
+    this.#restarts.add(code);
+    this.connect();
+  }
+
+  /** @param {Phase} phase @param {Code} code @param {string} error */
+  end(phase, code, error) {
     this.link++;
     this.session = undefined;
     this.phase = phase;
-    this.error = error;
+    this.failure = { code, error };
     this.effects.push({ kind: 'close' });
-    this.#report();
+    this.#report(Infinity, this.failure);
   }
 
-  #report() {
-    this.effects.push({ kind: 'synced', round: this.round, result: { ...this.result, error: this.error } });
+  /** Ends the calls of `sync` from before a round. @param {number} round @param {Machine['failure']} failure */
+  #report(round, failure) {
+    this.effects.push({ kind: 'synced', round, result: { ...this.result, ...failure } });
     this.result = { ...NO_RESULT };
   }
 
   /** @param {Frame[]} frames */
   receive(frames) {
+    const { ledger, now, link } = this;
     // A busy gateway is still working on the answer.
     if (!frames.length && (this.phase === 'syncing' || this.phase === 'handshake'))
-      this.due = Math.max(this.due, this.now.steady + this.settings.answer);
+      this.due = Math.max(this.due, now.steady + this.settings.answer);
     const isNews = frames.some((frame) => frame.items?.length || frame.safe || frame.peers || frame.more);
     for (const frame of frames) {
       const { session } = this;
       const kind = frame.frame;
+      if (link !== this.link) return;
       if (kind === 'problem' && frame.code !== 'unknown-frame') return this.#problem(frame);
+      if (kind === 'reset') {
+        this.recovery?.takeReset(this, frame);
+        return this.#restart('reset', 'the history of the cluster differs from that of this device');
+      }
       if (kind === 'welcome' && this.phase === 'handshake') this.#welcome(frame);
+      if (kind === 'mark') ledger.advance({ history: frame.history });
       if (!session) continue;
+      if (kind === 'mark' && frame.now) session.lead = frame.now - now.steady;
       if (kind === 'changes') this.#changes(session, frame, isNews);
-      if (kind === 'slow') session.slow = { until: this.now.steady + (frame.ms ?? 0), items: frame.items };
-      if (kind === 'answer' && frame.item) takeState(this.ledger, session, frame.item);
+      if (kind === 'slow') session.slow = { until: now.steady + (frame.ms ?? 0), items: frame.items };
+      if (kind === 'answer' && frame.item) takeItem(ledger, session, frame.item);
       if (kind === 'answer' || kind === 'peers') this.effects.push({ kind, frame });
+      if (kind === 'have') {
+        takeHave(this, session, frame);
+        this.horizon = Infinity;
+      }
       if (kind === 'verdicts') {
         takeVerdicts(this, session, frame);
-        for (const item of [...session.held.values()]) takeState(this.ledger, session, item);
+        for (const item of [...session.held.values()]) takeItem(ledger, session, item);
       }
     }
     this.#proceed();
@@ -215,38 +273,32 @@ export class Machine {
 
   /** @param {Frame} problem */
   #problem({ code, detail = '', after }) {
-    if (code === 'upgrade-required' || code === 'revoked') this.end('stopped', `${code}: ${detail}`);
-    else if (code !== 'hello-first' || this.failures) this.fail(`${code}: ${detail}`, after);
-    else {
-      this.failures = 1;
-      this.connect();
-    }
+    const why = `${code}: ${detail}`;
+    if (code === 'bad-frame' && this.session) blame(this, this.session, code, detail);
+    if (code === 'upgrade-required' || code === 'revoked') this.end('stopped', code, why);
+    else if (code === 'hello-first') this.#restart(code, why);
+    else this.lost(code, why, after);
   }
 
   /** @param {Frame} welcome */
   #welcome(welcome) {
-    this.session = {
-      welcome,
-      lead: welcome.now - this.now.steady,
-      verified: new Set(),
-      lacking: new Set(),
-      flying: new Map(),
-      held: new Map(),
-      conflicts: [],
-      batch: 0,
-      asked: 0,
-      poll: 0,
-      pollAt: 0,
-      isThrough: false,
-    };
-    expire(this, this.session);
-    for (const write of this.#isNew ? this.ledger.queue.open() : []) {
-      if (write.status === 'sending') this.ledger.update(write, { tried: welcome.now + BATCH_TIME });
+    const { ledger } = this;
+    const { user = welcome.user } = ledger.progress;
+    if (welcome.user && welcome.user !== user) {
+      const why = `the database belongs to '${user}', the token to '${welcome.user}'; sign out, or use another name`;
+      return this.end('stopped', 'wrong-user', why);
+    }
+    const session = this.session && this.session.welcome.sync === welcome.sync ? this.session : newSession(welcome);
+    if (session !== this.session) this.effects.push({ kind: 'welcome' });
+    this.session = Object.assign(session, { welcome, lead: welcome.now - this.now.steady });
+    takeWelcome(ledger, session);
+    expire(this, session);
+    for (const write of this.#isNew ? ledger.queue.open() : []) {
+      if (write.status === 'sending') ledger.update(write, { tried: welcome.now + BATCH_TIME });
     }
     this.#isNew = false;
-    this.error = undefined;
-    this.effects.push({ kind: 'welcome' });
-    this.#start(this.session);
+    this.failure = {};
+    this.#start(session);
   }
 
   /** @param {Session} session @param {Frame} changes @param {boolean} isNews */
@@ -255,18 +307,22 @@ export class Machine {
     const isAsked = ask === session.asked;
     // The answer to a long poll must not move the checkpoint of a listing.
     const advances = !ledger.isStale && (isAsked || (ask === session.poll && this.phase === 'idle'));
-    if (isAsked) Object.assign(session, { asked: 0, isThrough: !more });
-    for (const item of items) takeState(ledger, session, item, finalTo);
+    if (isAsked) Object.assign(session, { asked: 0, isThrough: !more, uploads: 0, turnAt: now.steady });
+    else if (ask !== session.poll && session.abandoned) session.abandoned--;
+    for (const item of items) takeItem(ledger, session, item, finalTo);
     if (this.phase === 'syncing') this.result.downloaded += items.length;
     if (advances) ledger.advance({ checkpoint: from, isPaging: more });
+    if (isAsked && more) this.horizon = Infinity;
     if (advances && isAsked && !more) {
       const areas = ledger.progress.areas.map((area) => ({ ...area, listings: Math.max(0, area.listings - 1) }));
       ledger.advance({ areas });
-      session.isThrough &&= !areas.some((area) => area.listings);
+      const hasMoreIds = session.behind > MAX_IDS && ledger.behind(session.deferred).length < session.behind;
+      session.isThrough &&= !hasMoreIds && !ledger.unlisted().length;
     }
     if (ask !== session.poll) return;
     session.poll = 0;
     if (this.phase !== 'idle') return;
+    if (items.length && session.deferred.size) this.notSynced = setAsideOf(this, session);
     if (session.lacking.size || !session.isThrough || ledger.isStale) this.due = now.steady;
     else if (isNews || now.steady >= session.pollAt + this.settings.poll / 2) this.#poll(session);
     else this.due = Math.min(this.due, now.steady + this.settings.firstBackoff);
@@ -274,15 +330,29 @@ export class Machine {
 
   /** @param {Session} session */
   #start(session) {
-    for (const write of this.ledger.queue.open()) {
-      if (write.status === 'applied' && Math.abs(this.now.wall - write.lastTry) > RESEND_UNSAFE_AFTER)
+    const { ledger, now, settings } = this;
+    for (const write of ledger.queue.all()) {
+      const age = Math.abs(now.wall - write.lastTry);
+      if (write.status === 'applied' && age > RESEND_UNSAFE_AFTER) session.verified.delete(write);
+      if (write.status !== 'safe') continue;
+      const isOld = !write.conflict && age > settings.keepSynced && ledger.queue.of(write).every(isDone);
+      if (isOld || isDenied(ledger.states.get(keyOf(write)))) {
+        ledger.update(write, null);
         session.verified.delete(write);
+      }
     }
+    const isRegular = this.#isWanted || now.steady >= session.fullAt;
+    if (isRegular) {
+      session.fullAt = now.steady + settings.every;
+      for (const [key, isRefusal] of session.deferred) if (!isRefusal) session.deferred.delete(key);
+    }
+    this.#isQuick = !isRegular && offers(session, 'delta');
+    this.#isWanted = this.#isDirty = false;
     this.round++;
-    this.horizon = this.ledger.queue.all().at(-1)?.seq ?? 0;
-    this.#isWanted = false;
+    this.goal = ledger.queue.all().at(-1)?.seq ?? 0;
+    this.horizon = this.goal;
     this.phase = 'syncing';
-    Object.assign(session, { asked: 0, isThrough: false });
+    Object.assign(session, { asked: 0, isThrough: false, uploads: 0, turnAt: now.steady });
     this.#proceed();
   }
 
@@ -293,40 +363,56 @@ export class Machine {
 
   /** Does the next thing of a round: writes, states, conflicts, the end. */
   #proceed() {
-    const { session, ledger } = this;
-    if (this.phase !== 'syncing' || !session || session.flying.size || session.asked || sendBatch(this, session))
-      return;
+    const { session, ledger, now } = this;
+    if (this.phase !== 'syncing' || !session || session.flying.size || session.asked || session.upload?.ask) return;
+    this.horizon = Math.min(this.horizon, ledger.queue.all().at(-1)?.seq ?? 0);
+    const isTurnOver = session.uploads >= TURN.uploads && now.steady >= session.turnAt + TURN.time;
+    if (isTurnOver || this.#hasLostPiece) session.isThrough = this.#isQuick = this.#hasLostPiece = false;
+    else if (sendNext(this, session)) return void session.uploads++;
     if ((session.isThrough || ledger.isStale) && session.conflicts.length) {
       this.phase = 'resolving';
-      this.due = this.now.steady + DECISION_TIME;
+      this.due = now.steady + DECISION_TIME;
       this.effects.push({ kind: 'conflicts', writes: session.conflicts.splice(0).map((write) => ({ ...write })) });
-    } else if (ledger.isStale) this.connect();
+    } else if (ledger.isStale) this.#greet(session);
     else if (session.isThrough) this.#finish(session);
-    else {
-      session.asked = ++this.counter;
-      this.request({ frame: 'got', ask: session.asked, from: ledger.progress.checkpoint, behind: ledger.behind() });
-    }
+    else this.#download(session);
+  }
+
+  /** @param {Session} session */
+  #download(session) {
+    const { ledger, now } = this;
+    const ids = ledger.behind(session.deferred);
+    const behind = [...byType(ids.slice(0, MAX_IDS)), ...ledger.unlisted()];
+    const from = ledger.progress.checkpoint;
+    if (this.#isQuick && session.poll && !behind.length && !session.conflicts.length) return this.#finish(session);
+    this.#isQuick = false;
+    const isDue = from && offers(session, 'history') && now.steady >= this.#digestAt;
+    if (isDue && !this.recovery) this.effects.push({ kind: 'audit' });
+    const digest = isDue ? this.recovery?.sampleDigest(ledger, session, now.chance) : undefined;
+    if (digest) this.#digestAt = now.steady + DIGEST_INTERVAL;
+    Object.assign(session, { asked: ++this.counter, behind: ids.length });
+    this.request({ frame: 'got', ask: session.asked, from, behind, digest });
   }
 
   /** @param {Session} session */
   #finish(session) {
     const { ledger, now, settings } = this;
     this.failures = 0;
+    this.#restarts.clear();
     this.phase = 'idle';
+    this.notSynced = setAsideOf(this, session);
     this.due = now.steady + (this.#isWanted ? 0 : settings.every);
+    session.isThrough = true;
     ledger.advance({ lastSync: now.wall });
-    for (const write of ledger.queue.all()) {
-      if (write.seq > this.horizon) this.#soon();
+    if (this.#isDirty || ledger.untold.size) this.#soon();
+    const open = ledger.queue.open();
+    for (const write of open) {
       const notBefore = Math.max(write.notBefore, session.slow?.until ?? 0);
-      if (!isDone(write) && notBefore > now.steady) this.due = Math.min(this.due, notBefore);
-      const isOld =
-        write.status === 'safe' && !write.conflict && Math.abs(now.wall - write.lastTry) > settings.keepSynced;
-      if (isOld && ledger.queue.of(write).every(isDone)) {
-        ledger.update(write, null);
-        session.verified.delete(write);
-      }
+      if (notBefore > now.steady) this.due = Math.min(this.due, notBefore);
     }
-    this.#report();
+    const stuck = open.find((write) => write.seq <= this.goal && lacksVerdict(write));
+    const error = stuck && `a write to ${stuck.type} '${stuck.id}' waits: ${stuck.why ?? 'the gateway is busy'}`;
+    this.#report(this.round, { code: error && 'waiting', error });
     this.#poll(session);
   }
 

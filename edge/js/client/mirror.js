@@ -1,5 +1,7 @@
-/** @import { Change, Confirmed, Contents, Model, Named, View, Write } from './types.js' */
+/** @import { Change, Command, Confirmed, Contents, Model, Named, Progress, View, Write } from './types.js' */
+import { demand } from './errors.js';
 import { frozen } from './json.js';
+import { hasPrefixOf } from './ledger.js';
 import { isOnTop, keyOf, Queue } from './queue.js';
 import { NOTHING } from './tokens.js';
 
@@ -7,7 +9,10 @@ import { NOTHING } from './tokens.js';
 export class Mirror {
   queue = new Queue();
   revision = -1;
-  lastSync = 0;
+  /** The number of the last write that was stored. */
+  seq = 0;
+  /** @type {Progress} */
+  progress = { areas: [], lastSync: 0 };
   /** @type {Map<string, Confirmed>} */
   #states = new Map();
   /** @type {Map<string, View>} */
@@ -31,7 +36,8 @@ export class Mirror {
   reset({ head, writes, states }) {
     if (head.revision <= this.revision) return;
     this.revision = head.revision;
-    this.lastSync = head.progress.lastSync;
+    this.seq = head.seq;
+    this.progress = head.progress;
     this.queue = new Queue();
     for (const write of writes) this.queue.put(write);
     for (const [name, { seq }] of this.#unsaved) if (seq && seq <= head.seq) this.#unsaved.delete(name);
@@ -58,8 +64,9 @@ export class Mirror {
   /** @param {Change} change */
   #apply({ added = [], writes, states, progress }) {
     this.revision++;
-    this.lastSync = progress?.lastSync ?? this.lastSync;
+    this.progress = progress ?? this.progress;
     for (const write of added) {
+      this.seq = write.seq;
       this.queue.put(write);
       this.#touch(write, !this.#unsaved.delete(write.name));
     }
@@ -85,15 +92,15 @@ export class Mirror {
   /** @param {string} type */
   model(type) {
     const model = this.models.get(type);
-    if (!model) throw new TypeError(`the type '${type}' is unknown; name it in the option documents or types`);
+    demand(model, `the type '${type}' is unknown; name it in the option documents or types`, 'unknown-type');
     return model;
   }
 
-  /** Shows a new write, or throws if its model refuses it. @param {Write} write */
-  stage(write) {
-    this.#views.set(keyOf(write), frozen(this.#predict(this.view(write), write)));
-    this.#unsaved.set(write.name, write);
-    this.#touch(write, false);
+  /** Shows a new command, or throws if its model refuses it. @param {Named} entity @param {Command} command @param {Write[]} writes its parts */
+  stage(entity, command, writes) {
+    this.#views.set(keyOf(entity), frozen(this.#predict(this.view(entity), command, writes.length)));
+    for (const write of writes) this.#unsaved.set(write.name, write);
+    this.#touch(entity, false);
   }
 
   /** Takes back a write that could not be stored. @param {Write} write */
@@ -102,10 +109,19 @@ export class Mirror {
     this.#touch(write);
   }
 
-  /** @param {View} view @param {Write} write @returns {View} */
-  #predict(view, { type, command }) {
-    const value = command.command === '~decide' ? view.value : this.model(type).predict(view.value, command);
-    return { ...view, value, pending: view.pending + 1 };
+  /** @param {View} view @param {Command} command @returns {View} */
+  #predict(view, command, writes = 1) {
+    const value = command.command === '~decide' ? view.value : this.model(view.type).predict(view.value, command);
+    return { ...view, value, pending: view.pending + writes };
+  }
+
+  /** Tells whether a view rests on a state, on the device's own writes, or on a listing that lacks the entity. @param {Named} entity */
+  isKnown(entity) {
+    const { isLoaded, pending, code } = this.view(entity);
+    const isListed = this.progress.areas.some(
+      (it) => !it.listings && !it.filter.where && hasPrefixOf(it.filter, entity),
+    );
+    return isLoaded || pending > 0 || (isListed && !code);
   }
 
   /** @param {Named} entity @returns {View} */
@@ -113,7 +129,7 @@ export class Mirror {
     const key = keyOf({ type, id });
     let view = this.#views.get(key);
     if (view) return view;
-    const { state, seen = NOTHING, erased } = this.#states.get(key) ?? {};
+    const { state, seen = NOTHING, erased, problem } = this.#states.get(key) ?? {};
     view = {
       type,
       id,
@@ -122,10 +138,11 @@ export class Mirror {
       seen,
       isLoaded: state !== undefined || erased !== undefined,
       erased,
+      ...(problem && { code: problem.code, error: problem.detail }),
     };
     for (const write of [...this.queue.of(view), ...this.#unsaved.values()]) {
       try {
-        if (write.id === id && write.type === type && isOnTop(write)) view = this.#predict(view, write);
+        if (write.id === id && write.type === type && isOnTop(write)) view = this.#predict(view, write.command);
       } catch {
         view.pending++; // it does not fit the new state; the gateway's verdict will tell
       }

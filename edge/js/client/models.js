@@ -2,6 +2,7 @@
 /** @import { Command, Json, Model, Options } from './types.js' */
 /** @typedef {Record<string, (state: Json, command: Command) => Json>} Handlers */
 import { edited } from './edits.js';
+import { failure } from './errors.js';
 import { add, compare, isEqual, isNumber, isObject, own, withField } from './json.js';
 import { sequenceModel } from './sequences.js';
 
@@ -12,7 +13,7 @@ function choose(known, name) {
 
 /** @param {string} reason @returns {never} */
 function refuse(reason) {
-  throw new TypeError(reason);
+  throw failure('command', reason, TypeError);
 }
 
 /** @param {Json} empty @param {Handlers} handlers @returns {Model} */
@@ -40,14 +41,16 @@ const without = (set, element) => (set ?? []).filter((other) => !isEqual(other, 
 
 const ABSENT = live({});
 const DOCUMENT = model(ABSENT, {
-  patch: (state, { fields }) =>
-    live(
-      Object.fromEntries(
-        Object.entries({ ...state.fields, ...live(fields).fields }).filter(([name]) => own(fields, name) !== null),
-      ),
-    ),
+  patch(state, { fields }) {
+    if (!Object.keys(live(fields).fields).length) refuse('a patch sets at least one field; null removes one');
+    const all = Object.entries({ ...state.fields, ...fields });
+    return live(Object.fromEntries(all.filter(([name]) => own(fields, name) !== null)));
+  },
   replace: (_, { fields }) => live(fields),
-  edit: (state, { edits }) => live(edits.reduce(edited, state.fields)),
+  edit: (state, { edits }) =>
+    edits.length && edits.length <= 10_000
+      ? live(edits.reduce(edited, state.fields))
+      : refuse('a command has 1 to 10,000 edits'),
   delete: (state) => (state === ABSENT ? state : { fields: {}, deleted: true }),
 });
 

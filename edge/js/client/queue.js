@@ -1,10 +1,26 @@
-/** @import { Command, Moment, Named, Write } from './types.js' */
+/** @import { Command, Moment, Named, Session, Write } from './types.js' */
 import { covers } from './tokens.js';
+
+/** @satisfies {Partial<Write>} */
+export const UNSENT = {
+  status: 'pending',
+  isIn: false,
+  place: undefined,
+  rule: undefined,
+  why: undefined,
+  tried: 0,
+  tries: 0,
+  notBefore: 0,
+};
+/** What is left of a failed write to an erased entity. */
+export const ERASED = { command: { command: '~erased' }, rule: 'erased' };
 
 /** @param {Named} entity */
 export const keyOf = ({ type, id }) => `${type}|${id}`;
 /** @param {Write} write */
 export const runOf = ({ name }) => name.slice(0, name.indexOf('.'));
+/** @param {Write} write */
+export const numberOf = ({ name }) => +name.slice(name.indexOf('.') + 1);
 /** @param {Write} write */
 export const hasFailed = ({ status }) => status === 'refused' || status === 'asked';
 /** @param {Write} write */
@@ -28,6 +44,12 @@ export const newWrite = (made, now) => ({
   lastTry: 0,
   notBefore: 0,
 });
+
+/** Makes a session send a write, whatever other gateways have said. @param {Session} session @param {Write} write */
+export function resend(session, write) {
+  session.verified.delete(write);
+  session.lacking.add(write);
+}
 
 /** Writes in their order, all and by entity. */
 export class Queue {

@@ -1,8 +1,9 @@
 // Encrypted fields of documents. The client does not load this module by itself.
 /** @import { SharedDocument } from './entities.js' */
 /** @import { Command, Edit, Json, JsonObject, Named, OpenedView, Unreadable, View } from './types.js' */
-import { between, edited } from './edits.js';
-import { frozen, isObject, own, parse, stringify } from './json.js';
+import { edited, editsBy } from './edits.js';
+import { demand, guarded } from './errors.js';
+import { frozen, isObject, own, plain } from './json.js';
 import { Keyring, keyIdOf } from './keyring.js';
 
 /** @param {Edit} edit */
@@ -20,9 +21,8 @@ export class Sealing {
    * @param {{ id: string, key: CryptoKey | Uint8Array<ArrayBuffer> }[]} keys the first encrypts, all decrypt
    */
   constructor(fields, keys) {
-    if (!fields.length || !fields.every((name) => /^(\*|[^.*]+)$/.test(name))) {
-      throw new TypeError(`sealed fields are "*" or top-level fields, named without '.' and '*'`);
-    }
+    const areNames = fields.length && fields.every((name) => /^(\*|[^.*]+)$/.test(name));
+    demand(areNames, `sealed fields are "*" or top-level fields, named without '.' and '*'`);
     this.#fields = new Set(fields);
     this.#keys = new Keyring(keys);
   }
@@ -115,7 +115,7 @@ export class Sealing {
       });
     /** @param {Command} command */
     const write = async (command) => {
-      const copy = parse(stringify(command));
+      const copy = plain(command);
       return /** @type {ReturnType<SharedDocument['write']>} */ (writeFrom(async () => copy));
     };
     /** @param {(field: string, stored: Json, opened: OpenedView) => Json} newValue */
@@ -136,7 +136,7 @@ export class Sealing {
         let isStopped = false;
         const stop = stored.watch(async () => {
           const opened = await this.#inTurn(() => this.open(stored.view()));
-          if (!isStopped) listener(opened);
+          if (!isStopped) guarded(() => listener(opened));
         });
         return () => {
           isStopped = true;
@@ -154,10 +154,8 @@ export class Sealing {
       /** @param {(draft: JsonObject) => void} change runs again if the document changes meanwhile */
       update: (change) =>
         writeFrom(async (view) => {
-          const { fields } = (await this.open(view)).value;
-          const draft = structuredClone(fields);
-          change(draft);
-          const edits = between(fields, parse(stringify(draft)));
+          if (!view.isLoaded) await stored.update(() => {}); // loads an unknown document, or rejects
+          const edits = editsBy(change, (await this.open(stored.view())).value.fields);
           return edits.length ? { command: 'edit', edits } : undefined;
         }),
       /** Encrypts with the first key the fields that have another. */
@@ -174,6 +172,6 @@ export class Sealing {
 /** @param {OpenedView} opened @param {string} field */
 function requireReadable({ unreadable }, field) {
   const why = own(unreadable, field);
-  if (why)
-    throw new Error(`this device cannot read field '${field}' (${why}): set or remove it by name, or leave it alone`);
+  const message = `this device cannot read field '${field}' (${why}): set or remove it by name, or leave it alone`;
+  demand(!why, message, 'unreadable', Error);
 }

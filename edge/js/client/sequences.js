@@ -1,7 +1,10 @@
 // States and commands of texts and lists. Positions count code points or elements.
 /** @import { Command, Json, JsonObject, Model, Piece } from './types.js' */
+import { demand } from './errors.js';
 import { arrange, idOf, readId } from './fugue.js';
 import { stringify } from './json.js';
+
+const MAX_LENGTH = 1 << 20;
 
 /** @type {WeakMap<object, Piece[]>} */
 const arranged = new WeakMap();
@@ -39,13 +42,14 @@ export const sequenceModel = (field) => ({
     if (command !== 'merge') throw new TypeError('change a text or a list with its method splice');
     const ranges = Object.keys(deletions).map((id) => ({ ...readId(id), length: deletions[id] }));
     const pieces = arrange([...piecesOf(state), ...readRuns(runs)], ranges);
-    const next = {
-      ...packed(
-        field,
-        pieces.flatMap((piece) => piece.content ?? []),
-      ),
-      runs: writeRuns(field, pieces),
-    };
+    const content = pieces.flatMap((piece) => piece.content ?? []);
+    demand(
+      !runs || content.length <= MAX_LENGTH,
+      'a text or a list has at most 1,048,576 characters',
+      'too-large',
+      RangeError,
+    );
+    const next = { ...packed(field, content), runs: writeRuns(field, pieces) };
     arranged.set(next, pieces);
     return next;
   },
@@ -65,7 +69,34 @@ export const sequenceModel = (field) => ({
     }
     return { command: 'merge', runs: writeRuns(field, runs), deletions: { ...first.deletions, ...second.deletions } };
   },
+  split({ command, runs, deletions = {} }) {
+    const ranges = Object.entries(deletions);
+    const pieces = readRuns(runs);
+    if (pieces.length && ranges.length)
+      return [
+        { command, runs },
+        { command, deletions },
+      ];
+    if (ranges.length > 1) return halves(ranges).map((half) => ({ command, deletions: Object.fromEntries(half) }));
+    const parts = pieces[0] && !pieces[1] ? halvesOfRun(pieces[0]) : halves(pieces);
+    return parts.every((part) => part[0]?.length)
+      ? parts.map((part) => ({ command, runs: writeRuns(field, part) }))
+      : undefined;
+  },
 });
+
+/** @template T @param {T[]} all */
+const halves = (all) => [all.slice(0, all.length >> 1), all.slice(all.length >> 1)];
+
+/** Cuts a run as if its second half had been typed after its first. @param {Piece} run @returns {Piece[][]} */
+function halvesOfRun(run) {
+  const [head = [], tail] = halves(run.content ?? []);
+  const { length } = head;
+  return [
+    [{ ...run, length, content: head }],
+    [{ ...run, start: run.start + length, length: run.length - length, after: idOf(run, length - 1), content: tail }],
+  ];
+}
 
 /** Nodes refuse a command that has an id twice. @param {Piece[]} ranges */
 const overlap = (ranges) =>
@@ -127,7 +158,11 @@ export function splice(state, index, count, content, id) {
 
 /** @param {number} index @param {number} count @param {number} length */
 export function checkRange(index, count, length) {
-  if (![index, count, length - index - count].every((it) => Number.isInteger(it) && it >= 0)) {
-    throw new RangeError(`index ${index} and count ${count} do not fit the length of ${length}`);
-  }
+  const isInside = [index, count, length - index - count].every((it) => Number.isInteger(it) && it >= 0);
+  demand(
+    isInside,
+    `index ${index} and count ${count} do not fit the length of ${length}`,
+    'invalid-argument',
+    RangeError,
+  );
 }

@@ -1,16 +1,15 @@
-/** @import { Store } from './store.js' */
-/** @import { Change, Command, Events, Identity, Json, Named, Options, Status, TabMessage, Write } from './types.js' */
+/** @import { Change, CodedError, Events, Identity, Json, Named, Options, Status, Storage, TabMessage } from './types.js' */
 import { Election } from './election.js';
-import { parse, stringify } from './json.js';
-import { Leader, moment } from './leader.js';
+import { failure, storageFailure } from './errors.js';
+import { Emitter } from './events.js';
+import { Leader } from './leader.js';
 import { Mirror } from './mirror.js';
 import { modelsOf } from './models.js';
-import { newWrite } from './queue.js';
+import { backoffOf, settingsOf } from './settings.js';
+import { Writer } from './writer.js';
 
 const GAP_TIME = 250;
 const TAKEOVER_TIME = 2000;
-const RESTART_TIME = 3000;
-const MAX_COMMAND = 1_000_000;
 
 /** Returns 48 random bits in base 36. */
 export const randomName = () =>
@@ -20,30 +19,35 @@ export const randomName = () =>
     .toString(36);
 
 /** One tab of a device. Each stores its own writes, so none is lost with the leader, and broadcasts its commits. */
-export class Tab {
+export class Tab extends Emitter {
   /** @type {Leader | undefined} */
   leader;
   closed = new AbortController();
+  writer = new Writer(this);
+  /** The terms in a row that a failure of the database has ended. */
+  failures = 0;
   /** @type {Map<string, [Named, Json]>} this tab's presence by member, to tell a new leader */
   members = new Map();
-  #events = new EventTarget();
+  /** @type {Map<string, Named>} the entities of this tab's watchers, likewise */
+  #watchers = new Map();
   /** @type {Map<string, { call: TabMessage, resolve(value: Json): void, reject(error: Error): void }>} */
   #calls = new Map();
   /** @type {Set<string>} */
   #changed = new Set();
-  /** @type {Write[]} */
-  #added = [];
-  saved = Promise.resolve();
-  #store;
+  /** Ends the pause after a failure of the database. */
+  #retry = () => {};
+  /** @type {BroadcastChannel | undefined} */
   #channel;
   #election;
 
-  /** @param {Store} store @param {Options} options */
+  /** @param {Storage} store @param {Options} options */
   constructor(store, options) {
-    const name = `converge:${store.database.name}`;
+    super();
     const run = randomName();
     let number = 0;
+    this.store = store;
     this.options = options;
+    this.settings = settingsOf(options.settings);
     /** @type {Status} */
     this.status = { phase: options.paused ? 'paused' : 'connecting', isHidden: true };
     /** @type {Identity} */
@@ -51,19 +55,23 @@ export class Tab {
       device: '',
       run,
       client: options.client ?? 'converge-edge-js',
-      can: ['gzip', 'patch'],
+      can: ['delta', 'gzip', 'history', 'patch', 'problems'],
       models: modelsOf(options),
+      keepUsed: options.keepUsed,
       nextName: () => `${run}.${++number}`,
     };
     this.mirror = new Mirror(this.self.models, (type) => this.#touch(type));
-    this.#store = store;
+    const name = store.name === undefined ? undefined : `converge:${store.name}`;
     this.#election = new Election(name, (signal) => this.#lead(signal));
-    this.#channel = new BroadcastChannel(name);
-    this.#channel.onmessage = ({ data }) => this.#hear(data);
-    store.database.onversionchange = store.database.onclose = () => this.close('the database was deleted or upgraded');
   }
 
-  async start() {
+  /** @param {string} device the name for a new database */
+  async start(device) {
+    await this.store.open(device, this.options.user, () => this.close('the database was deleted or upgraded'));
+    if (this.#election.name) {
+      this.#channel = new BroadcastChannel(this.#election.name);
+      this.#channel.onmessage = ({ data }) => this.#hear(data);
+    }
     this.self.device = (await this.#load()).head.device;
     const listeners = {
       online: () => this.leader?.step((machine) => machine.wake(true)),
@@ -73,7 +81,7 @@ export class Tab {
       pageshow: (/** @type {Json} */ event) => event.persisted && this.#election.stand(true),
     };
     for (const [name, listener] of Object.entries(listeners))
-      addEventListener(name, listener, { signal: this.closed.signal });
+      globalThis.addEventListener?.(name, listener, { signal: this.closed.signal });
     this.#election.stand();
     this.tell('status');
     this.#considerTakeover();
@@ -81,7 +89,7 @@ export class Tab {
 
   /** @param {string} [term] */
   async #load(term) {
-    const contents = await this.#store.load(term);
+    const contents = await this.store.load(term);
     this.mirror.reset(contents);
     this.leader?.step();
     return contents;
@@ -98,15 +106,24 @@ export class Tab {
         this.leader = new Leader(this, term, contents, reject);
         this.#post({ kind: 'elected' });
       });
-    } catch (failure) {
+    } catch (thrown) {
       if (signal.aborted) return;
       // The machine may be ahead of the database, so the next term starts from what is stored.
-      const error = String(failure);
       this.#resign();
-      this.#post({ kind: 'failed', error });
-      this.announce('status', { phase: this.status.phase === 'paused' ? 'paused' : 'offline', error });
-      await new Promise((resolve) => setTimeout(resolve, RESTART_TIME));
+      await this.#pause(storageFailure(thrown), signal);
     }
+  }
+
+  /** Reports a failure of the database, and waits with back-off. @param {CodedError} problem @param {AbortSignal} signal */
+  #pause({ code, name, message }, signal) {
+    const error = `${name}: ${message}`;
+    if (code === 'superseded') return;
+    return new Promise((resolve) => {
+      const timer = setTimeout(resolve, backoffOf(this.settings, ++this.failures, Math.random()));
+      this.#retry = signal.onabort = () => resolve(clearTimeout(timer));
+      this.#post({ kind: 'failed', code, error });
+      this.announce('status', { phase: this.status.phase === 'paused' ? 'paused' : 'offline', code, error });
+    });
   }
 
   #resign() {
@@ -121,34 +138,24 @@ export class Tab {
     if (isDue()) setTimeout(() => isDue() && this.#election.stand(true), TAKEOVER_TIME);
   }
 
-  /** Shows a write at once and resolves when it is stored. Writes that wait share a transaction. @param {Named} entity @param {Command} given */
-  write({ type, id }, given) {
-    this.closed.signal.throwIfAborted();
-    const text = stringify(given, false, 16); // leaves levels for the frames around it
-    if (new TextEncoder().encode(text).length > MAX_COMMAND)
-      throw new RangeError(`a command has at most ${MAX_COMMAND} bytes`);
-    const { seen } = this.mirror.view({ type, id });
-    const { version = 1 } = this.mirror.model(type);
-    const write = newWrite({ type, id, name: this.self.nextName(), command: parse(text), seen, version }, moment());
-    this.mirror.stage(write);
-    if (this.#added.push(write) === 1)
-      this.saved = this.saved.catch(() => {}).then(() => this.#save(this.#added.splice(0)));
-    return this.saved.then(() => write);
-  }
-
-  /** @param {Write[]} added */
-  async #save(added) {
-    try {
-      await this.commit({ added });
-    } catch (error) {
-      for (const write of added) this.mirror.unstage(write);
-      throw error;
-    }
-  }
-
   /** @param {Change} change @param {string} [term] */
   async commit(change, term) {
-    this.#post({ kind: 'commit', revision: await this.#store.commit(change, term), change });
+    this.#post({ kind: 'commit', revision: await this.store.commit(change, term), change });
+  }
+
+  /** Keeps an entity up to date until the returned function is called. @param {Named} entity */
+  hold(entity) {
+    const watcher = randomName();
+    this.#watchers.set(watcher, entity);
+    this.#tellWatcher(watcher, entity);
+    return () => {
+      if (this.#watchers.delete(watcher)) this.#post({ kind: 'unwatch', watcher });
+    };
+  }
+
+  /** @param {string} watcher @param {Named} entity */
+  #tellWatcher(watcher, { type, id }) {
+    this.tell('filter', 'want', { type, ids: [id] }, watcher);
   }
 
   /** Asks the leader, in whichever tab it is or will be. @param {keyof Leader['calls']} method @param {Json[]} args @returns {Promise<Json>} */
@@ -162,15 +169,15 @@ export class Tab {
     });
   }
 
-  /** Calls without waiting; that fails only once the client is closed. @param {keyof Leader['calls']} method @param {Json[]} args */
+  /** Tells the present leader something that the next one will be told again. @param {keyof Leader['calls']} method @param {Json[]} args */
   tell(method, ...args) {
-    this.call(method, ...args).catch(() => {});
+    this.#post({ kind: 'call', id: '', method, args });
   }
 
   /** @param {TabMessage} message */
   #post(message) {
     if (this.closed.signal.aborted) return;
-    this.#channel.postMessage(message);
+    this.#channel?.postMessage(message);
     this.#hear(message);
   }
 
@@ -181,19 +188,20 @@ export class Tab {
       mirror.take(message.revision, message.change);
       leader?.step();
       // A tab may die between its commit and its broadcast.
-      if (mirror.hasGap)
-        setTimeout(() => mirror.revision < message.revision && !this.closed.signal.aborted && this.#load(), GAP_TIME);
+      if (mirror.hasGap) setTimeout(() => mirror.revision < message.revision && this.#load().catch(() => {}), GAP_TIME);
     } else if (message.kind === 'elected') {
+      for (const [watcher, entity] of this.#watchers) this.#tellWatcher(watcher, entity);
       for (const { call } of this.#calls.values()) this.#post(call);
       for (const [member, presence] of this.members) this.tell('presence', member, ...presence);
+      this.tell('status');
     } else if (message.kind === 'failed') {
-      for (const [id, { call, reject }] of this.#calls) {
-        const waitsForNode = call.kind === 'call' && (call.method === 'sync' || call.method === 'read');
-        if (waitsForNode && this.#calls.delete(id)) reject(new Error(message.error));
-      }
-    } else if (message.kind === 'call' && leader) {
+      this.#rejectCalls(failure(message.code ?? 'storage-failed', message.error));
+    } else if (message.kind === 'unwatch') {
+      leader?.unwatch(message.watcher);
+    } else if (message.kind === 'call') {
+      if (!leader) return message.id && this.#retry();
       const value = await /** @type {Json} */ (leader.calls)[message.method](...message.args);
-      if (!leader.isStopped) this.#post({ kind: 'result', id: message.id, value });
+      if (message.id && !leader.isStopped) this.#post({ kind: 'result', id: message.id, value });
     } else if (message.kind === 'result') {
       this.#calls.get(message.id)?.resolve(message.value);
       this.#calls.delete(message.id);
@@ -206,16 +214,22 @@ export class Tab {
     }
   }
 
+  /** @param {Error} error */
+  #rejectCalls(error) {
+    for (const { reject } of this.#calls.values()) reject(error);
+    this.#calls.clear();
+  }
+
   /** @param {string} type */
   #touch(type) {
-    if (!this.#changed.size) {
-      queueMicrotask(() => {
-        const types = this.#changed;
-        this.#changed = new Set();
-        this.emit('change', types);
-      });
-    }
+    if (!this.#changed.size) queueMicrotask(() => this.emitChanges());
     this.#changed.add(type);
+  }
+
+  emitChanges() {
+    const types = this.#changed;
+    this.#changed = new Set();
+    if (types.size) this.emit('change', types);
   }
 
   /** Emits an event in all tabs. @template {keyof Events} N @param {N} name @param {Events[N]} detail */
@@ -223,32 +237,21 @@ export class Tab {
     this.#post({ kind: 'event', name, detail });
   }
 
-  /** @template {keyof Events} N @param {N} name @param {Events[N]} detail */
-  emit(name, detail) {
-    this.#events.dispatchEvent(new CustomEvent(name, { detail }));
-  }
-
-  /** @template {keyof Events} N @param {N} name @param {(detail: Events[N]) => void} listener */
-  on(name, listener) {
-    /** @param {Json} event */
-    const handler = (event) => listener(event.detail);
-    this.#events.addEventListener(name, handler);
-    return () => this.#events.removeEventListener(name, handler);
-  }
-
   #depart() {
     for (const [member, [room]] of this.members) this.tell('presence', member, room);
+    for (const watcher of this.#watchers.keys()) this.#post({ kind: 'unwatch', watcher });
     this.#election.withdraw();
   }
 
   /** @param {string} error */
   close(error) {
+    if (this.closed.signal.aborted) return;
     this.#depart();
-    this.closed.abort(new Error(error));
-    this.#channel.close();
-    this.#store.database.close();
-    for (const { reject } of this.#calls.values()) reject(this.closed.signal.reason);
-    this.status = { phase: 'stopped', error };
+    this.closed.abort(failure('closed', error));
+    this.#channel?.close();
+    this.store.close();
+    this.#rejectCalls(this.closed.signal.reason);
+    this.status = { phase: 'stopped', code: 'closed', error };
     this.emit('status', this.status);
   }
 }

@@ -11,6 +11,54 @@ export type ValueState = { type: string; value: Json };
 export type TextState = { text: string };
 export type ListState<E> = { elements: E[] };
 
+/** Codes of errors and of `status`. A gateway may send others. */
+export type Code =
+  // The connection.
+  | 'offline'
+  | 'timeout'
+  | 'unauthenticated'
+  | 'not-allowed'
+  | 'origin-not-allowed'
+  | 'no-gateway'
+  | 'overloaded'
+  | 'reset'
+  | 'revoked'
+  | 'upgrade-required'
+  | 'wrong-user'
+  // The client and its database.
+  | 'paused'
+  | 'closed'
+  | 'storage-full'
+  | 'storage-failed'
+  | 'unsupported'
+  | 'in-use'
+  | 'unsent'
+  // An entity or a type.
+  | 'unknown-type'
+  | 'schema'
+  | 'unavailable'
+  | 'unreadable'
+  | 'erased'
+  | 'not-loaded'
+  // A call or a write.
+  | 'invalid-argument'
+  | 'invalid-value'
+  | 'command'
+  | 'too-large'
+  | 'waiting'
+  | 'not-queued'
+  | (string & {});
+
+/** What the client throws, and rejects with. */
+export type CodedError = Error & { code: Code };
+
+/** Replaces `count` UTF-16 units of a text, or elements of a list, at `index`. */
+export interface Splice<C = string> {
+  index: number;
+  count: number;
+  inserted: C;
+}
+
 export interface Edit {
   op: 'set' | 'unset' | 'increment' | 'push' | 'pull';
   path: string | string[];
@@ -24,6 +72,8 @@ export interface Model {
   predict(state: Json, command: Command): Json;
   /** Joins two unsent commands. Only for commands that may safely be applied twice. */
   coalesce?(first: Command, second: Command): Command | undefined;
+  /** Splits a command that is too large for nodes into smaller ones with the same effect. */
+  split?(command: Command): Command[] | undefined;
   /** The schema version, 1 by default. */
   version?: number;
 }
@@ -53,6 +103,12 @@ export interface Settings {
 export interface Options {
   /** The IndexedDB database, `converge` by default. Tabs that open the same one are one device. */
   name?: string;
+  /** Who has signed in. `open` rejects with `wrong-user` if the database was opened for another. */
+  user?: string;
+  /** A `MemoryStore` in place of IndexedDB. Outside a browser, a new one is the default. */
+  store?: Storage;
+  /** False deletes an entity that no filter takes once its watchers and writes have ended. */
+  keepUsed?: boolean;
   /** The device's name in a new database; random by default. */
   device?: string;
   /** The application's name and version, such as `till/2.4`, by which nodes can ask for an upgrade. */
@@ -84,12 +140,19 @@ export interface Filter {
   where?: Record<string, Scalar | Scalar[]>;
 }
 
+/** A condition of a query. A date stands for the string that a write makes of it. */
+export type Condition<V = Scalar | Date> = V | V[] | { lt?: V; lte?: V; gt?: V; gte?: V; ne?: V | V[] };
+
 export interface Query {
   type: string;
   prefix?: string;
-  where?: Record<string, Scalar | Scalar[] | { lt?: Scalar; gt?: Scalar }>;
+  where?: Record<string, Condition>;
+  /** A path. Entities without a value there come last. */
   orderBy?: string;
   descending?: boolean;
+  /** Sorts strings as this language does, such as `de`, and not by their UTF-16 units. */
+  locale?: string;
+  offset?: number;
   limit?: number;
 }
 
@@ -108,7 +171,13 @@ export interface View<T = Json> extends Named {
   /** False until a gateway has sent the entity. */
   isLoaded: boolean;
   erased?: string;
+  /** Why the entity does not sync: `not-allowed`, which also empties it, `unknown-type`, `unavailable` or `unreadable`. */
+  code?: Code;
+  error?: string;
 }
+
+/** A result of a query: a document with the fields `F`, if they are given. */
+export type Row<F = never> = [F] extends [never] ? View : View<DocumentState<F>>;
 
 export type Unreadable = 'NO_KEY' | 'WRONG_KEY' | 'NOT_ENCRYPTED';
 
@@ -154,6 +223,14 @@ export interface Confirmed extends Named {
   isBehind?: boolean;
   /** True if it is wanted by its id. */
   isNamed?: boolean;
+  /** Set if only a watcher or a write has named it; `left` after `leave`. */
+  use?: 'used' | 'left';
+  problem?: Problem;
+}
+
+export interface Problem {
+  code: Code;
+  detail?: string;
 }
 
 export interface Progress {
@@ -163,6 +240,14 @@ export interface Progress {
   /** True while the checkpoint is in the middle of a listing. */
   isPaging?: boolean;
   lastSync: number;
+  /** The cluster's history, as its last `mark` named it. */
+  history?: string;
+  /** The first user that a gateway named. */
+  user?: string;
+  /** The cluster's version of each type, which the states have. */
+  versions?: Record<string, number>;
+  /** The bytes of the largest command that the last gateway took. */
+  largest?: number;
 }
 
 /** One transaction. Null deletes a row. */
@@ -175,6 +260,8 @@ export interface Change {
 
 export interface Head {
   device: string;
+  /** The option `user`. */
+  owner?: string;
   /** The number of transactions so far, by which a tab notices that it missed one. */
   revision: number;
   seq: number;
@@ -187,6 +274,21 @@ export interface Contents {
   head: Head;
   writes: Write[];
   states: Confirmed[];
+}
+
+/** A device's database. */
+export interface Storage {
+  /** Set if tabs share it. */
+  name?: string;
+  /** Creates it if need be. Rejects if it belongs to another owner. */
+  open(device: string, owner: string | undefined, onClose: () => void): Promise<void>;
+  /** Reads everything. With a term, it also fences off earlier leaders. */
+  load(term?: string): Promise<Contents>;
+  /** Stores all of a change or nothing, numbers its added writes, and returns its revision. */
+  commit(change: Change, term?: string): Promise<number>;
+  /** Deletes everything, and returns the writes that were not safe. Without `force`, rejects if there are any. */
+  wipe(force: boolean): Promise<Write[]>;
+  close(): void;
 }
 
 export interface Moment {
@@ -202,6 +304,7 @@ export interface Identity {
   client: string;
   can?: string[];
   models: Map<string, Model>;
+  keepUsed?: boolean;
   nextName(): string;
 }
 
@@ -217,11 +320,24 @@ export interface Session {
   flying: Map<Write, number>;
   /** States that wait for those verdicts. */
   held: Map<string, JsonObject>;
+  /** Entities with a problem, which are not asked for: true until the next `welcome`, false until the next regular sync. */
+  deferred: Map<string, boolean>;
   conflicts: Write[];
   batch: number;
   asked: number;
+  /** The number of entities that were behind at that request. */
+  behind: number;
   poll: number;
   pollAt: number;
+  /** Long polls from before the last `hello` that are still open. */
+  abandoned: number;
+  /** The time from which a round is a regular sync again. */
+  fullAt: number;
+  /** The messages that went up since the last states came, at `turnAt`. */
+  uploads: number;
+  turnAt: number;
+  /** The large write whose pieces are going up; `ask` is 0 between them. */
+  upload?: { write: Write; at: number; ask: number; sentAt: number; isWhole?: boolean };
   isThrough: boolean;
   slow?: { until: number; items: number };
 }
@@ -233,6 +349,8 @@ export interface SyncResult {
   downloaded: number;
   conflicts: number;
   refused: number;
+  /** As in `status`, or `waiting` if a write has no verdict yet. */
+  code?: Code;
   error?: string;
 }
 
@@ -241,14 +359,30 @@ export type Effect =
   | { kind: 'close' }
   | { kind: 'send'; frame: Frame }
   | { kind: 'welcome' }
+  | { kind: 'audit' }
   | { kind: 'conflicts'; writes: Write[] }
+  | { kind: 'refused'; write: Write }
   | { kind: 'synced'; round: number; result: SyncResult }
   | { kind: 'answer' | 'peers'; frame: JsonObject };
+
+/** An entity, or all with a prefix, that does not sync while the rest does. */
+export interface SetAside {
+  type: string;
+  id?: string;
+  prefix?: string;
+  code: Code;
+  error: string;
+}
 
 export interface Status {
   phase: Phase;
   /** The reason of the last failure, until a gateway answers again. */
   error?: string;
+  code?: Code;
+  /** As of the last sync. */
+  setAside?: SetAside[];
+  /** The user that the database belongs to, as nodes name that. */
+  user?: string;
   node?: string;
   /** The id of the session in the node's log. */
   session?: string;
@@ -280,15 +414,23 @@ export interface Events {
   /** The types whose entities or writes have changed. */
   change: Set<string>;
   conflict: Write;
+  /** A write that has become `refused` or `asked`. */
+  refused: Write;
   traffic: Traffic;
   /** Without a room: the connection is lost, so all rooms are empty. */
-  peers: { room?: string; peers: Peer[] };
+  peers: { room?: string; peers: Peer[]; code?: Code };
+}
+
+export interface TabEvents extends Events {
+  /** This tab has written to an entity. */
+  staged: Named;
 }
 
 export type TabMessage =
   | { kind: 'commit'; revision: number; change: Change }
   | { kind: 'elected' }
-  | { kind: 'failed'; error: string }
+  | { kind: 'failed'; code?: Code; error: string }
+  | { kind: 'unwatch'; watcher: string }
   | { kind: 'call'; id: string; method: string; args: Json[] }
   | { kind: 'result'; id: string; value?: Json }
   | { kind: 'event'; name: keyof Events; detail: Json };

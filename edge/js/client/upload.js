@@ -1,98 +1,123 @@
 /** @import { Machine } from './machine.js' */
-/** @import { Frame, JsonObject, Session, Write } from './types.js' */
-import { own, stringify } from './json.js';
-import { isBeyond, keyOf, runOf } from './queue.js';
-import { covers, NOTHING } from './tokens.js';
+/** @import { Session, Write } from './types.js' */
+import { offers, versionProblem } from './handshake.js';
+import { stringify } from './json.js';
+import { LARGE_COMMAND, sendPiece } from './parts.js';
+import { isBeyond, keyOf, numberOf, runOf } from './queue.js';
+import { covers } from './tokens.js';
 
 /** The time within which a batch has to become events. */
 export const BATCH_TIME = 15_000;
-const NO_REASON = { rule: undefined, why: undefined };
-/** @satisfies {Partial<Write>} */
-export const UNSENT = {
-  ...NO_REASON,
-  status: 'pending',
-  isIn: false,
-  place: undefined,
-  tried: 0,
-  tries: 0,
-  notBefore: 0,
-};
 
-/** Picks the next writes. Those to one entity keep their order. @param {Machine} machine @param {Session} session @param {(write: Write) => boolean} isDue */
-function pick({ ledger, settings, now, room, horizon }, { welcome, verified, slow }, isDue) {
+/** Returns the length of a command, or sets aside one that an older client stored and no node reads. @param {Machine} machine @param {Write} write */
+function lengthOf(machine, write) {
+  try {
+    return stringify(write.command).length;
+  } catch (error) {
+    machine.setAside(write, 'refused', 'unreadable', /** @type {Error} */ (error).message);
+    return 0;
+  }
+}
+
+/**
+ * Picks the next writes, and a large one that needs its pieces first. Those to one entity keep their order.
+ * @param {Machine} machine @param {Session} session @param {(write: Write) => boolean} isDue
+ */
+function pick(machine, session, isDue) {
+  const { ledger, settings, now, suspects } = machine;
+  const { welcome, verified, slow, upload } = session;
   const most = Math.min(settings.batch, welcome.limits.items, slow?.items || 500);
-  let left = Math.min(room, welcome.limits.message / 4);
+  let left = Math.min(machine.room, welcome.limits.message / 4);
+  let large;
+  /** @type {Write[]} */
   const batch = [];
   const waiting = new Set();
   for (const write of ledger.queue.open()) {
-    if (write.seq > horizon || verified.has(write) || waiting.has(keyOf(write)) || !isDue(write)) continue;
-    const [lowest, present] = own(welcome.types, write.type) ?? [];
-    if (Math.max(write.notBefore, slow?.until ?? 0) > now.steady || write.version < lowest || write.version > present) {
+    if (write.seq > machine.horizon || verified.has(write) || waiting.has(keyOf(write)) || !isDue(write)) continue;
+    const why = versionProblem(session, write);
+    if (why && why !== write.why) ledger.update(write, { rule: 'schema', why });
+    if (why || Math.max(write.notBefore, slow?.until ?? 0) > now.steady) {
       waiting.add(keyOf(write));
       continue;
     }
-    left -= stringify(write.command).length;
-    if (batch.length >= most || (batch.length && left < 0)) break;
+    const length = lengthOf(machine, write);
+    if (!length) continue;
+    if (length < LARGE_COMMAND || !offers(session, 'parts')) left -= length;
+    else if (!(upload?.write === write && upload.isWhole)) {
+      // Later ones wait for the next round, or a stream of them would never let this one end.
+      if (write.seq <= machine.goal) large ??= write;
+      waiting.add(keyOf(write));
+      continue;
+    }
+    if (batch.length >= most || (batch.length && (left < 0 || suspects.has(write)))) break;
     batch.push(write);
+    if (suspects.has(write)) break;
   }
-  return batch;
+  return { batch, large };
 }
 
 /** Sets aside writes whose names the cluster may have forgotten, as they could count twice. @param {Machine} machine @param {Session} session */
-export function expire({ ledger, now }, session) {
+export function expire(machine, session) {
+  const { ledger, now } = machine;
   for (const write of ledger.queue.open()) {
     if (!write.tried || write.tried >= now.steady + session.lead - session.welcome.remember) continue;
-    ledger.update(
-      write,
-      write.place
-        ? { status: 'safe' }
-        : { status: 'asked', rule: 'forgotten', why: 'sent too long ago to be sent again' },
-    );
+    if (write.place) ledger.update(write, { status: 'safe' });
+    else machine.setAside(write, 'asked', 'forgotten', 'sent too long ago to be sent again');
   }
 }
 
-/** Sends the next batch, and tells whether there was one. @param {Machine} machine @param {Session} session */
-export function sendBatch(machine, session) {
-  const { ledger, now } = machine;
+/** Sends the next batch or piece, and tells whether there was one. @param {Machine} machine @param {Session} session */
+export function sendNext(machine, session) {
   expire(machine, session);
-  let batch = pick(machine, session, (write) => !write.place || session.lacking.has(write));
-  if (!batch.length) batch = pick(machine, session, (write) => write.status !== 'safe');
-  if (!batch[0]) return false;
-  const run = runOf(batch[0]);
+  let next = pick(machine, session, (write) => !write.place || session.lacking.has(write));
+  if (!next.batch.length && !next.large) next = pick(machine, session, (write) => write.status !== 'safe');
+  const { batch, large } = next;
+  if (batch[0]) sendBatch(machine, session, batch, runOf(batch[0]));
+  else if (large) sendPiece(machine, session, large);
+  return !!(batch[0] ?? large);
+}
+
+/** @param {Machine} machine @param {Session} session @param {Write[]} batch @param {string} run */
+function sendBatch(machine, session, batch, run) {
+  const { ledger, now } = machine;
   /** @param {Write} write */
-  const name = (write) => (runOf(write) === run ? +write.name.slice(run.length + 1) : write.name);
+  const name = (write) => (runOf(write) === run ? numberOf(write) : write.name);
   const until = now.steady + session.lead + BATCH_TIME;
   const seen = [...new Set(batch.map((write) => write.seen))];
   const items = batch.map((write) => {
-    const earlier = [];
-    for (const other of ledger.queue.of(write).reverse()) {
-      if (other.seq >= write.seq || !isBeyond(other, write.seen)) continue;
-      earlier.push(name(other));
-      if (session.flying.has(other)) break; // which names those before it
-    }
+    const own = madeOn(machine, session, write).map(name);
     const { type: t, id: k, command: c, version: v, tried, status } = write;
+    const isInParts = session.upload?.write === write;
+    if (isInParts) session.upload = undefined;
     session.flying.set(write, tried);
     ledger.update(write, {
       status: status === 'pending' ? 'sending' : status,
       tried: Math.max(tried, until),
       lastTry: now.wall,
     });
-    return {
-      n: name(write),
-      t,
-      k,
-      c,
-      s: seen.indexOf(write.seen),
-      own: earlier.reverse(),
-      ...madeAt(machine, session, write),
-      v,
-      tried,
-    };
+    const s = seen.indexOf(write.seen);
+    return { n: name(write), t, k, c, s, own, ...madeAt(machine, session, write), v, tried, isInParts };
   });
   session.batch = ++machine.counter;
   session.slow = undefined;
   machine.request({ frame: 'write', batch: session.batch, until, run, seen, items });
-  return true;
+}
+
+/** Returns the earlier writes on which a write was made and which its token does not cover. @param {Machine} machine @param {Session} session @param {Write} write */
+function madeOn({ ledger }, session, write) {
+  // With the capability `runs`, a name stands for the lower numbers of its run too.
+  const groupOf = offers(session, 'runs') ? runOf : (/** @type {Write} */ it) => it.name;
+  /** @type {Map<string, Write>} */
+  const earlier = new Map();
+  for (const other of ledger.queue.of(write).reverse()) {
+    const named = earlier.get(groupOf(other));
+    if (other.seq >= write.seq || (named && numberOf(named) > numberOf(other)) || !isBeyond(other, write.seen))
+      continue;
+    earlier.set(groupOf(other), other);
+    // That one names those before it, unless its token covers more, as after a reset.
+    if (session.flying.has(other) && covers(write.seen, other.seen)) break;
+  }
+  return [...earlier.values()].reverse();
 }
 
 /** Corrects the time of a write to the cluster's. @param {Machine} machine @param {Session} session @param {Write} write */
@@ -103,72 +128,4 @@ function madeAt({ now, self }, { lead }, write) {
   const hasSlept = age > now.steady - write.steady + 1000;
   if (runOf(write) === self.run && !hasSlept && write.steady <= now.steady) return { at: write.steady + lead };
   return age < 0 || age > present ? { at: present, how: 'unknown' } : { at: present - age, how: 'offset' };
-}
-
-/** @param {Machine} machine @param {Session} session @param {Frame} frame */
-export function takeVerdicts(machine, session, { batch, run, items, safe = [] }) {
-  const open = new Map([...machine.ledger.queue.open(), ...session.flying.keys()].map((write) => [write.name, write]));
-  /** @param {string | number} name */
-  const find = (name) => open.get(typeof name === 'number' ? `${run}.${name}` : name);
-  if (items[0]) {
-    const room = machine.room * (items[0].rule === 'late-batch' ? 0.25 : 1.25);
-    machine.room = Math.min(machine.settings.batchSize, Math.max(1024, room));
-  }
-  for (const verdict of batch === session.batch ? items : []) {
-    const write = find(verdict.n);
-    if (!write || !session.flying.has(write)) continue;
-    machine.failures = 0;
-    machine.ledger.update(write, judge(machine, session, write, verdict));
-    session.flying.delete(write);
-  }
-  for (const write of safe.map(find)) if (write?.status === 'applied') machine.ledger.update(write, { status: 'safe' });
-}
-
-/** @param {Machine} machine @param {Session} session @param {Write} write @param {JsonObject} verdict @returns {Partial<Write>} */
-function judge(machine, session, write, verdict) {
-  const { is, rule, why, place = NOTHING, conflict } = verdict;
-  if (is === 'renamed') return { ...UNSENT, name: machine.self.nextName() };
-  if (is === 'wait' || is === 'again') return postpone(machine, session, write, verdict);
-  session.verified.add(write);
-  session.lacking.delete(write);
-  session.isThrough = false;
-  machine.result.uploaded++;
-  if (is === 'none') return { ...NO_REASON, status: 'safe', isIn: true, place: undefined };
-  if (is === 'refused') {
-    machine.result.refused++;
-    return { status: 'refused', isIn: false, place: undefined, rule, why };
-  }
-  if (conflict && !write.conflict) {
-    machine.result.conflicts++;
-    session.conflicts.push(write);
-  }
-  const isIn = write.isIn || covers(machine.ledger.states.get(keyOf(write))?.seen ?? NOTHING, place);
-  return { status: write.status === 'safe' ? 'safe' : 'applied', isIn, place, rule, why, conflict, tries: 0 };
-}
-
-/** @param {Machine} machine @param {Session} session @param {Write} write @param {JsonObject} verdict @returns {Partial<Write>} */
-function postpone(machine, session, write, { is, rule, why, after = 0 }) {
-  const { ledger, now } = machine;
-  const tried = rule === 'undecided' ? write.tried : session.flying.get(write);
-  const status = !tried && write.status === 'sending' ? 'pending' : write.status;
-  /** @type {Partial<Write>} */
-  const later = { status, tried, rule, why, notBefore: now.steady + after };
-  if (is === 'wait' || rule === 'late-batch') return later;
-  if (rule === 'own') {
-    for (const other of ledger.queue.of(write)) {
-      if (other.seq >= write.seq || !isBeyond(other, write.seen)) continue;
-      if (other.status === 'safe') ledger.update(other, { status: 'applied' });
-      resend(session, other);
-    }
-    return later;
-  }
-  const tries = write.tries + 1;
-  if (tries >= machine.settings.maxTries) return { ...later, status: 'asked', place: undefined };
-  return { ...later, tries, notBefore: now.steady + Math.max(after, machine.backoff(tries)) };
-}
-
-/** @param {Session} session @param {Write} write */
-export function resend(session, write) {
-  session.verified.delete(write);
-  session.lacking.add(write);
 }

@@ -23,17 +23,17 @@ function summary(client) {
 
 /** Explains why notes do not sync. @param {EdgeClient} client */
 function problem(client) {
-  const { phase, error = '', types = TYPES } = client.status;
+  const { phase, code, error = '', types = TYPES } = client.status;
   const missing = TYPES.filter((type) => !types.includes(type));
   if (missing.includes('memo'))
     return 'Notes stay on this device: the node lacks the setting converge.documents.memo.resolver = manual.';
   if (missing.length) return `Notes stay on this device: converge.entities.crdt-types lacks ${missing.join(', ')}.`;
-  if (error.startsWith('401')) return 'Notes stay on this device until you sign in at the console of this node.';
-  if (phase !== 'paused' && /fetch|load failed|closed|no answer/i.test(error))
-    return 'No node answers. Keep writing: notes sync when one is back.';
+  if (code === 'unauthenticated') return 'Notes stay on this device until you sign in at the console of this node.';
+  if (code === 'offline' || code === 'timeout') return 'No node answers. Keep writing: notes sync when one is back.';
   if (!error && client.queue().some((write) => isWaiting(write) && write.why))
-    return 'A write has to wait; the queue says why. If the cluster was erased since your last visit, reset the devices.';
-  return phase === 'stopped' || /^(4|not-allowed|Quota)/.test(error) ? `Notes do not sync (${error}).` : '';
+    return 'A write has to wait; the queue says why.';
+  const isLasting = phase === 'stopped' || /^(not-allowed|no-gateway|storage-)/.test(code ?? '');
+  return isLasting ? `Notes do not sync (${error}).` : '';
 }
 
 /**

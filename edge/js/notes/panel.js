@@ -8,6 +8,7 @@ const MEANINGS = {
   hello: 'names the device and its filters',
   welcome: 'opens a session',
   write: 'sends queued writes',
+  reset: 'tells of a restored cluster',
   verdicts: 'says what became of them',
   got: 'asks for news since a checkpoint',
   changes: 'brings new states, if any',
@@ -34,6 +35,7 @@ const button = (label, onclick) => h('button', { type: 'button', onclick }, labe
 /** @param {Write} write */
 function describe({ type, command }) {
   if (command.command === '~decide') return 'Settle a conflict';
+  if (command.command === '~erased') return 'Change an erased note';
   if (command.command === 'delete') return 'Delete a note';
   if (type === 'memo') return command.fields.title ? `Title “${command.fields.title}”` : 'Untitled note';
   if (type === 'value') return command.op === 'add' ? 'Tick an item' : 'Untick an item';
@@ -111,7 +113,7 @@ function wireRow({ direction, frames, bytes, text }) {
       'span',
       { className: 'what' },
       h('code', {}, frames.join(', ')),
-      h('span', { className: 'muted' }, ` ${MEANINGS[frames[0] ?? ''] ?? ''}`),
+      h('span', { className: 'muted' }, ` ${MEANINGS[frames.find((name) => name !== 'mark') ?? ''] ?? ''}`),
     ),
     h('span', {}, size(bytes)),
     h('time', {}, CLOCK.format()),

@@ -1,6 +1,5 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
 import { chromium } from 'playwright-core';
 
 // An exit by a signal would skip the handlers that end the browsers.
@@ -41,41 +40,4 @@ export async function launch(profile) {
     child.stderr.destroy();
   };
   return { browser, kill };
-}
-
-/** Starts a TCP proxy before a server, which counts and can act as if the server were stopped. @param {string} address */
-export async function startProxy(address) {
-  const { hostname, port } = new URL(address);
-  /** @type {Set<import('node:net').Socket>} */
-  const sockets = new Set();
-  const server = createServer({ noDelay: true }, (client) => {
-    if (proxy.isDown) return client.destroy();
-    const upstream = connect({ host: hostname, port: Number(port), noDelay: true });
-    sockets.add(client);
-    client.on('data', (data) => data.includes('Upgrade: websocket') && proxy.webSockets.add(client));
-    for (const socket of [client, upstream]) {
-      socket.on('data', (data) => {
-        proxy.bytes += data.length;
-      });
-      socket.on('error', () => client.destroy());
-    }
-    client.on('close', () => {
-      upstream.destroy();
-      sockets.delete(client);
-      proxy.webSockets.delete(client);
-    });
-    return client.pipe(upstream).pipe(client);
-  });
-  await once(server.listen(0, '127.0.0.1').unref(), 'listening');
-  const proxy = {
-    origin: `http://127.0.0.1:${/** @type {import('node:net').AddressInfo} */ (server.address()).port}`,
-    isDown: false,
-    bytes: 0,
-    webSockets: new Set(),
-    cut(staysDown = true) {
-      proxy.isDown = staysDown;
-      for (const socket of sockets) socket.destroy();
-    },
-  };
-  return proxy;
 }

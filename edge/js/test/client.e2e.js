@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { test } from 'node:test';
-import { startProxy } from './chromium.js';
-import { atNode, eventually, NODE, newProfile, openClient } from './fixture.js';
+import { newProfile, openClient } from './fixture.js';
+import { atNode, eventually, NODE } from './node.js';
+import { startProxy } from './proxy.js';
 
 test('the client comes from the node in at most 30 KB', async (t) => {
   const { page } = await openClient(await newProfile(), NODE);
@@ -168,6 +169,48 @@ test('a database of version 1 opens with its states, and its queue is sent', asy
   }, id);
   assert.deepEqual(shown, { value: 7 });
   await eventually(() => atNode('counter', id), { value: 1 });
+});
+
+test('a sign-out reports the unsent writes of all tabs, closes them, and deletes the database', async () => {
+  const profile = await newProfile();
+  const first = await openClient(profile, NODE, { user: 'ada', paused: true });
+  const second = await openClient(profile, NODE, { user: 'ada', paused: true });
+  await second.client.evaluate((it) => it.document('profile', 'p').patch({ name: 'Ada' }));
+  await assert.rejects(openClient(profile, NODE, { user: 'bob' }), /belongs to 'ada'/);
+  await assert.rejects(
+    first.client.evaluate((it) => it.signOut({ ifSent: true })),
+    /1 writes are unsent/,
+  );
+  const unsent = await first.client.evaluate((it) => it.signOut());
+  assert.deepEqual(unsent[0]?.command.fields, { name: 'Ada' });
+  await eventually(() => second.client.evaluate((it) => it.status.code), 'closed');
+  await eventually(() => first.page.evaluate(() => indexedDB.databases()), []);
+  const { client } = await openClient(profile, NODE, { user: 'bob', paused: true });
+  assert.deepEqual(await client.evaluate((it) => it.queue()), []);
+});
+
+test("another tab's watcher keeps an entity until that tab is closed", async () => {
+  const [id, profile] = [randomUUID(), await newProfile()];
+  await atNode('profile', id, { command: 'patch', fields: { n: 1 } });
+  const leader = await openClient(profile, NODE, { keepUsed: false });
+  await leader.client.evaluate((it) => it.sync());
+  const other = await openClient(profile, NODE, { keepUsed: false });
+  await other.client.evaluate((it, id) => void it.document('profile', id).watch(Boolean), id);
+  const count = () => leader.client.evaluate((it) => it.query({ type: 'profile' }).length);
+  await eventually(count, 1);
+  await other.client.evaluate((it) => it.close());
+  await eventually(count, 0);
+});
+
+test('an origin that the node does not list is told from a lost network', async () => {
+  const proxy = await startProxy(NODE);
+  const page = await (await newProfile()).newPage(); // its console reports the refused requests
+  await page.goto(`${proxy.origin}/health/live`);
+  const { code, error } = await page.evaluate(
+    async ({ path, gateways }) => (await (await import(path)).EdgeClient.open({ gateways })).sync(),
+    { path: '/client/index.js', gateways: [NODE] },
+  );
+  assert.equal(code, 'origin-not-allowed', error);
 });
 
 const seed = Number(process.env.SEED ?? 1);

@@ -1,4 +1,4 @@
-// Shared by the tests in Chromium. CONVERGE_URL names a node with the document types of `converge local`.
+// Shared by the tests in Chromium.
 /** @import { BrowserContext } from 'playwright-core' */
 /** @import { Options } from '../client/types.js' */
 import assert from 'node:assert/strict';
@@ -6,13 +6,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, afterEach } from 'node:test';
-import { setTimeout } from 'node:timers/promises';
-import { isDeepStrictEqual } from 'node:util';
 import { launch } from './chromium.js';
+import { LIMIT, NODE } from './node.js';
 
-export const NODE = process.env.CONVERGE_URL ?? 'http://127.0.0.1:8551';
 export const folder = mkdtempSync(join(tmpdir(), 'converge-browser-'));
-const LIMIT = Number(process.env.LIMIT ?? 90_000);
 const shared = await launch(join(folder, 'shared'));
 /** @type {string[]} */
 const errors = [];
@@ -61,22 +58,4 @@ export async function openClient(context, origin, options = {}) {
     /** @type {object} */ (options),
   );
   return { page, library, client };
-}
-
-/** @param {() => unknown} look @param {unknown} expected */
-export async function eventually(look, expected) {
-  const end = Date.now() + LIMIT;
-  let found = await look();
-  for (; !isDeepStrictEqual(found, expected) && Date.now() < end; found = await look()) await setTimeout(50);
-  assert.deepEqual(found, expected);
-}
-
-/** Returns an entity's state at the node, after a command if there is one. @param {string} type @param {string} id @param {object} [command] */
-export async function atNode(type, id, command) {
-  const request = command && {
-    method: 'POST',
-    body: JSON.stringify(command),
-    headers: { 'Content-Type': 'application/json' },
-  };
-  return (await (await fetch(`${NODE}/v1/entities/${type}/${encodeURIComponent(id)}`, request)).json()).state;
 }

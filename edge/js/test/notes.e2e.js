@@ -4,8 +4,10 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import axe from 'axe-core';
-import { launch, startProxy } from './chromium.js';
-import { atNode, eventually, folder, NODE, newProfile, openPage } from './fixture.js';
+import { launch } from './chromium.js';
+import { folder, newProfile, openPage } from './fixture.js';
+import { atNode, eventually, NODE } from './node.js';
+import { startProxy } from './proxy.js';
 
 /** @param {Page} page @returns {[Locator, Locator]} */
 const devicesOf = (page) => [page.locator('.device.laptop'), page.locator('.device.phone')];

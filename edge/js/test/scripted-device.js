@@ -2,10 +2,12 @@
 import assert from 'node:assert/strict';
 import { decode, encode } from '../client/frames.js';
 import { stringify } from '../client/json.js';
-import { DEFAULTS, Machine } from '../client/machine.js';
+import { Machine } from '../client/machine.js';
 import { Mirror } from '../client/mirror.js';
 import { modelsOf } from '../client/models.js';
 import { newWrite } from '../client/queue.js';
+import * as recovery from '../client/recovery.js';
+import { DEFAULTS } from '../client/settings.js';
 
 /** The device of `sessions.json`: a machine whose time, network and database are a script's. */
 export class ScriptedDevice {
@@ -43,7 +45,7 @@ export class ScriptedDevice {
       writes: this.mirror.queue.all(),
       states: [...this.#states.values()].filter(Boolean),
     };
-    return new Machine(self, this.settings, contents, this.now);
+    return Object.assign(new Machine(self, this.settings, contents, this.now), { recovery });
   }
 
   /** @param {JsonObject[]} steps */
@@ -84,7 +86,7 @@ export class ScriptedDevice {
         machine.wake();
       },
       connected: () => machine.opened(),
-      lost: (why) => machine.fail(why),
+      lost: (why) => machine.lost('offline', why),
       restart: () => {
         this.machine = this.#start();
       },

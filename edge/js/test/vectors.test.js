@@ -2,12 +2,14 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { Deltas } from '../client/deltas.js';
 import { between, edited } from '../client/edits.js';
 import { decode, encode, writeName } from '../client/frames.js';
 import { canonical, checksum, frozen, parse, stringify } from '../client/json.js';
 import { modelsOf } from '../client/models.js';
 import { patched } from '../client/patches.js';
 import { matches } from '../client/query.js';
+import { digestOf } from '../client/recovery.js';
 import { Sealing } from '../client/sealed.js';
 import { covers, positions } from '../client/tokens.js';
 import { ScriptedDevice } from './scripted-device.js';
@@ -25,6 +27,21 @@ const RUNNERS = {
     state
       ? assert.deepEqual(patched(frozen(base), patch, form), state)
       : assert.throws(() => patched(base, patch, form), /does not fit/),
+  deltas({ messages }) {
+    const [receiver, sender, peer] = [new Deltas(), new Deltas(), new Deltas()];
+    for (const { delta, text } of messages) {
+      const bytes = Buffer.from(delta, 'hex');
+      if (text === undefined) return assert.throws(() => receiver.decode(bytes), /does not fit/);
+      const encoded = sender.encode(Buffer.from(text));
+      assert.ok(encoded.length <= bytes.length);
+      for (const decoded of [receiver.decode(bytes), peer.decode(encoded)])
+        assert.equal(`${Buffer.from(decoded)}`, text);
+    }
+  },
+  digests({ states, digest }) {
+    const held = states.map((/** @type {JsonObject} */ { t, k, ...state }) => ({ type: t, id: k, ...state }));
+    assert.deepEqual(digestOf(held, digest[0], digest[1]), digest);
+  },
   backoff({ failures, chance, wait }) {
     const { machine } = new ScriptedDevice();
     machine.now.chance = chance;

@@ -29,8 +29,9 @@ class BrowserClientTest {
   @Test
   void the_client_passes_all_vectors_and_its_unit_tests() throws Exception {
     assumeNpmPackages();
-    run(Map.of(), "vectors.test.js");
-    run(Map.of(), "core.test.js");
+    for (String name : List.of("vectors", "core", "client", "faults", "simulation")) {
+      run(Map.of(), name + ".test.js");
+    }
   }
 
   @Test

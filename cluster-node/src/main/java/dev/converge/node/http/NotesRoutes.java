@@ -1,11 +1,8 @@
 package dev.converge.node.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.Compression;
-import java.util.Optional;
-import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -15,14 +12,11 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** The files of {@code edge/js}: the client for browsers, and the page {@code /notes/}. */
 final class NotesRoutes {
-  /** Indentation, and comments that begin a line. The client has no strings of several lines. */
-  private static final Pattern PADDING = Pattern.compile("(?m)^ *(?://.*|/\\*\\*(?s:.*?)\\*/)?");
-
   private static final String POLICY = StaticFiles.ownOriginOnly();
   private static final StaticFiles PAGE = StaticFiles.in("edge/notes", POLICY);
-  private static final StaticFiles PLAIN = new StaticFiles(NotesRoutes::compact, POLICY);
+  private static final StaticFiles PLAIN = new StaticFiles(ClientModules::read, POLICY);
   private static final StaticFiles PACKED =
-      new StaticFiles(name -> compact(name).map(Compression::pack), POLICY);
+      new StaticFiles(name -> ClientModules.read(name).map(Compression::pack), POLICY);
 
   private NotesRoutes() {}
 
@@ -52,16 +46,5 @@ final class NotesRoutes {
         response.entity() instanceof HttpEntity.Strict body
             && Compression.isPacked(body.getData().toArray());
     return isPacked ? response.addHeader(ContentEncoding.create(HttpEncodings.GZIP)) : response;
-  }
-
-  /** Reads a module without its type annotations, a quarter of its size. Line numbers stay. */
-  private static Optional<byte[]> compact(String name) {
-    return StaticFiles.resource("edge/client/" + name)
-        .map(
-            source ->
-                PADDING
-                    .matcher(new String(source, UTF_8))
-                    .replaceAll(found -> found.group().replaceAll("[^\n]", ""))
-                    .getBytes(UTF_8));
   }
 }

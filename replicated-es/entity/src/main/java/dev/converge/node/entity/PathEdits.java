@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Edits by path on the fields of a document: applying them, and finding them. Changes no argument.
  */
 public final class PathEdits {
-  /** Edits of an array are used only while they are shorter than this share of a new array. */
-  private static final double WORTHWHILE = 0.8;
+  /** The most pulls and pushes for one array: each costs a pass over it, at every replica. */
+  private static final int MAX_ARRAY_EDITS = 1_000;
 
   /** Leaves room for the frames around a state, which clients read 64 levels deep. */
   private static final int MAX_NESTING = 48;
@@ -142,8 +142,9 @@ public final class PathEdits {
 
   /**
    * Finds edits that turn one version into another. Objects are compared field by field. Arrays
-   * become pulls and pushes if these give the same order in less than 0.8 of the bytes. Numbers are
-   * set: two people who both correct a 3 to a 4 do not mean 5.
+   * become pulls and pushes, which merge with concurrent ones, if at most 1,000 of these give the
+   * same order; otherwise the array is set. A missing field counts as an empty object or array.
+   * Numbers are set: two people who both correct a 3 to a 4 do not mean 5.
    */
   public static List<PathEdit> between(Map<String, JsonNode> before, Map<String, JsonNode> after) {
     List<PathEdit> edits = new ArrayList<>();
@@ -159,7 +160,9 @@ public final class PathEdits {
     if (isEqual(before, after)) {
       return;
     }
-    if (before instanceof ObjectNode
+    if (before == null && after != null && !after.isEmpty()) {
+      compare(path, after.isArray() ? Json.array() : Json.object(), after, edits);
+    } else if (before instanceof ObjectNode
         && after instanceof ObjectNode
         && path.size() < PathEdit.MAX_DEPTH) {
       Set<String> names = new TreeSet<>();
@@ -187,15 +190,14 @@ public final class PathEdits {
         .valueStream()
         .filter(now -> before.valueStream().noneMatch(old -> isEqual(old, now)))
         .forEach(now -> edits.add(new PathEdit(PathEdit.Op.PUSH, path, now)));
+    List<PathEdit> whole = List.of(PathEdit.assign(path, after));
+    if (edits.size() > MAX_ARRAY_EDITS) {
+      return whole;
+    }
     JsonNode result = before;
-    long length = 0;
     for (PathEdit edit : edits) {
       result = edited(result, edit, path.size());
-      length += edit.json().toString().length();
     }
-    PathEdit whole = PathEdit.assign(path, after);
-    return isEqual(result, after) && length < WORTHWHILE * whole.json().toString().length()
-        ? edits
-        : List.of(whole);
+    return isEqual(result, after) ? edits : whole;
   }
 }

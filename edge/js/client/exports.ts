@@ -1,0 +1,30 @@
+// The types of the package's main entry point.
+export * from './index.js';
+export type * from './typed.js';
+export type {
+  Code,
+  CodedError,
+  Command,
+  Condition,
+  DocumentState,
+  Edit,
+  Events,
+  Filter,
+  ListState,
+  Model,
+  Options,
+  Peer,
+  Phase,
+  Query,
+  Row,
+  SetAside,
+  Settings,
+  Splice,
+  Status,
+  SyncResult,
+  TextState,
+  Traffic,
+  ValueState,
+  View,
+  Write,
+} from './types.js';

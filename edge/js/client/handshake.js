@@ -1,0 +1,109 @@
+// The start of a session: what the device says, and what follows from the gateway's answer.
+/** @import { Ledger } from './ledger.js' */
+/** @import { Machine } from './machine.js' */
+/** @import { Filter, Frame, Named, Session, SetAside, Write } from './types.js' */
+import { takeProblem } from './download.js';
+import { own } from './json.js';
+import { hasPrefixOf } from './ledger.js';
+import { keyOf, lacksVerdict } from './queue.js';
+
+const DENIED = { code: 'not-allowed', detail: 'the token does not allow this' };
+
+/** @param {Machine} machine @returns {Frame} */
+export function helloOf({ ledger, now, self }) {
+  const { device, run, client, can, models } = self;
+  const pending = ledger.queue.open().filter(lacksVerdict);
+  return {
+    frame: 'hello',
+    protocol: [1, 1],
+    device,
+    run,
+    client,
+    can,
+    types: Object.fromEntries([...models].map(([name, model]) => [name, model.version ?? 1])),
+    want: ledger.tellWanted(),
+    now: now.wall,
+    lastSync: ledger.progress.lastSync,
+    pending: pending.length,
+    oldest: pending.reduce((age, write) => Math.max(age, now.wall - write.at), 0),
+    history: ledger.progress.history,
+  };
+}
+
+/** @param {Frame} welcome @returns {Session} */
+export const newSession = (welcome) => ({
+  welcome,
+  lead: 0,
+  verified: new Set(),
+  lacking: new Set(),
+  flying: new Map(),
+  held: new Map(),
+  deferred: new Map(),
+  conflicts: [],
+  batch: 0,
+  asked: 0,
+  behind: 0,
+  poll: 0,
+  pollAt: 0,
+  abandoned: 0,
+  fullAt: 0,
+  uploads: 0,
+  turnAt: 0,
+  isThrough: false,
+});
+
+/** @param {Session} session @param {string} capability */
+export const offers = ({ welcome }, capability) => !!welcome.can?.includes(capability);
+
+/** Returns a test for the entities that filters name, whatever their conditions. @param {Filter[]} filters */
+export function namedBy(filters = []) {
+  const keys = new Set(filters.flatMap(({ type, ids = [] }) => ids.map((id) => keyOf({ type, id }))));
+  return (/** @type {Named} */ entity) => keys.has(keyOf(entity)) || filters.some((it) => hasPrefixOf(it, entity));
+}
+
+/** Deletes what the user may no longer read, and reloads the types that the cluster has upgraded. @param {Ledger} ledger @param {Session} session */
+export function takeWelcome(ledger, session) {
+  const { denied, want, types, limits, user = ledger.progress.user } = session.welcome;
+  const [isRefused, isGranted] = [namedBy(denied), namedBy(want)];
+  session.deferred.clear();
+  const emptied = new Set();
+  for (const entity of denied ? [...ledger.states.values(), ...ledger.queue.all()] : []) {
+    if (!isRefused(entity) || isGranted(entity) || session.deferred.has(keyOf(entity))) continue;
+    // The scope may be widened again before a checkpoint has recorded that it was narrowed.
+    if (ledger.states.get(keyOf(entity))?.time) emptied.add(entity.type);
+    takeProblem(ledger, session, entity, DENIED);
+  }
+  const before = ledger.progress.versions ?? {};
+  const versions = { ...before, ...Object.fromEntries(Object.keys(types).map((type) => [type, types[type][1]])) };
+  ledger.reload((type) => emptied.has(type) || (own(before, type) ?? versions[type]) !== versions[type]);
+  ledger.advance({ user, versions, largest: limits.item });
+}
+
+/** Tells why a gateway cannot read writes of a version. @param {Session} session @param {Pick<Write, 'type' | 'version'>} write */
+export function versionProblem({ welcome }, { type, version }) {
+  const [lowest, present] = own(welcome.types, type) ?? [];
+  if (version < lowest || version > present)
+    return `the node reads versions ${lowest} to ${present} of '${type}', not ${version}`;
+}
+
+/** Lists the types, prefixes and entities that do not sync. @param {Machine} machine @param {Session} session */
+export function setAsideOf({ ledger, self }, session) {
+  /** @type {SetAside[]} */
+  const all = [];
+  const { types, denied = [] } = session.welcome;
+  const used = new Set(ledger.progress.areas.map((area) => area.filter.type));
+  for (const { type, prefix } of denied) {
+    if (prefix !== undefined) all.push({ type, prefix, code: DENIED.code, error: DENIED.detail });
+  }
+  for (const { type, id, problem } of ledger.states.values()) {
+    used.add(type);
+    if (problem && own(types, type)) all.push({ type, id, code: problem.code, error: problem.detail ?? '' });
+  }
+  for (const type of used) {
+    const error = versionProblem(session, { type, version: self.models.get(type)?.version ?? 1 });
+    if (error) all.push({ type, prefix: '', code: 'schema', error });
+    else if (self.models.has(type) && !own(types, type))
+      all.push({ type, prefix: '', code: 'unknown-type', error: `the node has no entity type '${type}'` });
+  }
+  return all;
+}

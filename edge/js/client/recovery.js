@@ -1,0 +1,80 @@
+// Finds and repairs differences between the device's history and the cluster's. The client loads this module on
+// demand, and so only while it is online.
+/** @import { Ledger } from './ledger.js' */
+/** @import { Machine } from './machine.js' */
+/** @import { Confirmed, Frame, Session } from './types.js' */
+import { namedBy } from './handshake.js';
+import { isDenied, UNLOADED } from './ledger.js';
+import { keyOf } from './queue.js';
+import { covers, positions } from './tokens.js';
+
+const STATES_PER_PART = 256;
+
+/** Deletes all states, and queues again the writes that the cluster has lost. @param {Machine} machine @param {Frame} reset */
+export function takeReset(machine, { history, kept, removed }) {
+  const { ledger } = machine;
+  for (const write of kept === undefined ? [] : ledger.queue.all()) {
+    ledger.update(write, { seen: meet(write.seen, kept) });
+    if (!write.place || covers(kept, write.place)) continue;
+    ledger.update(write, {
+      status: 'sending',
+      isIn: false,
+      place: undefined,
+      conflict: undefined,
+      rule: undefined,
+      why: undefined,
+    });
+    if (removed) machine.setAside(write, 'asked', 'rolled-back', 'an operator restored the cluster to an earlier time');
+    else ledger.need(write);
+  }
+  for (const known of ledger.states.values()) {
+    ledger.confirm(known, known.isNamed || ledger.isInUse(known) ? UNLOADED : null);
+  }
+  ledger.advance({ history, checkpoint: undefined, isPaging: false });
+  ledger.reload(() => true);
+}
+
+/** Writes unsigned LEB128. @param {bigint} number @returns {string} */
+const varint = (number) =>
+  number < 128n
+    ? String.fromCharCode(Number(number))
+    : String.fromCharCode(128 + Number(number % 128n)) + varint(number / 128n);
+
+/** Returns the token of the events that both tokens cover. @param {string} token @param {string} other */
+export function meet(token, other) {
+  const limits = positions(other);
+  const entries = [...positions(token)].flatMap(([replica, number]) => {
+    const limit = limits.get(replica) ?? 0n;
+    const [name = '', incarnation = 0] = replica.split('~');
+    const lower = number < limit ? number : limit;
+    return lower ? varint(BigInt(name.length)) + name + varint(BigInt(incarnation)) + varint(lower) : [];
+  });
+  const bytes = `\x01${varint(BigInt(entries.length))}${entries.join('')}`;
+  return btoa(bytes).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+}
+
+/** Computes 32-bit FNV-1a over UTF-16 units. @param {string} text */
+function hash(text) {
+  let sum = 0x811c9dc5;
+  for (let at = 0; at < text.length; at++) sum = Math.imul(sum ^ text.charCodeAt(at), 0x01000193);
+  return sum >>> 0;
+}
+
+/** @param {Confirmed[]} states @param {number} part @param {number} parts */
+export const digestOf = (states, part, parts) => [
+  part,
+  parts,
+  states
+    .filter((it) => it.time && hash(keyOf(it)) % parts === part)
+    .reduce((sum, it) => (sum + hash(`${keyOf(it)}|${it.seen}|${it.time}`)) >>> 0, 0),
+];
+
+/** Returns the digest of a random part of the states, if the device holds just what its checkpoint says. @param {Ledger} ledger @param {Session} session @param {number} chance */
+export function sampleDigest(ledger, session, chance) {
+  const { checkpoint, isPaging } = ledger.progress;
+  if (!checkpoint || isPaging || ledger.isNarrower || ledger.untold.size || ledger.unlisted().length) return;
+  const states = [...ledger.states.values()].filter((known) => !isDenied(known));
+  if (states.some((known) => known.isBehind)) return;
+  const parts = Math.floor(states.length / STATES_PER_PART) + 1;
+  return digestOf(states.filter(namedBy(session.welcome.want)), Math.floor(chance * parts), parts);
+}

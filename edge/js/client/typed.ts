@@ -1,0 +1,56 @@
+// The types of `EdgeClient.open<Documents>()`. They have no code.
+import type { SharedDocument } from './entities.js';
+import type { EdgeClient } from './index.js';
+import type { Condition, DocumentState, Edit, Filter, JsonObject, Query, Scalar, View, Write } from './types.js';
+
+/** A value that cannot be changed, as views are frozen. */
+export type Frozen<T> = { readonly [K in keyof T]: Frozen<T[K]> };
+
+/** The paths with dots into an object, to a depth of five. They do not lead into arrays. */
+export type Path<T, Depth extends unknown[] = []> = T extends readonly unknown[] | Scalar | undefined
+  ? never
+  : Depth['length'] extends 5
+    ? string
+    : { [K in keyof T & string]-?: K | `${K}.${Path<T[K], [...Depth, K]>}` }[keyof T & string];
+
+export type DocumentView<F> = Frozen<View<DocumentState<F>>>;
+
+export interface TypedQuery<N, F> extends Omit<Query, 'type' | 'where' | 'orderBy'> {
+  type: N;
+  where?: { [P in `fields.${Path<F>}`]?: Condition };
+  orderBy?: `fields.${Path<F>}`;
+}
+
+/** A filter for a document type, or for a built-in type. */
+export type TypedFilter<Documents> =
+  | (Filter & { type: 'counter' | 'cart' | 'value' | 'text' | 'list' })
+  | {
+      [N in keyof Documents]: Omit<Filter, 'type' | 'where'> & {
+        type: N;
+        where?: { [P in `fields.${Path<Documents[N]>}`]?: Scalar | Scalar[] };
+      };
+    }[keyof Documents];
+
+export interface TypedDocument<F>
+  extends Omit<SharedDocument<F & JsonObject>, 'view' | 'watch' | 'patch' | 'replace' | 'edit' | 'update'> {
+  view(): DocumentView<F>;
+  watch(listener: (view: DocumentView<F>) => void): () => void;
+  patch(fields: { [N in keyof F]?: Frozen<F[N]> | null }): Promise<Write>;
+  replace(fields: Frozen<F>): Promise<Write>;
+  edit(...edits: (Omit<Edit, 'path'> & { path: Path<F> | string[] })[]): Promise<Write>;
+  update(change: (draft: Partial<F>) => void): Promise<Write | undefined>;
+}
+
+/** A client that knows the names and fields of its document types. */
+export interface TypedClient<Documents> extends Omit<EdgeClient, 'document' | 'query' | 'watch' | 'want' | 'leave'> {
+  document<N extends keyof Documents>(type: N, id: string): TypedDocument<Documents[N]>;
+  query<N extends keyof Documents>(query: TypedQuery<N, Documents[N]>): readonly DocumentView<Documents[N]>[];
+  watch<N extends keyof Documents>(
+    query: TypedQuery<N, Documents[N]>,
+    listener: (views: DocumentView<Documents[N]>[]) => void,
+  ): () => void;
+  want(filter: TypedFilter<Documents>): Promise<void>;
+  leave(filter: TypedFilter<Documents>): Promise<void>;
+}
+
+export type Opened<Documents> = [Documents] extends [never] ? EdgeClient : TypedClient<Documents>;

@@ -1,0 +1,96 @@
+/** @import { Machine } from './machine.js' */
+/** @import { Frame, JsonObject, Session, Write } from './types.js' */
+import { offers } from './handshake.js';
+import { isDenied } from './ledger.js';
+import { ERASED, isBeyond, keyOf, resend, UNSENT } from './queue.js';
+import { covers, NOTHING } from './tokens.js';
+
+/** @param {Machine} machine @param {Session} session @param {Frame} frame */
+export function takeVerdicts(machine, session, { batch, run, items, safe = [] }) {
+  const open = new Map([...machine.ledger.queue.open(), ...session.flying.keys()].map((write) => [write.name, write]));
+  /** @param {string | number} name */
+  const find = (name) => open.get(typeof name === 'number' ? `${run}.${name}` : name);
+  if (items[0]) {
+    const room = machine.room * (items[0].rule === 'late-batch' ? 0.25 : 1.25);
+    machine.room = Math.min(machine.settings.batchSize, Math.max(1024, room));
+  }
+  for (const verdict of batch === session.batch ? items : []) {
+    const write = find(verdict.n);
+    if (!write || !session.flying.has(write)) continue;
+    machine.failures = 0;
+    machine.suspects.delete(write);
+    if (['wait', 'again', 'renamed'].includes(verdict.is))
+      postpone(machine, session, write, verdict, items.length === 1);
+    else judge(machine, session, write, verdict);
+    session.flying.delete(write);
+  }
+  for (const write of safe.map(find)) if (write?.status === 'applied') machine.ledger.update(write, { status: 'safe' });
+}
+
+/** @param {Machine} machine @param {Session} session @param {Write} write @param {JsonObject} verdict */
+function judge(machine, session, write, { is, rule, why, place = NOTHING, conflict }) {
+  const { ledger, result } = machine;
+  session.verified.add(write);
+  session.lacking.delete(write);
+  session.isThrough = false;
+  machine.postponed.delete(write);
+  result.uploaded++;
+  if (is === 'none') {
+    ledger.update(write, { status: 'safe', isIn: true, place: undefined, rule: rule ?? 'no-effect', why });
+  } else if (is === 'refused') {
+    result.refused++;
+    machine.setAside(write, 'refused', rule, why);
+    if (rule === 'erased') ledger.update(write, ERASED);
+  } else {
+    if (conflict && !write.conflict) {
+      result.conflicts++;
+      session.conflicts.push(write);
+    }
+    const known = ledger.states.get(keyOf(write));
+    const isIn = write.isIn || isDenied(known) || covers(known?.seen ?? NOTHING, place);
+    const status = write.status === 'safe' ? 'safe' : 'applied';
+    ledger.update(write, { status, isIn, place, rule, why, conflict, tries: 0 });
+  }
+}
+
+/**
+ * Sends a write again: after the gateway's pause, or at once the first time and with back-off from then on.
+ * @param {Machine} machine @param {Session} session @param {Write} write @param {JsonObject} verdict @param {boolean} wasAlone
+ */
+function postpone(machine, session, write, { is, rule, why, after = 0 }, wasAlone) {
+  const { ledger, now, postponed } = machine;
+  const times = postponed.get(write) ?? 0;
+  postponed.set(write, times + 1);
+  const notBefore = now.steady + (after || (times && machine.backoff(times)));
+  if (is === 'renamed') return ledger.update(write, { ...UNSENT, name: machine.self.nextName(), notBefore });
+  const tried = rule === 'undecided' ? write.tried : session.flying.get(write);
+  const status = !tried && write.status === 'sending' ? 'pending' : write.status;
+  ledger.update(write, { status, tried, rule, why, notBefore });
+  if (rule === 'late-batch') {
+    // Older gateways tell their time only in `welcome`.
+    if (times && !offers(session, 'history')) ledger.isStale = true;
+    if (times && wasAlone) countFailure(machine, write, 'too-slow', why);
+  } else if (rule === 'own') {
+    for (const other of ledger.queue.of(write)) {
+      if (other.seq >= write.seq || !isBeyond(other, write.seen)) continue;
+      if (other.status === 'safe') ledger.update(other, { status: 'applied' });
+      resend(session, other);
+    }
+  } else if (is === 'again') countFailure(machine, write, rule, why);
+}
+
+/** Delays a write, and sets it aside at its last try. @param {Machine} machine @param {Write} write @param {string} rule @param {string} why */
+function countFailure(machine, write, rule, why) {
+  const tries = write.tries + 1;
+  const notBefore = Math.max(write.notBefore, machine.now.steady + machine.backoff(tries));
+  machine.ledger.update(write, { tries, notBefore });
+  if (tries >= machine.settings.maxTries) machine.setAside(write, 'asked', rule, why);
+}
+
+/** Finds the write for which a whole message was refused, by sending its writes one by one. @param {Machine} machine @param {Session} session @param {string} code @param {string} why */
+export function blame(machine, { flying }, code, why) {
+  for (const write of flying.keys()) {
+    machine.suspects.add(write);
+    if (flying.size === 1) countFailure(machine, write, code, why);
+  }
+}

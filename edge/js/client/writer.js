@@ -1,0 +1,70 @@
+/** @import { Tab } from './tab.js' */
+/** @import { Command, Model, Named, Write } from './types.js' */
+import { demand, storageFailure } from './errors.js';
+import { plain, stringify, utf8 } from './json.js';
+import { moment } from './leader.js';
+import { newWrite } from './queue.js';
+
+/** The limit of a node with the default settings, which holds until a node has told its own. */
+const LARGEST_COMMAND = 256 << 10;
+/** Further writes of a burst share one `change` event, so that an import does not run each query for each write. */
+const EAGER_WRITES = 8;
+
+/** Splits a command until nodes take each part. @param {Named} entity @param {Command} command @param {Model} model @param {number} largest @returns {Command[]} */
+function fitted(entity, command, model, largest) {
+  const { length } = utf8(stringify([entity.type, entity.id, command], true));
+  if (length <= largest) return [command];
+  const halves = model.split?.(command);
+  demand(halves, `a command has at most ${largest} bytes, not ${length}`, 'too-large', RangeError);
+  return halves.flatMap((half) => fitted(entity, half, model, largest));
+}
+
+/** Checks, shows and stores the writes of one tab. Writes that wait share a transaction. */
+export class Writer {
+  /** Settles when all writes so far are stored. */
+  saved = Promise.resolve();
+  /** @type {Write[]} */
+  #added = [];
+  #tab;
+
+  /** @param {Tab} tab */
+  constructor(tab) {
+    this.#tab = tab;
+  }
+
+  /** Shows a write at once and resolves when it is stored. @param {Named} entity @param {Command} given */
+  write({ type, id }, given) {
+    const { closed, mirror, self } = this.#tab;
+    const entity = { type, id };
+    closed.signal.throwIfAborted();
+    demand(!/^\.\.?$|\ufffd/.test(id), "an id to write to is neither '.' nor '..', and has no U+FFFD");
+    const command = plain(given, 16); // leaves levels for the frames around it
+    const model = mirror.model(type);
+    const made = { ...entity, seen: mirror.view(entity).seen, version: model.version ?? 1 };
+    const writes = fitted(entity, command, model, mirror.progress.largest ?? LARGEST_COMMAND).map((part) =>
+      newWrite({ ...made, name: self.nextName(), command: part }, moment()),
+    );
+    try {
+      mirror.stage(entity, command, writes);
+    } catch (error) {
+      if (error instanceof Error && !('code' in error)) Reflect.set(error, 'code', 'command');
+      throw error;
+    }
+    if (!this.#added.length) this.saved = this.saved.catch(() => {}).then(() => this.#save(this.#added.splice(0)));
+    const stored = this.saved.then(() => /** @type {Write} */ (writes.at(-1)));
+    // A controlled input of React loses its caret unless it learns of its own write within the event.
+    if (this.#added.push(...writes) <= EAGER_WRITES) this.#tab.emitChanges();
+    this.#tab.emit('staged', entity);
+    return stored;
+  }
+
+  /** @param {Write[]} added */
+  async #save(added) {
+    try {
+      await this.#tab.commit({ added });
+    } catch (error) {
+      for (const write of added) this.#tab.mirror.unstage(write);
+      throw storageFailure(error);
+    }
+  }
+}

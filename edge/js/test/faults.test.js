@@ -1,0 +1,273 @@
+// One fault at a time, in simulated time.
+/** @import { Write } from '../client/types.js' */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { addTag, Disk, tagsOf, World } from './world.js';
+
+/** Opens a client that is in step. @param {World} world @param {Parameters<World['open']>[0]} [options] */
+async function synced(world, options) {
+  const client = await world.open(options);
+  await client.want({ type: 'tags' });
+  await world.until(client.sync());
+  return client;
+}
+
+test('a photo on a slow link arrives in pieces, while other writes and states pass it', async (t) => {
+  const world = new World(t);
+  const client = await synced(world);
+  world.link.rate = 8; // 64 kbit/s
+  const photo = client.verdict(await addTag(client, 'photo', 'p', { bytes: 'x'.repeat(200_000) }));
+  await world.pass(1000);
+  await world.until(client.verdict(await addTag(client, 'job', 'done')), 8000);
+  world.cluster.add('other', 'news');
+  assert.ok(await world.pass(15_000, () => tagsOf(client, 'other').length));
+  assert.deepEqual(world.cluster.item('photo').state.tags, []);
+  assert.ok((await world.until(photo, 60_000)).place);
+});
+
+for (const isCurrent of [true, false]) {
+  const gateway = isCurrent ? 'a current' : 'an older';
+
+  test(`after a suspend that no clock shows, a write soon arrives at ${gateway} gateway`, async (t) => {
+    const world = new World(t);
+    world.cluster.isCurrent = isCurrent;
+    const client = await synced(world);
+    world.offsets.cluster += 20_000;
+    assert.ok((await world.until(client.verdict(await addTag(client, 'a', 'x')), 10_000)).place);
+    assert.equal(world.count('write'), isCurrent ? 2 : 3);
+  });
+
+  test(`entities that are opened one by one share few sessions at ${gateway} gateway`, async (t) => {
+    const world = new World(t);
+    world.cluster.isCurrent = isCurrent;
+    let connections = 0;
+    const client = await world.open({ token: () => `token-${++connections}` });
+    for (let id = 0; id < 10; id++) {
+      client.entity('tags', `${id}`).watch(Boolean);
+      assert.ok(await world.pass(1000, () => client.entity('tags', `${id}`).view().isLoaded));
+    }
+    world.cluster.add('9', 'live');
+    assert.ok(await world.pass(1000, () => tagsOf(client, '9').length));
+    assert.equal(connections, isCurrent ? 1 : 3);
+  });
+}
+
+test('a write that is always late is retried with back-off, and then set aside alone', async (t) => {
+  const world = new World(t);
+  const client = await synced(world);
+  const { now } = world.cluster;
+  world.cluster.now = () => now() + 20_000 * world.count('write');
+  const { status, rule } = await world.until(client.verdict(await addTag(client, 'a', 'x')));
+  assert.deepEqual([status, rule, world.count('write')], ['asked', 'too-slow', 6]);
+  assert.ok(world.time > 10_000);
+});
+
+test('states come while a device keeps writing to new entities', async (t) => {
+  const world = new World(t);
+  world.link.latency = 150;
+  const client = await world.open();
+  for (let id = 0; id < 12; id++) world.cluster.add(`job/${id}`, 'old');
+  await client.want({ type: 'tags', prefix: 'job/' });
+  for (let key = 0; key < 100; key++) {
+    if (key === 40) world.cluster.add('job/0', 'new');
+    await addTag(client, `own/${key}`, `${key}`);
+    await world.pass(100);
+  }
+  assert.deepEqual([tagsOf(client, 'job/0'), tagsOf(client, 'job/9')], [['new', 'old'], ['old']]);
+});
+
+test('states come while a long queue goes up', async (t) => {
+  const world = new World(t);
+  world.link.latency = 150;
+  world.cluster.add('job', 'news');
+  const client = await world.open({ paused: true, settings: { batch: 1 } });
+  await client.want({ type: 'tags' });
+  for (let number = 0; number < 60; number++) await addTag(client, 'log', `${number}`);
+  await client.resume();
+  assert.ok(await world.pass(5000, () => tagsOf(client, 'job').length));
+  assert.equal((await world.until(client.sync())).error, undefined);
+  assert.equal(world.cluster.item('log').state.tags.length, 60);
+  assert.ok(world.sent.every(({ items = [] }) => (items[0]?.own?.length ?? 0) <= 1));
+});
+
+test('a write goes up during a long first load', async (t) => {
+  const world = new World(t);
+  for (let id = 0; id < 100; id++) world.cluster.add(`${id}`, 'old');
+  const client = await world.open();
+  await client.want({ type: 'tags' });
+  await world.pass(60_000, () => client.query({ type: 'tags' }).length);
+  await world.until(client.verdict(await addTag(client, 'mine', 'x')));
+  assert.ok(client.query({ type: 'tags' }).length < 50);
+});
+
+test('sync covers what was wanted before the call, at whichever moment of another sync', async (t) => {
+  const world = new World(t);
+  world.link.latency = 50;
+  world.cluster.add('y/1', 'x');
+  world.cluster.add('z', 'x');
+  for (let delay = 0; delay < 400; delay += 30) {
+    const client = await world.open();
+    await world.pass(delay);
+    client.want({ type: 'tags', prefix: 'y/' });
+    client.entity('tags', 'z').watch(Boolean);
+    await world.until(client.sync());
+    assert.equal(client.query({ type: 'tags' }).length, 2, `after ${delay} ms`);
+    await client.close();
+  }
+});
+
+test('an entity that is watched in the middle of a sync does not wait for the next regular one', async (t) => {
+  const world = new World(t);
+  const client = await synced(world);
+  client.sync();
+  await world.pass(1);
+  client.entity('tags', 'new').watch(Boolean);
+  assert.ok(await world.pass(2000, () => client.entity('tags', 'new').view().isLoaded));
+});
+
+test('a write for which the gateway refuses the whole message is set aside alone', async (t) => {
+  const world = new World(t);
+  const client = await synced(world);
+  const writes = await Promise.all([
+    addTag(client, 'a', 'before'),
+    addTag(client, 'b', 'poison', { breaksFrame: true }),
+    addTag(client, 'b', 'after'),
+  ]);
+  const verdicts = await world.until(Promise.all(writes.map((write) => client.verdict(write))));
+  assert.deepEqual(
+    verdicts.map(({ place, rule }) => rule ?? !!place),
+    [true, 'bad-frame', true],
+  );
+});
+
+test('a write that an older client stored and no node reads is set aside alone', async (t) => {
+  const world = new World(t);
+  const store = new Disk();
+  const old = await world.open({ store, paused: true });
+  const stored = await addTag(old, 'a', 'x');
+  const command = { ...stored.command, number: 10n ** 1000n };
+  await store.commit({ writes: new Map([[stored.seq, { ...stored, command }]]) });
+  await old.close();
+  const client = await world.open({ store });
+  assert.ok((await world.until(client.verdict(await addTag(client, 'a', 'y')))).place);
+  assert.equal(client.queue()[0]?.rule, 'unreadable');
+});
+
+test('an entity that the gateway cannot load is reported, keeps its state, and comes later', async (t) => {
+  const world = new World(t);
+  world.cluster.add('a', '1');
+  const client = await synced(world);
+  world.cluster.damaged.add('a');
+  world.cluster.add('a', '2');
+  world.cluster.add('b', '3');
+  await world.pass(10_000);
+  assert.deepEqual(client.status.setAside, [{ type: 'tags', id: 'a', code: 'unavailable', error: 'no' }]);
+  assert.deepEqual([tagsOf(client, 'a'), tagsOf(client, 'b')], [['1'], ['3']]);
+  assert.ok(world.count('got') < 8);
+  world.cluster.damaged.clear();
+  await world.pass(40_000);
+  assert.deepEqual([tagsOf(client, 'a'), client.status.setAside], [['1', '2'], []]);
+});
+
+test('a full disk is reported with a code, ends all calls, and is retried with back-off', async (t) => {
+  const world = new World(t);
+  const store = new Disk();
+  const client = await world.open({ store, paused: true });
+  const write = await addTag(client, 'a', 'x');
+  await world.pass(0);
+  store.isFull = true;
+  await client.resume();
+  await assert.rejects(addTag(client, 'a', 'y'), { code: 'storage-full', name: 'QuotaExceededError' });
+  assert.equal((await world.until(client.sync())).code, 'storage-full');
+  await assert.rejects(world.until(client.want({ type: 'tags' })), { code: 'storage-full' });
+  await world.pass(120_000);
+  assert.equal(client.status.code, 'storage-full');
+  assert.ok(world.count('hello') < 12, `${world.count('hello')} connections`);
+  store.isFull = false;
+  await world.until(client.verdict(write));
+  assert.deepEqual(world.cluster.item('a').state.tags, ['x']);
+});
+
+test('writes that an operator has rolled back are offered to the application, and not sent again', async (t) => {
+  const world = new World(t);
+  const client = await synced(world);
+  /** @type {Write[]} */
+  const offered = [];
+  client.on('refused', (write) => offered.push(write));
+  for (const tag of ['kept', 'gone']) await world.until(client.verdict(await addTag(client, 'a', tag)));
+  await world.pass(2000);
+  world.cluster.restore(1, true);
+  await world.pass(60_000);
+  assert.deepEqual(
+    offered.map(({ status, rule, command }) => [status, rule, command.tag]),
+    [['asked', 'rolled-back', 'gone']],
+  );
+  assert.deepEqual([tagsOf(client, 'a'), world.cluster.item('a').state.tags], [['kept'], ['kept']]);
+});
+
+test('a digest finds a state that the database has lost', async (t) => {
+  const world = new World(t);
+  const store = new Disk();
+  world.cluster.add('a', 'x');
+  await (await synced(world, { store })).close();
+  await store.open('repair');
+  await store.commit({ states: new Map([['tags|a', null]]) });
+  store.close();
+  const client = await world.open({ store });
+  assert.ok(await world.pass(120_000, () => tagsOf(client, 'a').length));
+  await world.pass(120_000);
+  assert.deepEqual(world.cluster.digests, { compared: 1, wrong: 1 });
+});
+
+test('cached states are fetched again when the cluster has a new version of their type', async (t) => {
+  const world = new World(t);
+  world.cluster.add('a', 'x');
+  const client = await synced(world);
+  Object.assign(world.cluster, { version: 2 }).restart();
+  await world.pass(5000);
+  assert.equal(client.entity('tags', 'a').view().value.version, 2);
+});
+
+test('a write of a version that no node reads says so, and can be dropped', async (t) => {
+  const world = new World(t);
+  const client = await world.open({ types: { tags: { version: 3, empty: {}, predict: (state) => state } } });
+  const write = await addTag(client, 'a', 'x');
+  const { code, error } = await world.until(client.sync());
+  assert.deepEqual([code, client.status.setAside[0]?.code], ['waiting', 'schema']);
+  assert.match(String(error), /reads versions 1 to 1 of 'tags', not 3/);
+  const verdict = assert.rejects(client.verdict(write), { code: 'not-queued' });
+  await client.drop(write);
+  await verdict;
+});
+
+test('a message that reaches a gateway which cannot forward it is repeated in the same session', async (t) => {
+  const world = new World(t);
+  const client = await synced(world);
+  const { session } = client.status;
+  world.rotates = world.cluster.isPartitioned = true;
+  for (const tag of 'xyz') await world.until(client.verdict(await addTag(client, 'a', tag)), 1000);
+  assert.equal(client.status.session, session);
+});
+
+test('a client that is opened paused sends nothing before it is resumed', async (t) => {
+  const world = new World(t);
+  const client = await world.open({ paused: true });
+  await addTag(client, 'a', 'x');
+  await world.pass(60_000);
+  assert.deepEqual([client.status.phase, world.sent], ['paused', []]);
+});
+
+test('close ends all promises while a gateway does not answer', async (t) => {
+  const world = new World(t);
+  world.link.latency = 1e6;
+  const client = await world.open({ documents: ['job'] });
+  const waiting = [
+    client.verdict(await addTag(client, 'a', 'x')),
+    client.sync(),
+    client.entity('tags', 'a').read(),
+    client.document('job', 'a').update(Boolean),
+  ].map((promise) => assert.rejects(promise, { code: 'closed' }));
+  await world.pass(1000);
+  await client.close();
+  await world.until(Promise.all(waiting), 1);
+});

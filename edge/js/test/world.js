@@ -1,0 +1,145 @@
+// Runs whole clients against a model of the cluster, in simulated time and with seeded randomness.
+/** @import { TestContext } from 'node:test' */
+/** @import { Change, Frame, Json, Model, Options } from '../client/types.js' */
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import { setImmediate } from 'node:timers/promises';
+import { EdgeClient } from '../client/index.js';
+import { MemoryStore } from '../client/memory.js';
+import { ModelCluster } from './model-cluster.js';
+
+/** @type {Model} */
+const TAGS = { empty: { tags: [] }, predict: (state, { tag }) => ({ ...state, tags: [...state.tags, tag].sort() }) };
+
+/** A store whose disk can be full. */
+export class Disk extends MemoryStore {
+  isFull = false;
+
+  /** @param {Change} change */
+  async commit(change) {
+    if (this.isFull) throw new DOMException('the disk is full', 'QuotaExceededError');
+    return super.commit(change);
+  }
+}
+
+export class World {
+  /** The devices' steady clock. Their wall clock and the cluster's are ahead of it by the offsets. */
+  time = 0;
+  offsets = { wall: 1.8e12, cluster: 1.8e12 };
+  cluster = new ModelCluster(() => this.time + this.offsets.cluster);
+  /** The network: milliseconds one way, the uplink's bytes a millisecond, and the share of lost messages. */
+  link = { latency: 20, rate: Infinity, loss: 0 };
+  /** True if each request reaches the next gateway. */
+  rotates = false;
+  /** @type {Frame[]} all that devices have sent */
+  sent = [];
+  /** @type {Set<{ at: number, action(): void }>} */
+  #timers = new Set();
+  #uplinkFreeAt = 0;
+  #seed;
+
+  /** Takes over the clocks, randomness and `fetch` until the test ends. @param {TestContext} t */
+  constructor(t, seed = 1) {
+    this.#seed = seed;
+    /** @type {[Json, string, (...args: Json[]) => unknown][]} */
+    const stubs = [
+      [globalThis, 'setTimeout', (action, delay) => this.#later(delay, action)],
+      [globalThis, 'clearTimeout', (timer) => void this.#timers.delete(timer)],
+      [globalThis, 'fetch', (_, request) => this.#fetch(request)],
+      [performance, 'now', () => this.time],
+      [Date, 'now', () => this.time + this.offsets.wall],
+      [Math, 'random', () => this.random(1e9) / 1e9],
+      [crypto, 'getRandomValues', (array) => array.map(() => this.random(65536))],
+      [crypto.subtle, 'digest', async (_, bytes) => createHash('sha256').update(bytes).digest()],
+    ];
+    for (const [owner, name, stub] of stubs) {
+      const original = owner[name];
+      owner[name] = stub;
+      t.after(() => Reflect.set(owner, name, original));
+    }
+    const replicate = () => {
+      this.cluster.replicate();
+      this.#later(700, replicate);
+    };
+    replicate();
+  }
+
+  /** @param {number} bound */
+  random(bound) {
+    this.#seed = (this.#seed + 0x6d2b79f5) | 0; // Mulberry32
+    let bits = Math.imul(this.#seed ^ (this.#seed >>> 15), this.#seed | 1);
+    bits ^= bits + Math.imul(bits ^ (bits >>> 7), bits | 61);
+    return ((bits ^ (bits >>> 14)) >>> 0) % bound;
+  }
+
+  /** @param {number} delay @param {(value?: Json) => void} action */
+  #later(delay, action) {
+    const timer = { at: this.time + Math.max(1, Math.ceil(delay)), action };
+    this.#timers.add(timer);
+    return timer;
+  }
+
+  /** @param {number} delay */
+  async #travel(delay) {
+    await new Promise((resolve) => this.#later(delay + this.link.latency * (0.5 + Math.random()), resolve));
+    if (Math.random() < this.link.loss) throw new TypeError('fetch failed');
+  }
+
+  /** @param {{ body: string, headers: Headers, signal: AbortSignal }} request */
+  async #fetch({ body, headers, signal }) {
+    const [frame] = JSON.parse(body);
+    const gateway = this.rotates ? this.sent.length % 3 : 0;
+    this.sent.push(frame);
+    this.#uplinkFreeAt = Math.max(this.#uplinkFreeAt, this.time) + body.length / this.link.rate;
+    await this.#travel(this.#uplinkFreeAt - this.time);
+    const answer = JSON.stringify(await this.cluster.answer(gateway, headers.get('X-Session-Id'), frame));
+    await this.#travel(0);
+    signal.throwIfAborted();
+    return { ok: true, headers: new Map(), text: async () => answer };
+  }
+
+  /** @param {Options} options */
+  open(options = {}) {
+    return EdgeClient.open({
+      gateways: ['http://model.invalid'],
+      transport: 'http',
+      types: { tags: TAGS },
+      store: new Disk(),
+      ...options,
+    });
+  }
+
+  /** Lets time pass, until a condition holds if there is one. @param {number} millis @param {() => unknown} isDone */
+  async pass(millis, isDone = () => false) {
+    const end = this.time + millis;
+    for (await setImmediate(); !isDone(); await setImmediate()) {
+      const next = [...this.#timers].reduce((first, timer) => (timer.at < first.at ? timer : first));
+      this.time = Math.min(next.at, end);
+      if (next.at > end) return false;
+      this.#timers.delete(next);
+      next.action();
+    }
+    return true;
+  }
+
+  /** Lets time pass until a promise settles, and fails if it does not. @template T @param {Promise<T>} promise */
+  async until(promise, limit = 600_000) {
+    let isSettled = false;
+    const settle = () => {
+      isSettled = true;
+    };
+    promise.then(settle, settle);
+    assert.ok(await this.pass(limit, () => isSettled), `not settled within ${limit} ms`);
+    return promise;
+  }
+
+  /** Counts the frames of a kind that devices have sent. @param {string} kind */
+  count(kind) {
+    return this.sent.filter(({ frame }) => frame === kind).length;
+  }
+}
+
+/** @param {EdgeClient} client @param {string} id @param {string} tag @param {object} [more] */
+export const addTag = (client, id, tag, more) => client.entity('tags', id).write({ command: 'add', tag, ...more });
+/** @param {EdgeClient} client @param {string} id @returns {string[]} */
+export const tagsOf = (client, id) => client.entity('tags', id).view().value.tags;
