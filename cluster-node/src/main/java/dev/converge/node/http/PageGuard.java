@@ -2,6 +2,8 @@ package dev.converge.node.http;
 
 import dev.converge.node.config.HttpAccess;
 import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.json.Json;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +15,8 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps pages of others, which an operator's browser shows, from writing to the node and from
@@ -34,6 +38,12 @@ final class PageGuard {
           RawHeader.create("Access-Control-Allow-Headers", "*, Authorization"),
           RawHeader.create("Access-Control-Expose-Headers", "*"),
           RawHeader.create("Access-Control-Max-Age", "7200"));
+
+  private static final Logger LOG = LoggerFactory.getLogger(PageGuard.class);
+  private static final int LONGEST_ORIGIN = 200;
+
+  /** Bounds the log: a refused client retries, and anybody can send any origin. */
+  private final RateLimit refusals = new RateLimit(Duration.ofSeconds(10), 5);
 
   private final Set<String> origins;
   private final Set<String> names;
@@ -65,10 +75,21 @@ final class PageGuard {
     if (origin.isPresent()) {
       // An answer to a question of others is one that their page cannot read.
       if (!onlyAsks && !isOwn(request, origin.get()) && !origins.contains(origin.get())) {
+        logRefusal(origin.get());
         throw foreign("a page of " + origin.get() + " may not do this; if it is yours, name it in");
       }
     } else if (isFromElsewhere(request) && !(onlyAsks && isVisit(request))) {
       throw foreign("a page of another site may not load this; if it is yours, fetch it, from");
+    }
+  }
+
+  /** Tells the operator, since a browser hides the response from the page that it refuses. */
+  private void logRefusal(String origin) {
+    if (refusals.take("", System.nanoTime()).isZero()) {
+      LOG.warn(
+          "Refused a request from the origin {}. If the page is yours, add its origin to"
+              + " converge.http.origins",
+          Json.text(origin.substring(0, Math.min(origin.length(), LONGEST_ORIGIN))));
     }
   }
 

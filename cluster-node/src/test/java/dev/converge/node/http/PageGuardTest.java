@@ -3,6 +3,9 @@ package dev.converge.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.converge.node.config.HttpAccess;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import java.util.Set;
@@ -13,6 +16,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Whose pages may ask what. */
 class PageGuardTest {
@@ -45,6 +49,23 @@ class PageGuardTest {
   void programsSayNoOriginAndAreLetThrough() {
     LOCAL.check(request("POST", "Host", "127.0.0.1:8551"));
     LOCAL.check(request("DELETE"));
+  }
+
+  @Test
+  void aRefusedOriginIsLoggedWithTheSettingButNotWithoutBound() {
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(PageGuard.class);
+    logger.addAppender(log);
+    PageGuard guard = guard(SHOP, "127.0.0.1");
+    HttpRequest request = request("OPTIONS", "Host", "localhost", "Origin", "https://app.test");
+    for (int i = 0; i < 100; i++) {
+      assertThatThrownBy(() -> guard.check(request)).isInstanceOf(Problem.class);
+    }
+    logger.detachAppender(log);
+    assertThat(log.list).hasSizeBetween(1, 10);
+    assertThat(log.list.get(0).getFormattedMessage())
+        .contains("https://app.test", "converge.http.origins");
   }
 
   @Test
