@@ -16,6 +16,7 @@ import dev.converge.node.entity.DocumentEvent.Replaced;
 import dev.converge.node.entity.DocumentEvent.Update;
 import dev.converge.node.entity.DocumentEvent.Write;
 import dev.converge.node.entity.DocumentEvent.Written;
+import dev.converge.node.entity.DocumentPolicy.OnDeleteUpdate;
 import dev.converge.node.entity.DocumentPolicy.Resolver;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.CommandAuthor;
@@ -170,6 +171,16 @@ public final class Document
     State seen = author.state();
     boolean creates = seen.status() != Status.LIVE;
     boolean isWhole = policy.resolver() == Resolver.LAST_WRITER_WINS;
+    if (command instanceof Command.Delete) {
+      // An author who had not loaded the document saw none, and means the one that is here.
+      boolean isUnseen = seen.status() == Status.ABSENT && state.status() == Status.LIVE;
+      return !creates || isUnseen ? Effect.persist(new Deleted()) : Effect.none();
+    }
+    if (seen.status() == Status.ABSENT && state.status() == Status.DELETED && deletionsStand()) {
+      return Effect.refuse(
+          "not-loaded: the document was deleted, and the write was made without loading it; load"
+              + " it and write again to create it anew");
+    }
     if (command instanceof Command.Patch patch) {
       Map<String, JsonNode> whole = (isWhole ? seen : state).values();
       patch
@@ -191,20 +202,22 @@ public final class Document
       requireRoom(PathEdits.apply((isWhole ? seen : state).values(), edit.edits()));
       return Effect.persist(edited(seen, edit.edits(), creates));
     }
-    if (command instanceof Command.Replace replace) {
-      requireRoom(replace.fields());
-      if (policy.resolver() == Resolver.LAST_EDIT_WINS) {
-        // Removals are named, as each of them may lose against a later edit, or win.
-        Set<String> names = new TreeSet<>(seen.values().keySet());
-        names.addAll(replace.fields().keySet());
-        return Effect.persist(assigned(names, replace.fields(), creates));
-      }
-      return Effect.persist(
-          isWhole
-              ? new Written(replace.fields(), creates)
-              : new Replaced(replace.fields(), creates));
+    Map<String, JsonNode> fields = ((Command.Replace) command).fields();
+    requireRoom(fields);
+    if (policy.resolver() == Resolver.LAST_EDIT_WINS) {
+      // Removals are named, as each of them may lose against a later edit, or win.
+      Set<String> names = new TreeSet<>(seen.values().keySet());
+      names.addAll(fields.keySet());
+      return Effect.persist(assigned(names, fields, creates));
     }
-    return creates ? Effect.none() : Effect.persist(new Deleted());
+    return Effect.persist(isWhole ? new Written(fields, creates) : new Replaced(fields, creates));
+  }
+
+  /** Returns whether every write that has not seen a deletion is discarded. */
+  private boolean deletionsStand() {
+    return policy.onDeleteUpdate() == OnDeleteUpdate.DELETE_WINS
+        && (policy.resolver() == Resolver.FIELD_MERGE
+            || policy.resolver() == Resolver.LAST_WRITER_WINS);
   }
 
   private DocumentEvent edited(State seen, List<PathEdit> edits, boolean creates) {
