@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param commandHash a short hash of what the request asks for, by which another command under the
  *     same name is known; null: not compared
  * @param own earlier requests of the client to this entity whose effect it had seen as well, though
- *     {@code seen} does not cover it; without {@code seen} they are of no account
+ *     {@code seen} does not cover it; without {@code seen} they are of no account. A {@linkplain
+ *     OriginId#author numbered} request also stands for those of its author with lower numbers
  * @param notAfter the latest time that an event of it may have, in milliseconds since 1970; null:
  *     any
  * @param author the name of who asks for it, which its events bear; null: nobody's

@@ -353,17 +353,26 @@ public final class IndexedFold<S, E> {
    * @throws FoldException if the handler or the resolver throws
    */
   public S stateSeenBy(CausalContext seen) {
+    return seenBy(seen).state();
+  }
+
+  /** Works like {@link #stateSeenBy}, and returns the fold, which can go on. Internal to a node. */
+  public IndexedFold<S, E> seenBy(CausalContext seen) {
     IndexedFold<S, E> then = ofReleased();
-    List<ReplicatedEvent<E>> events = new ArrayList<>();
-    for (int i = 0; i < tail.size(); i++) {
-      ReplicatedEvent<E> event = tail.get(i).event;
-      if (seen.contains(event.dot())) {
-        events.add(event);
-      }
-    }
+    List<ReplicatedEvent<E>> events = eventsInMemory();
+    events.removeIf(event -> !seen.contains(event.dot()));
     then.insert(events);
     conflicts.missed().add(then.conflicts.missed());
-    return then.state();
+    return then;
+  }
+
+  /** Returns a copy of the list of the events in memory, in the total order. Internal to a node. */
+  public List<ReplicatedEvent<E>> eventsInMemory() {
+    List<ReplicatedEvent<E>> events = new ArrayList<>(tail.size());
+    for (int i = 0; i < tail.size(); i++) {
+      events.add(tail.get(i).event);
+    }
+    return events;
   }
 
   /** Returns the number of events in memory. */
@@ -549,6 +558,14 @@ public final class IndexedFold<S, E> {
    */
   public List<Dot> events(OriginId request) {
     return origins.events(request);
+  }
+
+  /**
+   * Returns the events that count for the chosen requests, except those of which only the number is
+   * left. O(requests that are remembered). Internal to a node.
+   */
+  public List<Dot> eventsOfRequests(Predicate<OriginId> chosen) {
+    return origins.eventsOfRequests(chosen);
   }
 
   /**

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -227,6 +228,12 @@ final class OriginIndex<S, E> {
   List<Dot> events(OriginId request) {
     Execution last = lastExecution(request);
     return last == null ? settled.find(request) : last.events();
+  }
+
+  List<Dot> eventsOfRequests(Predicate<OriginId> chosen) {
+    List<Dot> events = new ArrayList<>();
+    byRequest.keySet().stream().filter(chosen).forEach(request -> events.addAll(events(request)));
+    return events;
   }
 
   private @Nullable Execution lastExecution(OriginId id) {

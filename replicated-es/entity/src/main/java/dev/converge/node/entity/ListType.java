@@ -54,6 +54,11 @@ public final class ListType extends SequenceType<RGA<JsonNode>, List<JsonNode>> 
     }
 
     @Override
+    int size(RGA<JsonNode> list) {
+      return list.size();
+    }
+
+    @Override
     int length(List<JsonNode> content) {
       return content.size();
     }

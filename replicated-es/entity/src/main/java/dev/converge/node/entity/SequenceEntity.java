@@ -16,13 +16,14 @@ import dev.converge.node.json.Json;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.wire.DeltaEntity;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /** A text or a list as an entity: events are deltas of the CRDT, and the state is their merge. */
 final class SequenceEntity<S extends Crdt<S>, C>
-    extends ReplicatedEntity<SequenceCommand, SequenceDelta, S> {
+    extends ReplicatedEntity<SequenceCommand, SequenceDelta, S> implements DeltaEntity {
   private static final ReplicaId UNNAMED = ReplicaId.of("_");
 
   private final SequenceKind<S, C> kind;
@@ -79,7 +80,7 @@ final class SequenceEntity<S extends Crdt<S>, C>
       return ((SequenceCommand.Merge) command).delta();
     }
     S seen = author.state();
-    int length = kind.length(kind.visible(seen));
+    int length = kind.size(seen);
     if (splice.index() < 0 || splice.delete() < 0 || splice.delete() > length - splice.index()) {
       throw new IllegalArgumentException(
           "index "

@@ -46,6 +46,9 @@ abstract class SequenceKind<S extends Crdt<S>, C> {
 
   abstract C visible(S sequence);
 
+  /** Returns the number of visible elements. O(1). */
+  abstract int size(S sequence);
+
   abstract int length(C content);
 
   /** Measures a sequence for the limit of its size. */

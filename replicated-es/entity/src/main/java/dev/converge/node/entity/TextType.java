@@ -56,6 +56,11 @@ public final class TextType extends SequenceType<Text, String> {
     }
 
     @Override
+    int size(Text text) {
+      return text.length();
+    }
+
+    @Override
     int length(String content) {
       return content.codePointCount(0, content.length());
     }

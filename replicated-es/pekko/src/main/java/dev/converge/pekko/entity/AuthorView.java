@@ -19,17 +19,22 @@ import org.jspecify.annotations.Nullable;
  * changes. Single-threaded, without I/O.
  */
 final class AuthorView<S, E> {
+  /** Beyond this, a command that ignores its context gets none: an event lists each such dot. */
+  private static final int MOST_OWN_EVENTS = 100;
+
   private final EntityMemory<S, E> memory;
   private final VersionVector floor;
   private final VersionVector seen;
 
-  /** The events of the author's earlier requests. */
-  private final Set<Dot> own = new HashSet<>();
+  private final OwnRequests own;
+
+  /** The events of the author's earlier requests; null until {@link #saw} needs them. */
+  private @Nullable Set<Dot> ownEvents;
 
   /** False if only the number of an earlier request is left, so that its events are unknown. */
   private boolean isOwnExact = true;
 
-  /** What the author saw, if that ends among released events and was folded for this. */
+  /** What the author saw; null if that ends among released events and was not folded yet. */
   private final @Nullable AuthorPast<S, E> past;
 
   /**
@@ -44,16 +49,25 @@ final class AuthorView<S, E> {
     this.floor = floor;
     this.memory = memory;
     this.seen = seen;
+    OwnRequests.Builder named = new OwnRequests.Builder(OwnRequests.NONE);
     for (OriginId request : earlier) {
       List<Dot> events = memory.replica().fold().events(request);
       if (events.isEmpty()) {
         throw new EarlierRequestMissingException(request);
       }
-      own.addAll(events);
+      named.add(request, events);
       isOwnExact &=
           request.author() == null || memory.replica().fold().commandHash(request).isPresent();
     }
-    this.past = coversReleased() ? null : memory.pastOf(position());
+    this.own = named.build();
+    AuthorPast<S, E> found = memory.pastOf(position());
+    if (found == null && coversReleased()) {
+      found = new AuthorPast<>(memory, position());
+      if (!own.isEmpty()) {
+        memory.remember(found);
+      }
+    }
+    this.past = found;
   }
 
   private AuthorPast.Author position() {
@@ -78,46 +92,66 @@ final class AuthorView<S, E> {
         return true;
       }
     }
-    if (past != null) {
-      return past.isStale();
-    }
-    if (!coversReleased()) {
+    if (past == null) {
       throw new TailWantedException(TailWanted.of(position()));
     }
-    return !exact().covers(CausalContext.of(memory.places().dotsUpTo(floor)));
+    return past.isStale();
   }
 
   /**
    * Returns the author's context. Returns null, which stands for everything here, if it is that or
-   * lacks an event that has left memory or is below the floor.
+   * lacks an event that is below the floor, and if a command that ignores it would have to pay for
+   * it.
    */
-  @Nullable CausalContext context() {
-    if ((past == null && !coversReleased()) || isStale()) {
+  @Nullable CausalContext context(boolean isUsed) {
+    if (past == null || isStale()) {
       return null;
     }
-    CausalContext context = exact();
-    return context.vector().equals(memory.replica().vector()) ? null : context;
+    CausalContext context = past.context();
+    boolean isCostly = past.ownEvents() > MOST_OWN_EVENTS || !hasReleased(context);
+    return context.vector().equals(memory.replica().vector()) || (isCostly && !isUsed)
+        ? null
+        : context;
   }
 
-  private CausalContext exact() {
-    VersionVector read = past == null ? memory.places().dotsUpTo(seen) : past.dots();
-    CausalContext context = CausalContext.of(read.meet(memory.replica().vector()));
-    for (Dot event : own) {
-      context = context.with(event);
-    }
-    return context;
+  private boolean hasReleased(CausalContext context) {
+    return context.vector().covers(memory.replica().fold().releasedVector());
   }
 
-  /** Returns the state that the author saw, given the author's {@link #context}. */
+  /**
+   * Returns the state that the author saw, given the author's {@link #context}.
+   *
+   * @throws TailWantedException if events that have left memory are needed for it
+   */
   S state(CausalContext context) {
-    return past == null ? memory.replica().fold().stateSeenBy(context) : past.state();
+    if (past != null && past.hasState()) {
+      return past.state();
+    }
+    if (!hasReleased(context)) {
+      throw new TailWantedException(TailWanted.of(position()));
+    }
+    if (past == null || own.isEmpty()) {
+      return memory.replica().fold().stateSeenBy(context);
+    }
+    past.foldFrom(memory.replica().fold());
+    return past.state();
   }
 
-  /** Records the events of the author's request, which were written with the author's context. */
-  void wrote(List<ReplicatedEvent<E>> events) {
-    if (past != null) {
-      past.wrote(events);
+  /** Records the events of the author's request. */
+  void wrote(@Nullable OriginId request, List<ReplicatedEvent<E>> events) {
+    if (past != null && (past.hasState() || !own.isEmpty())) {
+      past.wrote(request, events);
     }
+  }
+
+  private boolean isOwn(Dot event) {
+    if (ownEvents == null) {
+      ownEvents = new HashSet<>(own.others());
+      if (!own.upTo().isEmpty()) {
+        ownEvents.addAll(memory.replica().fold().eventsOfRequests(own::has));
+      }
+    }
+    return ownEvents.contains(event);
   }
 
   /** Returns whether the author had seen an event; empty if that is no longer known. */
@@ -131,6 +165,6 @@ final class AuthorView<S, E> {
       return Optional.of(true);
     }
     boolean isLater = lsn > 0 || upTo == 0 || !isReleased;
-    return isLater && isOwnExact ? Optional.of(own.contains(event)) : Optional.empty();
+    return isLater && isOwnExact ? Optional.of(isOwn(event)) : Optional.empty();
   }
 }

@@ -340,17 +340,35 @@ final class EntityMemory<S, E> {
     return missed.isEmpty() ? null : TailWanted.of(missed, true);
   }
 
-  /** Keeps an author's past for that author's commands. */
+  /** Keeps an author's past for that author's commands, in place of an earlier one. */
   void remember(AuthorPast<S, E> past) {
+    pasts.removeIf(other -> other.author().own().sharesAuthor(past.author().own()));
     if (pasts.size() == MAX_PASTS) {
       pasts.removeFirst();
     }
     pasts.add(past);
   }
 
+  /** Keeps the pasts of other authors over a new fold, or two queues would refold in turn. */
+  void inheritPasts(EntityMemory<S, E> former) {
+    for (AuthorPast<S, E> past : former.pasts) {
+      OwnRequests own = past.author().own();
+      if (!own.upTo().isEmpty()
+          && pasts.size() < MAX_PASTS
+          && pasts.stream().noneMatch(other -> other.author().own().sharesAuthor(own))) {
+        pasts.addFirst(past);
+      }
+    }
+  }
+
   /** Returns an author's past, or null if it is not in memory. */
   @Nullable AuthorPast<S, E> pastOf(AuthorPast.Author author) {
-    return pasts.stream().filter(past -> past.author().equals(author)).findAny().orElse(null);
+    for (AuthorPast<S, E> past : pasts) {
+      if (past.author().equals(author)) {
+        return past;
+      }
+    }
+    return null;
   }
 
   /** Releases the first events, final or not. */
@@ -417,7 +435,11 @@ final class EntityMemory<S, E> {
 
   /** Returns the estimated heap of the state and the events. */
   long bytes() {
-    return trimmer.bytes() + stateSize.bytes() * (1 + pasts.size());
+    long states = 1;
+    for (AuthorPast<S, E> past : pasts) {
+      states += past.hasState() ? 1 : 0;
+    }
+    return trimmer.bytes() + stateSize.bytes() * states;
   }
 
   /**

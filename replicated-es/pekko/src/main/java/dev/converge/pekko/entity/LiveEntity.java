@@ -36,6 +36,7 @@ import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.ReplicaState;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.wire.ConfiguredEntity;
+import dev.converge.pekko.wire.DeltaEntity;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LoggedEvent;
@@ -111,6 +112,7 @@ final class LiveEntity<C, E, S> {
   /** Goes on with a new fold of the journal, which has at least the same events. */
   void replace(EntityMemory<S, E> refolded) {
     tooLate.addAll(cameTooLate());
+    refolded.inheritPasts(memory);
     memory = refolded;
     settledTime = HybridTimestamp.ZERO;
     clock.observe(replica().latestTime());
@@ -291,7 +293,7 @@ final class LiveEntity<C, E, S> {
     boolean usesContext = author != null && (command == null || entity.usesContext(command));
     boolean isStale = author != null && usesContext && (request == lacksTail || author.isStale());
     // Null is everything here. A command that ignores its context need not load old events for it.
-    CausalContext context = author == null || isStale ? null : author.context();
+    CausalContext context = author == null || isStale ? null : author.context(usesContext);
     Effect<E> effect;
     try {
       effect =
@@ -305,9 +307,13 @@ final class LiveEntity<C, E, S> {
     if (effect instanceof Effect.Refuse<E> refusal) {
       throw new CommandRefusedException(refusal.reason());
     }
+    CausalContext stored =
+        author != null && context != null && entity instanceof DeltaEntity
+            ? author.context(false)
+            : context;
     List<EventRecord> records =
         effect instanceof Effect.Persist<E> persist
-            ? mint(persist.events(), name, fields(request), context, request.notAfter(), author)
+            ? mint(persist.events(), name, fields(request), stored, request.notAfter(), author)
             : List.of();
     List<Dot> written = mapped(records, EventRecord::dot);
     try {
@@ -497,8 +503,8 @@ final class LiveEntity<C, E, S> {
     isSpoiled = true;
     memory.minted(minted, payloads);
     requireExact();
-    if (author != null && seen != null) {
-      author.wrote(minted);
+    if (author != null) {
+      author.wrote(name, minted);
     }
     isSpoiled = false;
     return records;
