@@ -338,7 +338,11 @@ class AccessOverHttpTest {
       assertThat(sync(new Phone("phone", wide).hello(1, 1)))
           .singleElement()
           .isInstanceOfSatisfying(
-              Frame.Problem.class, it -> assertThat(it.code()).isEqualTo("not-allowed"));
+              Frame.Welcome.class,
+              it ->
+                  assertThat(List.of(MINE, THEIRS))
+                      .filteredOn(id -> it.denies("cart", id))
+                      .containsExactly(THEIRS));
     }
     Phone phone = new Phone("phone", Filter.all("cart", "mine-"));
     String add = "{'command':'add','item':'milk'}";

@@ -302,6 +302,16 @@ class FleetTest {
   }
 
   @Test
+  void aReaderSyncsOverBothTransportsAndItsWritesAreRefused() throws Exception {
+    write("for-readers", "'n':1");
+    SyncSocketClient reader = device("reader", "kiosk", Filter.of("note", "for-readers"));
+    assertThat(reader.changes(null).items()).hasSize(1);
+    reader.say(writer.frame(Long.MAX_VALUE, patch("for-readers", "'n':2")));
+    assertThat(reader.next(Frame.Verdicts.class).items().get(0).rule()).isEqualTo("not-allowed");
+    assertThat(ask("reader", "POST", "/v1/sync", "[]").statusCode()).isEqualTo(200);
+  }
+
+  @Test
   void anEnrolledDeviceIsHeldToItsNameItsScopesAndSyncing() throws Exception {
     String token = enrol("fleet", "{'device':'van-1','writes':['note:north/van-1/']}");
     SyncSocketClient van = device(token, "van-1", Filter.all("note", "north/"));
@@ -324,9 +334,11 @@ class FleetTest {
 
     assertThat(refusal(token, hello("van-9"))).isEqualTo("not-allowed");
     assertThat(refusal("writer", hello("van-1"))).isEqualTo("not-allowed");
-    assertThat(refusal(token, hello("van-1", Filter.all("note", "")))).isEqualTo("not-allowed");
-    assertThat(refusal(token, hello("van-1"), new Frame.Presence("note", "south/a", Json.object())))
-        .isEqualTo("not-allowed");
+    Frame.Welcome wide = van.say(hello("van-1", Filter.all("note", ""))).next(Frame.Welcome.class);
+    assertThat(wide.want()).containsExactly(Filter.all("note", "north/"));
+    assertThat(wide.user()).isNull();
+    van.say(new Frame.Presence("note", "south/a", Json.object()));
+    assertThat(van.next(Frame.Peers.class).denied()).isTrue();
     assertThat(ask(token, "GET", "/v1/entities/note/north%2Fplan", "").statusCode()).isEqualTo(403);
     assertThat(ask(TokenLines.secret() + ".van-1", "POST", "/v1/sync", "[]").statusCode())
         .isEqualTo(401);
@@ -413,7 +425,7 @@ class FleetTest {
     String token = enrol("fleet", "{'device':'greedy'}");
     refusal("writer", hello("greedy"));
     assertThat(get("/v1/devices/greedy").has("problem")).isFalse();
-    refusal(token, hello("greedy", Filter.all("note", "south/")));
+    device(token, "greedy", Filter.all("note", "south/"));
     assertThat(get("/v1/devices/greedy").at("/problem/detail").asText()).contains("south/");
   }
 
@@ -447,7 +459,6 @@ class FleetTest {
         .isEqualTo("too-large");
     assertThat(phone.say(new Frame.Got(1, null, List.of(), 0)).next(Frame.Problem.class).code())
         .isEqualTo("hello-first");
-    assertThatThrownBy(() -> socket("reader", "")).hasStackTraceContaining("403");
   }
 
   @Test

@@ -72,9 +72,21 @@ final class Phone {
   }
 
   Frame.Welcome connect(Endpoint at) throws Exception {
-    Frame.Welcome welcome = (Frame.Welcome) say(at, hello(1, 1)).get(0);
-    sessions.put(at, welcome.sync());
-    return welcome;
+    return (Frame.Welcome) connect(at, hello(1, 1));
+  }
+
+  /** Returns the answer to a hello, and keeps the session if that is a welcome. */
+  Frame connect(Endpoint at, Frame.Hello hello) throws Exception {
+    Frame answer = say(at, hello).get(0);
+    if (answer instanceof Frame.Welcome welcome) {
+      sessions.put(at, welcome.sync());
+    }
+    return answer;
+  }
+
+  /** Uses the session of one gateway at another, as behind a load balancer. */
+  void share(Endpoint from, Endpoint to) {
+    sessions.put(to, sessions.get(from));
   }
 
   static Frame.@Nullable Verdicts verdicts(List<Frame> answer) {

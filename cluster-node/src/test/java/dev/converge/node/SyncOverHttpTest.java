@@ -64,7 +64,10 @@ class SyncOverHttpTest {
                 Map.of(
                     "note",
                     new DocumentTypeConfig(
-                        Resolver.FIELD_MERGE, OnDeleteUpdate.UPDATE_WINS, OnCreateCreate.MERGE))),
+                        Resolver.FIELD_MERGE, OnDeleteUpdate.UPDATE_WINS, OnCreateCreate.MERGE),
+                    "job",
+                    new DocumentTypeConfig(
+                        Resolver.FIELD_MERGE, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE))),
             ConfigFactory.empty());
   }
 
@@ -277,6 +280,58 @@ class SyncOverHttpTest {
     assertThat(deletion.is()).isEqualTo(Is.APPLIED);
     assertThat(deletion.rule()).isEqualTo("update-wins");
     assertThat(deletion.why()).contains("had not seen the deletion");
+  }
+
+  @Test
+  void aWriteToADocumentThatIsNotLoadedHasItsEffectOrSaysWhyNot() throws Exception {
+    String delete = "{'command':'delete'}";
+    Phone other = new Phone("phone-o");
+    other.write(
+        at,
+        other.item("job", "o1", patch("title", "x"), ""),
+        other.item("note", "o1", patch("title", "x"), ""));
+    Phone phone = new Phone("phone-p", Filter.of("job", "o1"));
+    assertThat(
+            phone.write(
+                at,
+                phone.item("job", "o1", delete, ""),
+                phone.item("note", "o1", delete, ""),
+                phone.item("job", "never", delete, "")))
+        .extracting(Verdict::rule)
+        .containsExactly(null, "update-wins", "no-effect");
+    EntityState deleted = phone.changes(at, null, 0).items().get(0);
+    assertThat(shown(List.of(deleted))).contains("'deleted':true");
+
+    Verdict blind = other.write(at, other.item("job", "o1", patch("title", "y"), "")).get(0);
+    assertThat(blind.is()).isEqualTo(Is.REFUSED);
+    assertThat(blind.rule()).isEqualTo("not-loaded");
+    other.write(at, other.item("job", "o1", patch("title", "y"), deleted.seen()));
+    assertThat(shown(phone.changes(at, null, 0).items())).contains("'title':'y'");
+  }
+
+  @Test
+  void theLastWriteOfARunStandsForTheEarlierOnesBesideAnotherWriter() throws Exception {
+    Phone phone = new Phone("phone-q", Filter.of("text", "q1"));
+    Phone other = new Phone("phone-r");
+    String splice = "{'command':'splice','index':%d,'delete':0,'text':'%s','author':'%s'}";
+    StringBuilder typed = new StringBuilder();
+    WriteItem[] last = {};
+    for (int batch = 0; batch < 4; batch++) {
+      other.write(at, other.item("text", "q1", splice.formatted(0, "-", "r" + batch), ""));
+      WriteItem[] items = new WriteItem[30];
+      for (int i = 0; i < items.length; i++) {
+        char next = (char) ('a' + typed.length() % 26);
+        items[i] = phone.item("text", "q1", splice.formatted(typed.length(), next, "q"), "", last);
+        last = new WriteItem[] {items[i]};
+        typed.append(next);
+      }
+      assertThat(phone.write(at, items)).extracting(Verdict::is).containsOnly(Is.APPLIED);
+    }
+    String text =
+        Objects.requireNonNull(phone.changes(at, null, 0).items().get(0).state())
+            .path("text")
+            .asText();
+    assertThat(text).contains(typed).hasSize(typed.length() + 4);
   }
 
   @Test

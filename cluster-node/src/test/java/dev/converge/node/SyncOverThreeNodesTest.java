@@ -106,6 +106,28 @@ class SyncOverThreeNodesTest {
     }
   }
 
+  @Test
+  void everyGatewayServesASessionAndSaysSoIfItCannot() throws Exception {
+    Phone phone = new Phone("balanced", Filter.of("cart", "balanced"));
+    phone.connect(at(0));
+    phone.share(at(0), at(1));
+    phone.share(at(0), at(2));
+    String from = phone.changes(at(1), null, 0).from();
+    // Larger than a frame of the link between nodes.
+    WriteItem large = phone.item("cart", "other", add("x".repeat(240_000)), "");
+    WriteItem small = phone.item("cart", "balanced", add("tea"), "");
+    assertThat(phone.write(at(2), large, small).get(1).is()).isEqualTo(Is.APPLIED);
+    assertThat(phone.changes(at(1), from, 20_000).items()).hasSize(1);
+
+    cutOffTheFirst();
+    Frame.Got got = new Frame.Got(1, from, List.of(), 0);
+    await(
+        () ->
+            phone.say(at(1), got).get(0) instanceof Frame.Problem problem
+                && "session".equals(problem.field()));
+    assertThat(phone.changes(at(0), from, 0).items()).hasSize(1);
+  }
+
   private static void cutOffTheFirst() {
     NODES.get(0).faults().cut(Set.of("node-2", "node-3"));
   }

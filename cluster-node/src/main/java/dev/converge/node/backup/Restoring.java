@@ -82,7 +82,9 @@ public final class Restoring {
               + until
               + "; without a time all comes back");
     }
-    return new Restoring(file, backup, Cut.at(file, backup.end(), until));
+    Restoring restoring = new Restoring(file, backup, Cut.at(file, backup.end(), until));
+    restoring.set.rollBack();
+    return restoring;
   }
 
   /**

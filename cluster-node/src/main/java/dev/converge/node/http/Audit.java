@@ -68,8 +68,10 @@ final class Audit {
   }
 
   private boolean counts(Router.Route route) {
-    return least.isPresent()
-        && route.access().role().filter(role -> role.includes(least.get())).isPresent();
+    // Readers may sync too, but a device's message can carry writes.
+    boolean mayWrite = route.method().equals("POST") && route.pattern().equals(SyncRoutes.PATH);
+    Optional<Role> role = mayWrite ? Optional.of(Role.WRITE) : route.access().role();
+    return least.isPresent() && role.filter(one -> one.includes(least.get())).isPresent();
   }
 
   private static String line(

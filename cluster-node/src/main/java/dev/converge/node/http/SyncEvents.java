@@ -84,7 +84,13 @@ final class SyncEvents {
     return link.answer(hello)
         .thenAccept(
             answer -> {
-              if (!((Frame.Welcome) checked(answer).get(0)).types().containsKey(type)) {
+              Frame.Welcome welcome = (Frame.Welcome) checked(answer).get(0);
+              if (!welcome.denied().isEmpty()) {
+                throw new Problem(
+                    ProblemType.FORBIDDEN,
+                    "the token is not for " + type + " " + call.query("prefix", "") + "...");
+              }
+              if (!welcome.types().containsKey(type)) {
                 throw Problem.badParameter("type", "there is no entity type '" + type + "' here");
               }
             });

@@ -53,7 +53,8 @@ final class SyncRoutes {
   }
 
   void addTo(Router router) {
-    router.add("POST", PATH, Access.WRITE, this::answer);
+    // The gateway refuses a reader's writes one by one.
+    router.add("POST", PATH, Access.READ, this::answer);
     router.add("GET", PATH, Access.READ, this::follow);
   }
 

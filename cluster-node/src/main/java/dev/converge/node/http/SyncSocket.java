@@ -5,12 +5,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Compression;
+import dev.converge.edge.protocol.Deltas;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.FrameProblem;
 import dev.converge.node.http.listener.HttpListener;
 import dev.converge.node.load.ByteLimit;
 import dev.converge.node.metrics.SyncMetrics;
-import dev.converge.node.security.access.Role;
 import dev.converge.node.sync.Gateway;
 import dev.converge.node.sync.SyncLink;
 import java.time.Duration;
@@ -99,19 +100,16 @@ final class SyncSocket {
 
   HttpResponse accept(Call call, WebSocketUpgrade upgrade) {
     call.onlyQuery("session");
-    if (!call.who().role().includes(Role.WRITE)) {
-      throw new Problem(
-          ProblemType.FORBIDDEN,
-          "a device's WebSocket takes the role write; with the role read, follow Server-Sent Events");
-    }
     if (protocols(upgrade).noneMatch(Capabilities.SUBPROTOCOL::equals)) {
       throw Problem.badRequest("ask for the subprotocol " + Capabilities.SUBPROTOCOL);
     }
     SyncLink link =
         gateway.link(Optional.ofNullable(call.query().get("session")), call.who(), "websocket");
+    Deltas received = new Deltas();
+    Deltas sent = new Deltas();
     Flow<Message, Message, NotUsed> flow =
         Flow.<Message>create()
-            .mapAsync(1, message -> submit(link, message))
+            .mapAsync(1, message -> submit(link, message, received))
             .watchTermination(
                 (none, ended) -> {
                   StreamEnd.then(ended, link::close);
@@ -119,7 +117,7 @@ final class SyncSocket {
                 })
             .mapAsyncUnordered(AT_ONCE - 1, answer -> answer) // one more waits in the stage before
             .merge(pushes(link).map(FrameCodec::write), true)
-            .map(answer -> message(answer, link.takesGzip()));
+            .map(answer -> message(answer, link, sent));
     return upgrade.handleMessagesWith(
         connections.deviceSocket(flow, STOPS, call), Capabilities.SUBPROTOCOL);
   }
@@ -136,7 +134,8 @@ final class SyncSocket {
    * Receives a message and passes it to the gateway, on a thread that serves no connections.
    * Completes, with the future answer, once the next message may follow.
    */
-  private CompletionStage<CompletionStage<byte[]>> submit(SyncLink link, Message message) {
+  private CompletionStage<CompletionStage<byte[]>> submit(
+      SyncLink link, Message message, Deltas deltas) {
     ByteLimit.Reservation reservation = bytes.reservation();
     AtomicBoolean isAwaited = new AtomicBoolean(true);
     signalProgress(link, isAwaited, MOST_SIGNALS);
@@ -149,7 +148,19 @@ final class SyncSocket {
                 return completedFuture(NO_MEMORY);
               }
               metrics.bytes("up", "sent", whole.get().size());
-              return link.answer(whole.get().toArray(), () -> isAwaited.set(false))
+              byte[] content = whole.get().toArray();
+              try {
+                if (!message.isText()
+                    && !Compression.isPacked(content)
+                    && link.can(Capabilities.DELTA)) {
+                  content = deltas.decode(content);
+                }
+              } catch (FrameProblem e) {
+                isAwaited.set(false);
+                metrics.problem(e.problem().code());
+                return completedFuture(FrameCodec.write(List.of(e.problem())));
+              }
+              return link.answer(content, () -> isAwaited.set(false))
                   .whenComplete((answer, error) -> isAwaited.set(false));
             },
             workers)
@@ -204,10 +215,12 @@ final class SyncSocket {
             materializer);
   }
 
-  private Message message(byte[] answer, boolean takesGzip) {
-    byte[] sent = takesGzip ? Compression.pack(answer) : answer;
+  private Message message(byte[] answer, SyncLink link, Deltas deltas) {
+    boolean isDelta = answer.length <= Deltas.LARGEST && link.can(Capabilities.DELTA);
+    byte[] sent =
+        isDelta ? deltas.encode(answer) : link.takesGzip() ? Compression.pack(answer) : answer;
     metrics.sent(answer.length, sent.length);
-    return Compression.isPacked(sent)
+    return isDelta || Compression.isPacked(sent)
         ? BinaryMessage.create(ByteString.fromArrayUnsafe(sent))
         : TextMessage.create(new String(sent, UTF_8));
   }

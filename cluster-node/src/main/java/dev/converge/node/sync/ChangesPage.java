@@ -2,9 +2,8 @@ package dev.converge.node.sync;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
-import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.sync.EncodedStates.Encoded;
@@ -15,15 +14,11 @@ import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One {@code changes} frame in the making: first the entities that the device names as behind, then
@@ -31,10 +26,11 @@ import org.slf4j.LoggerFactory;
  * thread after the other.
  */
 final class ChangesPage {
-  private static final Logger LOG = LoggerFactory.getLogger(ChangesPage.class);
-
   /** So many entities are read side by side. */
   private static final int AT_ONCE = 64;
+
+  /** If so many listed entities fail together, and none succeeds, the fault is the gateway's. */
+  private static final int MANY = 8;
 
   /** The usual bytes of an item beside its id and state. */
   private static final int ENVELOPE = 64;
@@ -78,9 +74,9 @@ final class ChangesPage {
     if (isFull()) {
       return completedFuture(this);
     }
-    List<CompletableFuture<Optional<Encoded>>> reads = new ArrayList<>();
+    List<CompletableFuture<Encoded>> reads = new ArrayList<>();
     for (String key : keys.subList(next, Math.min(keys.size(), next + AT_ONCE))) {
-      reads.add(states.latest(key, open.with(session -> session.hasCode(Keys.typeOf(key)))));
+      reads.add(read(key));
     }
     CompletableFuture<Void> all = CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new));
     return all.handle((done, error) -> true)
@@ -92,12 +88,43 @@ final class ChangesPage {
                 isCutShort = !isFull();
                 return completedFuture(this);
               }
-              return all.thenCompose(
-                  done -> {
-                    take(reads);
-                    return fill();
-                  });
+              return all.handle((done, error) -> error)
+                  .thenCompose(
+                      error -> {
+                        if (error != null && !isolate(reads)) {
+                          return CompletableFuture.failedFuture(error);
+                        }
+                        take(reads);
+                        return fill();
+                      });
             });
+  }
+
+  private CompletableFuture<Encoded> read(String key) {
+    String type = Keys.typeOf(key);
+    String id = Keys.idOf(key);
+    return open.who().scopes().hasEntity(type, id)
+        ? states.latest(key, open.hasCode(type))
+        : completedFuture(Encoded.failed(key, Scoped.refusal(type, id)));
+  }
+
+  /**
+   * Replaces the reads that have failed by their problems. Returns false if the device is better
+   * off at another gateway, or could not be told what the checkpoint passes over.
+   */
+  private boolean isolate(List<CompletableFuture<Encoded>> reads) {
+    int listed = next + reads.size() - Math.max(next, behind.keys().size());
+    if (!open.can(Capabilities.PROBLEMS)
+        || (listed >= MANY
+            && reads.stream().allMatch(CompletableFuture::isCompletedExceptionally))) {
+      return false;
+    }
+    for (int i = 0; i < reads.size(); i++) {
+      String key = keys.get(next + i);
+      reads.set(
+          i, reads.get(i).exceptionally(e -> EncodedStates.unavailable(key, Failures.cause(e))));
+    }
+    return true;
   }
 
   /**
@@ -115,13 +142,12 @@ final class ChangesPage {
   }
 
   /** Adds the states up to the first that is missing. */
-  private void take(List<CompletableFuture<Optional<Encoded>>> reads) {
-    for (CompletableFuture<Optional<Encoded>> read : reads) {
+  private void take(List<CompletableFuture<Encoded>> reads) {
+    for (CompletableFuture<Encoded> read : reads) {
       if (isFull() || !read.isDone() || read.isCompletedExceptionally()) {
         return;
       }
-      String key = keys.get(next++);
-      read.join().ifPresent(state -> add(key, state));
+      add(keys.get(next++), read.join());
     }
   }
 
@@ -142,15 +168,22 @@ final class ChangesPage {
 
   private void add(String key, Encoded encoded) {
     EntityState state = encoded.state();
+    if (state.problem() != null) {
+      if (open.can(Capabilities.PROBLEMS)) {
+        items.add(state);
+        size += ENVELOPE + key.length() + encoded.size();
+      }
+      return;
+    }
     boolean hasChanged = state.erased() != null || !from.token().covers(encoded.seen());
     if (!hasChanged && !behind.has(key)) {
       return;
     }
     boolean isWanted;
     try {
-      isWanted = meetsConditions(encoded);
+      isWanted = encoded.meetsConditions(open.hello().want());
     } catch (UserCodeException e) {
-      LOG.warn("{} is not sent to devices: {}", key, e.getMessage());
+      add(key, EncodedStates.unavailable(key, e));
       return;
     }
     if (isWanted) {
@@ -164,35 +197,25 @@ final class ChangesPage {
     }
   }
 
-  private boolean meetsConditions(Encoded encoded) {
-    Supplier<JsonNode> shown = encoded.shown();
-    boolean isRejected = false;
-    for (Filter filter : open.hello().want()) {
-      if (filter.has(encoded.state().type(), encoded.state().id())) {
-        if (shown == null || filter.where().isEmpty() || filter.matches(shown.get())) {
-          return true;
-        }
-        isRejected = true;
-      }
-    }
-    return !isRejected;
-  }
-
   /** Returns the frame. {@code upTo} is the token that holds after the last page. */
-  Frame.Changes frame(long ask, SessionToken upTo, long finalTo) {
+  Frame.Changes frame(long ask, SessionToken upTo, long finalTo, long now) {
+    // While nothing happens the text stays the same, so that devices need not store it.
+    long time = upTo.equals(from.token()) && from.time() >= open.since() ? from.time() : now;
     String last = next < keys.size() ? keys.get(Math.max(0, next - 1)) : end;
     Checkpoint reached;
     if (last == null) {
       // Not what other gateways have sent beyond that: of an entity that the device wants since a
       // moment ago they had nothing to send, and it has not come here.
-      reached = new Checkpoint(upTo, null);
+      reached = new Checkpoint(upTo, null, time, open.narrowedBy());
     } else if (next < behind.keys().size() || (isCutShort && next == behind.keys().size())) {
       reached = from;
     } else {
       reached =
           new Checkpoint(
               from.token(),
-              new Checkpoint.Page(upTo, last, Checkpoint.question(behind.prefixes())));
+              new Checkpoint.Page(upTo, last, Checkpoint.question(behind.prefixes())),
+              time,
+              open.narrowedBy());
     }
     return new Frame.Changes(ask, items, reached.text(), finalTo, last != null);
   }

@@ -1,11 +1,16 @@
 package dev.converge.node.sync;
 
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.SessionToken;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,12 +19,33 @@ import org.jspecify.annotations.Nullable;
  *
  * @param token all that changed up to here was sent
  * @param page where a longer list of changes was interrupted; null between lists
+ * @param time at which these places existed, see {@link Stamp}; 0 if an older node made it
+ * @param scopes the {@linkplain Scoped#fingerprint fingerprint} of the token's scopes if these kept
+ *     something from being sent; else 0
  */
-record Checkpoint(SessionToken token, @Nullable Page page) {
+record Checkpoint(SessionToken token, @Nullable Page page, long time, int scopes) {
   /** Nothing was sent. */
   static final Checkpoint START = new Checkpoint(SessionToken.EMPTY, null);
 
+  /**
+   * Time and scopes travel as an entry of the token, with an incarnation that no replica has, since
+   * older nodes refuse any other addition. They ignore the entry.
+   */
+  private static final long NO_REPLICA = 1L << 62;
+
+  private static final String STAMP = "_";
+
+  /** Covers nothing, but is no first load: entities that no filter takes are sent as gone. */
+  static final Checkpoint AGAIN =
+      new Checkpoint(
+          SessionToken.of(VersionVector.empty().with(new ReplicaId("_again", NO_REPLICA), 1)),
+          null);
+
   private static final String BETWEEN = ".";
+
+  Checkpoint(SessionToken token, @Nullable Page page) {
+    this(token, page, 0, 0);
+  }
 
   /**
    * A part of a list.
@@ -45,16 +71,38 @@ record Checkpoint(SessionToken token, @Nullable Page page) {
     return rows[0];
   }
 
+  /** Returns the positions in the logs that it relies on. */
+  VersionVector rows() {
+    SessionToken all = page == null ? token : token.merge(page.upTo());
+    return without(all, replica -> replica.incarnation() >= NO_REPLICA).positions();
+  }
+
+  private static SessionToken without(SessionToken token, Predicate<ReplicaId> which) {
+    Map<ReplicaId, Long> entries = new TreeMap<>(token.positions().entries());
+    return entries.keySet().removeIf(which) ? SessionToken.of(VersionVector.of(entries)) : token;
+  }
+
+  private static boolean isStamp(ReplicaId replica) {
+    return replica.incarnation() >= NO_REPLICA && replica.name().equals(STAMP);
+  }
+
+  private String stamped(SessionToken last) {
+    ReplicaId stamp = new ReplicaId(STAMP, NO_REPLICA + scopes);
+    return last.equals(SessionToken.EMPTY)
+        ? last.text()
+        : SessionToken.of(last.positions().with(stamp, time)).text();
+  }
+
   /** Returns the text, for {@link #parse}. */
   String text() {
     if (page == null) {
-      return token.text();
+      return stamped(token);
     }
     String last =
         Base64.getUrlEncoder()
             .withoutPadding()
             .encodeToString(page.last().getBytes(StandardCharsets.UTF_8));
-    String text = String.join(BETWEEN, token.text(), page.upTo().text(), last);
+    String text = String.join(BETWEEN, token.text(), stamped(page.upTo()), last);
     return page.question().isEmpty() ? text : text + BETWEEN + page.question();
   }
 
@@ -65,18 +113,25 @@ record Checkpoint(SessionToken token, @Nullable Page page) {
    */
   static Checkpoint parse(String text) {
     String[] parts = text.split("\\.", -1);
-    SessionToken token = SessionToken.parse(parts[0]);
-    if (parts.length == 1) {
-      return new Checkpoint(token, null);
-    }
-    if (parts.length < 3 || parts.length > 4) {
+    if (parts.length == 2 || parts.length > 4) {
       throw new IllegalArgumentException("not a checkpoint: it has " + parts.length + " parts");
     }
+    SessionToken stamped = SessionToken.parse(parts[parts.length == 1 ? 0 : 1]);
+    Optional<ReplicaId> stamp =
+        stamped.positions().entries().keySet().stream().filter(Checkpoint::isStamp).findFirst();
+    long time = stamp.map(stamped.positions()::get).orElse(0L);
+    int scopes = stamp.map(entry -> (int) entry.incarnation()).orElse(0);
+    SessionToken last = without(stamped, Checkpoint::isStamp);
+    if (parts.length == 1) {
+      return new Checkpoint(last, null, time, scopes);
+    }
     return new Checkpoint(
-        token,
+        without(SessionToken.parse(parts[0]), Checkpoint::isStamp),
         new Page(
-            SessionToken.parse(parts[1]),
+            last,
             new String(Base64.getUrlDecoder().decode(parts[2]), StandardCharsets.UTF_8),
-            parts.length == 3 ? "" : parts[3]));
+            parts.length == 3 ? "" : parts[3]),
+        time,
+        scopes);
   }
 }

@@ -3,6 +3,7 @@ package dev.converge.node.sync;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Digest;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.metrics.SyncMetrics;
@@ -25,12 +26,14 @@ import java.util.function.BooleanSupplier;
  * it. So no checkpoint is ever too old. Thread-safe.
  */
 final class Downstream {
-  private static final Duration LONGEST_DELAY = Duration.ofSeconds(60);
+  /** Below the 60 s after which proxies give up by default. */
+  private static final Duration LONGEST_DELAY = Duration.ofSeconds(50);
 
   private final NodeSide node;
   private final DeviceTypes types;
   private final RecentChanges recent;
   private final EncodedStates states;
+  private final DigestCheck digests;
   private final SyncMetrics metrics;
   private final Pace pace;
   private final BooleanSupplier isBusy;
@@ -47,6 +50,7 @@ final class Downstream {
     this.types = types;
     this.recent = recent;
     this.states = states;
+    this.digests = new DigestCheck(node, types, recent, states);
     this.metrics = metrics;
     this.pace = pace;
     this.isBusy = isBusy;
@@ -55,22 +59,24 @@ final class Downstream {
   /**
    * Answers as soon as there is news, or the delay is over. A busy gateway answers with a part of
    * the news, or none, and says that there is more. Fails if an entity cannot be read for another
-   * reason.
-   *
-   * @throws IllegalArgumentException if the checkpoint is none
+   * reason, and the device cannot be told so.
    */
-  CompletionStage<Frame.Changes> changes(OpenSession open, Frame.Got got) {
-    Checkpoint from = got.from() == null ? Checkpoint.START : Checkpoint.parse(got.from());
+  CompletionStage<Frame.Changes> changes(OpenSession open, Frame.Got got, Checkpoint from) {
     long behind = Checkpoint.rowsBetween(from.token().positions(), recent.upTo());
     metrics.behind(behind);
     open.activity().behind(behind);
     long delay = Math.min(got.delay(), LONGEST_DELAY.toMillis());
-    return poll(open, got, from, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delay));
+    long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delay);
+    return poll(open, open.with(GatewaySession::want), got, from, until);
+  }
+
+  /** Works like {@link DigestCheck#differs}; a busy gateway does not compare. */
+  CompletionStage<Boolean> differs(OpenSession open, Checkpoint from, Digest digest) {
+    return isBusy.getAsBoolean() ? completedFuture(false) : digests.differs(open, from, digest);
   }
 
   private CompletionStage<Frame.Changes> poll(
-      OpenSession open, Frame.Got got, Checkpoint from, long until) {
-    Wanted want = open.with(GatewaySession::want);
+      OpenSession open, Wanted want, Frame.Got got, Checkpoint from, long until) {
     long began = System.nanoTime();
     return page(open, want, got, from)
         .thenCompose(
@@ -80,8 +86,10 @@ final class Downstream {
                 return afterDeferral(began)
                     .thenCompose(
                         later ->
-                            until - System.nanoTime() > 0 && !open.hasNews()
-                                ? poll(open, got, from, until)
+                            until - System.nanoTime() > 0
+                                    && !open.hasNews()
+                                    && !open.hasReplaced(want)
+                                ? poll(open, want, got, from, until)
                                 : completedFuture(changes));
               }
               if (!changes.more()) {
@@ -94,6 +102,9 @@ final class Downstream {
               CompletableFuture<Void> wake =
                   recent.next(Checkpoint.parse(changes.from()).token().positions(), want);
               open.wakeOnNews(wake);
+              if (open.hasReplaced(want)) {
+                wake.complete(null);
+              }
               return wake.completeOnTimeout(null, left, TimeUnit.NANOSECONDS)
                   .thenCompose(
                       woken -> {
@@ -101,9 +112,9 @@ final class Downstream {
                         open.forget(wake);
                         // Behind the last page of a list, the device has to ask with its new
                         // checkpoint.
-                        return from.page() != null
+                        return from.page() != null || open.hasReplaced(want)
                             ? completedFuture(changes)
-                            : poll(open, got, from, until);
+                            : poll(open, want, got, from, until);
                       });
             });
   }
@@ -120,7 +131,11 @@ final class Downstream {
 
   private CompletionStage<Page> page(
       OpenSession open, Wanted want, Frame.Got got, Checkpoint from) {
-    Wanted behind = Wanted.of(got.behind());
+    // Ids outside the scopes stay, to be answered with their problem.
+    Wanted behind =
+        new Wanted(
+            Wanted.of(got.behind()).keys(),
+            Wanted.of(Scoped.of(open.who().scopes(), got.behind()).granted()).prefixes());
     Checkpoint.Page page = from.page();
     // With another question the list begins again: what is lacking now may have been passed over.
     String after =
@@ -144,7 +159,9 @@ final class Downstream {
             listing ->
                 new ChangesPage(states, open, from, behind, listing, room, pace.patience(), isBusy)
                     .fill())
-        .thenApply(filled -> new Page(filled.frame(got.ask(), upTo, finalTo), filled.isDeferred()));
+        .thenApply(
+            filled ->
+                new Page(filled.frame(got.ask(), upTo, finalTo, node.now()), filled.isDeferred()));
   }
 
   private CompletionStage<Listing> changed(VersionVector place, Wanted want, String after) {
@@ -196,11 +213,7 @@ final class Downstream {
     HostedType<?, ?, ?> type = types.find(read.type());
     if (type == null) {
       return completedFuture(
-          new Frame.Answer(
-              read.ask(),
-              null,
-              Frame.Problem.of(
-                  Frame.Problem.NOT_ALLOWED, "there is no entity type '" + read.type() + "'")));
+          new Frame.Answer(read.ask(), null, EncodedStates.unknownType(read.type())));
     }
     String after = read.after();
     ReadLevel level =
@@ -210,7 +223,7 @@ final class Downstream {
                 ? ReadLevel.local()
                 : ReadLevel.session(SessionToken.parse(after));
     return states
-        .read(type, read.id(), level, open.with(session -> session.hasCode(read.type())))
+        .read(type, read.id(), level, open.hasCode(read.type()))
         .thenApply(
             state ->
                 new Frame.Answer(

@@ -1,7 +1,9 @@
 package dev.converge.node.sync;
 
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Limits;
+import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.HostedType;
@@ -108,6 +110,7 @@ public final class Edge implements AutoCloseable {
             Pace.USUAL,
             edge,
             memory);
+    gateway.connect(peers, executor);
     relay = new RoomRelay(config.name(), gateway.rooms(), peers, node::now, executor);
     directory =
         new DeviceDirectory(
@@ -153,8 +156,7 @@ public final class Edge implements AutoCloseable {
       gateway.review(device -> true);
     }
     heldBefore = log.held();
-    gateway.sessions().expire(now);
-    gateway.rooms().expire(now);
+    gateway.expire(now);
     relay.refresh();
   }
 
@@ -182,8 +184,37 @@ public final class Edge implements AutoCloseable {
     }
 
     @Override
-    public boolean isGivenUp(SessionToken rows) {
-      return replicas.isGivenUp(rows.positions());
+    public boolean isGivenUp(VersionVector rows) {
+      return replicas.isGivenUp(rows);
+    }
+
+    @Override
+    public boolean isRolledBack() {
+      return replicas.isRolledBack();
+    }
+
+    @Override
+    public VersionVector held() {
+      return log.held();
+    }
+
+    @Override
+    public VersionVector reachable(VersionVector rows) {
+      return replicas.reachable(rows);
+    }
+
+    @Override
+    public boolean hasWholeLog(ReplicaId origin) {
+      ReplicaSet set = replicas.set();
+      // A node that refuses writes may still be fetching its own rows.
+      return set != null
+          && replicas.refusesWrites() == null
+          && (origin.equals(log.self()) || set.members().size() == 1);
+    }
+
+    @Override
+    public CompletionStage<LogMatch> match(ReplicaId origin, long lsn, long time) {
+      return CompletableFuture.supplyAsync(() -> LogMatch.in(log, origin, lsn, time), worker);
     }
 
     @Override

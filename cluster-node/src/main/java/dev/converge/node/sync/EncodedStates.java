@@ -9,25 +9,29 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
-import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.entity.HostedType;
 import dev.converge.pekko.EntityAnswer;
-import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityErasedException;
+import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.StateCodec;
+import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.Optional;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,18 +48,56 @@ final class EncodedStates {
   /** A patch of a smaller state saves less than its token costs. */
   private static final int PATCH_FROM = 200;
 
+  /** What {@link FrameCodec} reads, less the levels of the message around a patch. */
+  private static final int MAX_DEPTH = 66;
+
+  private static final int MAX_DIGITS = 1_000;
+
   /**
    * An entity, ready to be sent.
    *
    * @param shown the state as HTTP shows it, for conditions; null if the entity is erased
    * @param size the bytes of the state as JSON
+   * @param isComplete false if there is no state, or this node cannot fold all of its events yet
    */
   record Encoded(
-      EntityState state, SessionToken seen, @Nullable Supplier<JsonNode> shown, int size) {}
+      EntityState state,
+      SessionToken seen,
+      @Nullable Supplier<JsonNode> shown,
+      int size,
+      boolean isComplete) {
+    /** Returns the notice of an entity that cannot be sent. */
+    static Encoded failed(String key, Frame.Problem problem) {
+      return new Encoded(
+          EntityState.failed(Keys.typeOf(key), Keys.idOf(key), problem),
+          SessionToken.EMPTY,
+          null,
+          problem.detail().length(),
+          false);
+    }
+
+    /**
+     * Returns false if filters name the entity, and none of them takes its state.
+     *
+     * @throws UserCodeException if the state cannot be rendered
+     */
+    boolean meetsConditions(List<Filter> want) {
+      boolean isRejected = false;
+      for (Filter filter : want) {
+        if (filter.has(state.type(), state.id())) {
+          if (shown == null || filter.where().isEmpty() || filter.matches(shown.get())) {
+            return true;
+          }
+          isRejected = true;
+        }
+      }
+      return !isRejected;
+    }
+  }
 
   private record Name(String key, boolean code) {}
 
-  private record Read(VersionVector at, CompletableFuture<Optional<Encoded>> result, int size) {}
+  private record Read(VersionVector at, CompletableFuture<Encoded> result, int size) {}
 
   /** A whole state if {@code base} is null, else the form sent to those who have {@code base}. */
   private record Version(String key, int form, String seen, @Nullable String base) {}
@@ -100,16 +142,16 @@ final class EncodedStates {
   }
 
   /**
-   * Returns an entity with all that was committed before the call; empty if its journal is damaged
-   * here, or there is no such type. Fails with {@link ReadDeferredException} if the gateway is too
-   * busy.
+   * Returns an entity with all that was committed before the call, or its problem if another
+   * attempt would end the same way. Fails with {@link ReadDeferredException} if the gateway is too
+   * busy, and with what the entity throws if that may pass.
    *
    * @param code whether the state is wanted as the bytes of its codec
    */
-  CompletableFuture<Optional<Encoded>> latest(String key, boolean code) {
+  CompletableFuture<Encoded> latest(String key, boolean code) {
     HostedType<?, ?, ?> type = types.find(Keys.typeOf(key));
     if (type == null) {
-      return completedFuture(Optional.empty());
+      return completedFuture(Encoded.failed(key, unknownType(Keys.typeOf(key))));
     }
     Name name = new Name(key, code);
     Read cached = reads.getIfPresent(name);
@@ -119,43 +161,44 @@ final class EncodedStates {
       return cached.result();
     }
     VersionVector at = recent.upTo();
-    CompletableFuture<Optional<Encoded>> result =
+    CompletableFuture<Encoded> result =
         throttle
             .run(1, () -> read(type, Keys.idOf(key), ReadLevel.session(SessionToken.of(at)), code))
-            .thenApply(state -> Optional.of(state.orElseThrow(ReadDeferredException::new)))
-            .exceptionallyCompose(error -> skipIfDamaged(key, error))
-            .exceptionallyCompose(error -> skipIfCodeFailed(key, error))
+            .thenApply(state -> state.orElseThrow(ReadDeferredException::new))
+            .exceptionallyCompose(
+                error ->
+                    mayPass(Failures.cause(error))
+                        ? CompletableFuture.failedFuture(error)
+                        : completedFuture(unavailable(key, Failures.cause(error))))
             .toCompletableFuture();
     Read begun = new Read(at, result, 0);
     reads.put(name, begun);
     return result.thenApply(
         found -> {
-          reads
-              .asMap()
-              .replace(name, begun, new Read(at, result, found.map(Encoded::size).orElse(0)));
+          reads.asMap().replace(name, begun, new Read(at, result, found.size()));
           return found;
         });
   }
 
-  private static CompletionStage<Optional<Encoded>> skipIfDamaged(String key, Throwable error) {
-    Throwable cause = Failures.cause(error);
-    if (cause instanceof EntityDamagedException || cause instanceof IncompatibleDataException) {
-      LOG.warn("{} is not sent to devices: {}", key, cause.getMessage());
-      return completedFuture(Optional.empty());
-    }
-    return CompletableFuture.failedFuture(error);
+  /** Returns whether a read failed for a reason that may pass, or that other nodes may not have. */
+  static boolean mayPass(Throwable cause) {
+    return cause instanceof ReadDeferredException
+        || cause instanceof TimeoutException
+        || cause instanceof JournalException
+        || cause instanceof RejectedExecutionException
+        || (cause instanceof EntityUnavailableException
+            && !(cause instanceof IncompatibleDataException)
+            && !(cause.getCause() instanceof UserCodeException));
   }
 
-  /** Omits an entity on which its type's code fails, so that devices still get the others. */
-  private static CompletionStage<Optional<Encoded>> skipIfCodeFailed(String key, Throwable error) {
-    Throwable cause = Failures.cause(error);
-    if (cause instanceof FoldException
-        || cause instanceof UserCodeException
-        || cause.getCause() instanceof UserCodeException) {
-      LOG.warn("{} is not sent to devices: {}", key, cause.getMessage());
-      return completedFuture(Optional.empty());
-    }
-    return CompletableFuture.failedFuture(error);
+  static Encoded unavailable(String key, Throwable cause) {
+    LOG.warn("{} is not sent to devices: {}", key, cause.getMessage());
+    return Encoded.failed(
+        key, Frame.Problem.of(Frame.Problem.UNAVAILABLE, String.valueOf(cause.getMessage())));
+  }
+
+  static Frame.Problem unknownType(String type) {
+    return Frame.Problem.of(Frame.Problem.UNKNOWN_TYPE, "there is no entity type '" + type + "'");
   }
 
   /** Reads an entity at a level, past the cache. */
@@ -176,7 +219,8 @@ final class EncodedStates {
                       EntityState.erased(type.type().name(), id, seen.text(), 0, why),
                       seen,
                       null,
-                      0));
+                      0,
+                      false));
             });
   }
 
@@ -189,11 +233,13 @@ final class EncodedStates {
     @Nullable StateCodec<S> codec = type.type().states();
     if (!code || codec == null) {
       JsonNode shown = type.state(state);
+      requireReadable(shown, 1);
       return new Encoded(
           EntityState.shown(name, id, seen, time, shown),
           answer.token(),
           () -> shown,
-          FrameCodec.bytes(shown).length);
+          FrameCodec.bytes(shown).length,
+          answer.parked() == 0);
     }
     String bytes;
     try {
@@ -207,7 +253,19 @@ final class EncodedStates {
             name, id, seen, time, TextNode.valueOf(bytes), codec.version(), version, null),
         answer.token(),
         () -> type.state(state),
-        bytes.length());
+        bytes.length(),
+        answer.parked() == 0);
+  }
+
+  /** Refuses a state that would make devices refuse the whole message. */
+  private static void requireReadable(JsonNode value, int depth) {
+    if (value.isContainerNode() && depth > MAX_DEPTH) {
+      throw new IllegalStateException("its state is nested more than " + MAX_DEPTH + " deep");
+    }
+    if ((value.isBigDecimal() || value.isBigInteger()) && value.asText().length() > MAX_DIGITS) {
+      throw new IllegalStateException("its state has a number of over " + MAX_DIGITS + " digits");
+    }
+    value.forEach(inner -> requireReadable(inner, depth + 1));
   }
 
   /**
@@ -217,7 +275,7 @@ final class EncodedStates {
    */
   EntityState send(OpenSession open, String key, Encoded next, boolean whole) {
     EntityState state = next.state();
-    if (!open.hello().can().contains(Capabilities.PATCH)) {
+    if (!open.can(Capabilities.PATCH)) {
       return state;
     }
     boolean isLarge = next.size() >= PATCH_FROM;
@@ -237,7 +295,11 @@ final class EncodedStates {
                 new Version(key, state.form(), state.seen(), before),
                 version ->
                     new Encoded(
-                        state.against(base.state()), next.seen(), next.shown(), next.size()))
+                        state.against(base.state()),
+                        next.seen(),
+                        next.shown(),
+                        next.size(),
+                        next.isComplete()))
             .state();
   }
 }

@@ -2,33 +2,27 @@ package dev.converge.node.sync;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Compression;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.FrameProblem;
 import dev.converge.edge.protocol.Limits;
-import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.config.EdgeConfig;
-import dev.converge.node.config.LowestClients;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.load.ByteLimit;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.recording.Exchanged;
 import dev.converge.node.security.access.Principal;
-import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreLimitException;
-import dev.converge.node.sync.GatewaySession.Work;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.PeerQuestions;
 import dev.converge.pekko.threads.Failures;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -50,116 +44,89 @@ public final class Gateway implements AutoCloseable {
       Frame.Problem.passing(
           Frame.Problem.NODE_STOPS, "this node is about to stop; go to another", SOON);
 
-  private static final Set<String> CAN =
-      Set.of(
-          Capabilities.CRC,
-          Capabilities.GZIP,
-          Capabilities.PARTS,
-          Capabilities.PATCH,
-          Capabilities.PRESENCE,
-          Capabilities.WEBSOCKET,
-          Capabilities.WHERE);
+  /** Bounds the work that one message can cause. */
+  static final int MOST_FRAMES = 32;
 
-  private final String name;
+  /** Each prefix costs a look at the database in a first load. */
+  static final int MOST_PREFIXES = 2_000;
+
   private final NodeSide node;
-  private final DeviceTypes types;
   private final Limits limits;
-  private final LowestClients lowestClients;
-  private final Upstream upstream;
-  private final Downstream downstream;
+  private final Handshakes handshakes;
+  private final SessionFrames frames;
   private final Rooms rooms = new Rooms();
   private final Sessions sessions;
   private final ByteLimit queuedBytes;
   private final SyncMetrics metrics;
+  private volatile @Nullable SessionRelay relay;
   private volatile boolean isClosed;
 
   Gateway(
       String name,
       NodeSide node,
       RecentChanges recent,
-      Collection<HostedType<?, ?, ?>> types,
+      Collection<HostedType<?, ?, ?>> hosted,
       Limits limits,
       Conflicts conflicts,
       SyncMetrics metrics,
       Pace pace,
       EdgeConfig config,
       GatewayMemory memory) {
-    this.name = name;
     this.node = node;
-    this.types = new DeviceTypes(types);
     this.limits = limits;
-    this.lowestClients = config.lowestClients();
-    Admission admission =
-        new Admission(node, this.types, limits, conflicts, pace.earlier(), memory.parts());
-    LongSupplier millis = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-    this.queuedBytes = new ByteLimit(memory.writes());
-    Throttle writes = new Throttle(millis);
-    Throttle reads = new Throttle(millis);
-    this.upstream =
-        new Upstream(
-            node,
-            admission,
-            new Quotas(config.writesPerMinute(), config.bytesPerDay()),
-            writes,
-            queuedBytes,
-            metrics);
-    this.downstream =
-        new Downstream(
-            node,
-            this.types,
-            recent,
-            new EncodedStates(node, this.types, recent, reads, memory),
-            metrics,
-            pace,
-            () -> reads.isBusy() || writes.isBusy());
     this.metrics = metrics;
+    this.queuedBytes = new ByteLimit(memory.writes());
     this.sessions =
         new Sessions(
+            name,
             Math.max(LEAST_SESSIONS, 2 * config.maxConnections()),
             memory,
             rooms,
             metrics::sessions);
+    DeviceTypes types = new DeviceTypes(hosted);
+    Histories histories = new Histories(node, pace.earlier().dividedBy(2));
+    this.handshakes =
+        new Handshakes(node, sessions, histories, types, limits, config.lowestClients(), metrics);
+    LongSupplier millis = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    Throttle writes = new Throttle(millis);
+    Throttle reads = new Throttle(millis);
+    Admission admission =
+        new Admission(
+            types,
+            limits,
+            new EntityCommands(node, conflicts),
+            histories,
+            pace.earlier(),
+            new PartStore(limits.item(), Math.max(memory.parts(), limits.item()), node::now));
+    Quotas quotas = new Quotas(config.writesPerMinute(), config.bytesPerDay());
+    this.frames =
+        new SessionFrames(
+            new Upstream(node, admission, quotas, writes, queuedBytes, metrics),
+            new Downstream(
+                node,
+                types,
+                recent,
+                new EncodedStates(node, types, recent, reads, memory),
+                metrics,
+                pace,
+                () -> reads.isBusy() || writes.isBusy()),
+            histories,
+            rooms,
+            types);
     metrics.backlogsFrom(this::backlogs);
     metrics.loadFrom(() -> writes.pending() + (long) reads.pending(), sessions::bytes);
   }
 
-  /** A message on its way through. Used by one thread after the other. */
-  static final class Exchange {
-    private final Principal who;
-    private final Consumer<OpenSession> onHello;
-    private final List<Frame> answer = new ArrayList<>();
-    private @Nullable OpenSession session;
-    private @Nullable String onlyDevice;
-    private Runnable onLongPoll = () -> {};
-
-    /** The name in the session, or in a hello that was turned away; empty without either. */
-    private String device = "";
-
-    /** The bytes of the unpacked message. */
-    private int size;
-
-    private Exchange(Principal who, Consumer<OpenSession> onHello) {
-      this.who = who;
-      this.onHello = onHello;
-    }
-
-    /** Holds a hello to this name; null for any. */
-    Exchange onlyFor(@Nullable String device) {
-      onlyDevice = device;
-      return this;
-    }
-
-    Exchange onLongPoll(Runnable action) {
-      onLongPoll = action;
-      return this;
-    }
-
-    /** A problem ends the exchange, unless it is about a frame that only newer gateways know. */
-    private boolean isOver() {
-      return !answer.isEmpty()
-          && answer.get(answer.size() - 1) instanceof Frame.Problem problem
-          && !problem.code().equals(Frame.Problem.UNKNOWN_FRAME);
-    }
+  /** Lets this gateway and the others forward the messages of each other's sessions. */
+  void connect(PeerQuestions peers, Executor executor) {
+    relay =
+        new SessionRelay(
+            sessions.node(),
+            peers,
+            (session, who, message) ->
+                answer(exchange(Optional.of(session), who, open -> {}), message),
+            queuedBytes,
+            executor);
   }
 
   Exchange exchange(Optional<String> session, Principal who, Consumer<OpenSession> onHello) {
@@ -197,53 +164,107 @@ public final class Gateway implements AutoCloseable {
    * @return the answer; does not fail
    */
   public CompletionStage<byte[]> answer(Optional<String> session, Principal who, byte[] message) {
-    return answer(exchange(session, who, open -> {}), message);
+    String home = session.map(Sessions::nodeOf).orElse(sessions.node());
+    boolean isElsewhere = !home.equals(sessions.node());
+    SessionRelay through = relay;
+    if (isElsewhere && !isClosed && through != null && through.reaches(home)) {
+      return through.forward(home, session.orElseThrow(), who, message);
+    }
+    Exchange exchange = exchange(session, who, open -> {});
+    exchange.noSession = isElsewhere ? Sessions.ELSEWHERE : Sessions.UNKNOWN;
+    return answer(exchange, message);
   }
 
   CompletionStage<byte[]> answer(Exchange exchange, byte[] message) {
-    List<Frame> frames = List.of();
+    List<Frame> taken = List.of();
     try {
       byte[] json = Compression.unpack(message, limits.message());
       metrics.bytes("up", "raw", json.length);
       exchange.size = json.length;
-      frames = FrameCodec.read(json, limits);
+      taken = bounded(FrameCodec.read(json, limits));
     } catch (FrameProblem e) {
       exchange.answer.add(e.problem());
     }
-    return answer(exchange, frames).thenApply(FrameCodec::write);
+    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    run(exchange, taken)
+        .thenApply(FrameCodec::write)
+        .whenComplete(
+            (bytes, error) -> {
+              answer.complete(
+                  error == null ? bytes : FrameCodec.write(List.of(failed(exchange, error))));
+              exchange.answered.complete(null);
+            });
+    return answer;
   }
 
-  CompletionStage<List<Frame>> answer(Exchange exchange, List<Frame> frames) {
+  CompletionStage<List<Frame>> answer(Exchange exchange, List<Frame> message) {
+    return run(exchange, message).whenComplete((answer, error) -> exchange.answered.complete(null));
+  }
+
+  private static List<Frame> bounded(List<Frame> message) {
+    if (message.size() > MOST_FRAMES) {
+      throw new FrameProblem(
+          Frame.Problem.TOO_LARGE,
+          "a message has at most " + MOST_FRAMES + " frames, not " + message.size(),
+          null);
+    }
+    long prefixes =
+        message.stream()
+            .flatMap(
+                frame ->
+                    frame instanceof Frame.Hello hello
+                        ? hello.want().stream()
+                        : frame instanceof Frame.Got got ? got.behind().stream() : Stream.empty())
+            .filter(filter -> filter.prefix() != null)
+            .count();
+    if (prefixes > MOST_PREFIXES) {
+      throw new FrameProblem(
+          Frame.Problem.TOO_LARGE,
+          "a message has at most " + MOST_PREFIXES + " prefixes, not " + prefixes,
+          null);
+    }
+    return message;
+  }
+
+  private CompletionStage<List<Frame>> run(Exchange exchange, List<Frame> message) {
     if (isClosed) {
       exchange.answer.add(STOPS);
     }
     long began = node.now();
     CompletionStage<Void> all = CompletableFuture.allOf();
-    for (Frame frame : frames) {
+    for (Frame frame : message) {
       all =
           all.thenCompose(before -> exchange.isOver() ? say() : take(exchange, frame))
-              .exceptionally(error -> List.of(failed(exchange, frame, error)))
+              .exceptionally(
+                  error ->
+                      List.of(
+                          frame instanceof Frame.Read read
+                              ? new Frame.Answer(read.ask(), null, failed(exchange, error))
+                              : failed(exchange, error)))
               .thenAccept(exchange.answer::addAll);
     }
     return all.thenApply(
         done -> {
-          for (Frame frame : exchange.answer) {
-            if (frame instanceof Frame.Problem problem) {
-              metrics.problem(problem.code());
-              if (exchange.session != null && !isClosed) {
-                SyncLog.problem(exchange.session, problem);
-                exchange.session.activity().failed(problem);
-              }
-            }
-          }
-          node.recording()
-              .ifPresent(
-                  recorder ->
-                      recorder.offer(
-                          new Exchanged(
-                              exchange.device, began, node.now(), frames, exchange.answer)));
+          report(exchange, message, began);
           return exchange.answer;
         });
+  }
+
+  private void report(Exchange exchange, List<Frame> message, long began) {
+    for (Frame frame : exchange.answer) {
+      if (frame instanceof Frame.Problem problem) {
+        metrics.problem(problem.code());
+        if (exchange.session != null && !isClosed) {
+          SyncLog.problem(exchange.session, problem);
+          exchange.session.activity().failed(problem);
+        }
+      }
+    }
+    node.recording()
+        .ifPresent(
+            recorder ->
+                recorder.offer(
+                    new Exchanged(exchange.device, began, node.now(), message, exchange.answer)));
   }
 
   private static CompletionStage<List<Frame>> say(Frame... frames) {
@@ -251,123 +272,22 @@ public final class Gateway implements AutoCloseable {
   }
 
   private CompletionStage<List<Frame>> take(Exchange exchange, Frame frame) {
+    if (exchange.answerBytes() > limits.message()) {
+      return say(
+          Frame.Problem.of(
+              Frame.Problem.TOO_LARGE,
+              "the answer has reached " + limits.message() + " bytes; send fewer frames at once"));
+    }
     if (frame instanceof Frame.Hello hello) {
-      if (exchange.onlyDevice != null && !exchange.onlyDevice.equals(hello.device())) {
-        return say(
-            Frame.Problem.of(
-                Frame.Problem.NOT_ALLOWED,
-                "this link is for the device '" + exchange.onlyDevice + "'"));
-      }
-      exchange.device = hello.device();
-      return node.device(hello.device())
-          .thenApply(record -> List.of(hello(exchange, hello, record)));
-    }
-    Frame.Problem foreign = Scoped.refusal(exchange.who.scopes(), frame);
-    if (foreign != null) {
-      return say(foreign);
+      return handshakes.answer(exchange, hello).thenApply(List::of);
     }
     OpenSession open = exchange.session;
-    if (open == null || open.end() != null) {
-      return say(Sessions.UNKNOWN);
-    }
-    Frame.Problem lost = GivenUp.refusal(node, frame);
-    if (lost != null) {
-      return say(lost);
-    }
-    if (frame instanceof Frame.Piece piece) {
-      return say(upstream.piece(open, piece));
-    }
-    if (frame instanceof Frame.Presence presence) {
-      return say(presence(open, presence));
-    }
-    Work work = open.with(session -> session.take(frame));
-    if (work instanceof Work.Run run) {
-      return upstream.write(open, run.write(), exchange.size);
-    }
-    if (work instanceof Work.Send send) {
-      if (send.got().delay() > 0) {
-        exchange.onLongPoll.run();
-      }
-      long decisions = open.with(GatewaySession::decisions);
-      upstream.watch(open);
-      return downstream
-          .changes(open, send.got())
-          .thenApply(changes -> withNews(open, changes, decisions));
-    }
-    if (work instanceof Work.Look look) {
-      return downstream.read(open, look.read()).thenApply(List::of);
-    }
-    return say(((Work.Say) work).frame());
+    return open == null || open.end() != null
+        ? say(exchange.noSession)
+        : frames.answer(exchange, open, frame);
   }
 
-  private Frame hello(Exchange exchange, Frame.Hello hello, DeviceRecord record) {
-    long now = node.now();
-    Optional<Frame.Problem> refusal =
-        Stream.of(
-                Scoped.refusal(exchange.who.scopes(), hello),
-                GatewaySession.refusal(hello),
-                record.refusal(hello.device(), exchange.who),
-                GatewaySession.outdated(hello, lowestClients))
-            .filter(Objects::nonNull)
-            .findFirst();
-    if (refusal.isPresent()) {
-      SyncLog.turnedAway(hello, refusal.get());
-      if (record.isOwner(hello.device(), exchange.who)) {
-        sessions.remember(Activity.turnedAway(hello, refusal.get(), now));
-      }
-      return refusal.get();
-    }
-    OpenSession open = exchange.session;
-    boolean isRepeat = open != null && open.device().equals(hello.device());
-    if (!sessions.makeRoom(isRepeat ? open : null, hello, now)) {
-      metrics.deferred("sessions", 1);
-      return Sessions.FULL;
-    }
-    if (open != null && isRepeat) {
-      open.hello(hello, now);
-    } else {
-      open = sessions.begin(exchange.who, record, hello, now);
-      review(open); // a revocation may have come since the record was read
-    }
-    exchange.session = open;
-    exchange.onHello.accept(open);
-    SyncLog.greeted(open);
-    types.newerOnDevice(hello).ifPresent(open.activity()::failed);
-    return new Frame.Welcome(
-        Frame.PROTOCOL,
-        name,
-        open.id(),
-        now,
-        types.versions(hello),
-        hello.want(),
-        limits,
-        types.remember(),
-        CAN);
-  }
-
-  private Frame presence(OpenSession open, Frame.Presence presence) {
-    Key.check(presence.id());
-    // As with filters, a type that this node does not have yet must not stop the sync.
-    return types.find(presence.type()) == null
-        ? new Frame.Peers(presence.type(), presence.id(), List.of())
-        : rooms.take(open, presence);
-  }
-
-  private List<Frame> withNews(OpenSession open, Frame.Changes changes, long decisionsBefore) {
-    Frame.Problem end = open.end();
-    if (end != null && !end.equals(STOPS)) {
-      return List.of(end);
-    }
-    List<Frame> answer = new ArrayList<>(open.hasLink() ? List.of() : rooms.news(open));
-    List<WriteName> safe = open.with(session -> session.takeNews(decisionsBefore));
-    if (!safe.isEmpty()) {
-      answer.add(new Frame.Verdicts(0, List.of(), safe));
-    }
-    answer.add(changes);
-    return answer;
-  }
-
-  private static Frame failed(Exchange exchange, Frame frame, Throwable error) {
+  private static Frame.Problem failed(Exchange exchange, Throwable error) {
     Throwable cause = Failures.cause(error);
     String why = String.valueOf(cause.getMessage());
     boolean isBad =
@@ -377,29 +297,24 @@ public final class Gateway implements AutoCloseable {
         || cause instanceof TimeoutException)) {
       SyncLog.failed(exchange.session, cause);
     }
-    Frame.Problem problem =
-        isBad
-            ? Frame.Problem.of(Frame.Problem.BAD_FRAME, why)
-            : Frame.Problem.passing(Frame.Problem.OVERLOADED, why, SOON);
-    return frame instanceof Frame.Read read ? new Frame.Answer(read.ask(), null, problem) : problem;
+    return isBad
+        ? Frame.Problem.of(Frame.Problem.BAD_FRAME, why)
+        : Frame.Problem.passing(Frame.Problem.OVERLOADED, why, SOON);
   }
 
   /** Ends the sessions of those among {@code devices} that were revoked or enrolled anew. */
   void review(Predicate<String> devices) {
-    sessions.all().stream().filter(open -> devices.test(open.device())).forEach(this::review);
+    sessions.all().stream().filter(open -> devices.test(open.device())).forEach(handshakes::review);
   }
 
-  private void review(OpenSession open) {
-    node.device(open.device())
-        .thenAccept(
-            record -> {
-              if (!record.equals(open.record())) {
-                sessions.end(
-                    open,
-                    Objects.requireNonNullElse(
-                        record.refusal(open.device(), open.who()), Sessions.UNKNOWN));
-              }
-            });
+  /** Ends the sessions, room memberships and forwarded requests that have timed out. */
+  void expire(long now) {
+    sessions.expire(now);
+    rooms.expire(now);
+    SessionRelay through = relay;
+    if (through != null) {
+      through.expire();
+    }
   }
 
   private List<SyncMetrics.Backlog> backlogs() {
@@ -433,5 +348,9 @@ public final class Gateway implements AutoCloseable {
   public void close() {
     isClosed = true;
     sessions.all().forEach(open -> open.end(STOPS));
+    SessionRelay through = relay;
+    if (through != null) {
+      through.close(FrameCodec.write(List.of(STOPS)));
+    }
   }
 }

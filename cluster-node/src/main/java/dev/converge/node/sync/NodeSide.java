@@ -1,5 +1,6 @@
 package dev.converge.node.sync;
 
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.recording.Recorder;
 import dev.converge.pekko.EntityRef;
@@ -26,9 +27,28 @@ interface NodeSide {
   default void requestFinality() {}
 
   /** Returns whether these rows came after the backup that the cluster began with, and are gone. */
-  default boolean isGivenUp(SessionToken rows) {
+  default boolean isGivenUp(VersionVector rows) {
     return false;
   }
+
+  /** Returns whether that restore was one to an earlier moment, by {@code --until}. */
+  default boolean isRolledBack() {
+    return false;
+  }
+
+  /** Returns the rows that are stored here, {origin → LSN}. */
+  VersionVector held();
+
+  /** Caps positions at the ends of retired replicas' logs. */
+  default VersionVector reachable(VersionVector rows) {
+    return rows;
+  }
+
+  /** Returns whether no other node can have rows of this log that are missing here. */
+  boolean hasWholeLog(ReplicaId origin);
+
+  /** Compares a log up to a position that it has reached with the time of a {@link Stamp}. */
+  CompletionStage<LogMatch> match(ReplicaId origin, long lsn, long time);
 
   /** Completes when a majority of the replicas has these rows; fails if that takes too long. */
   CompletionStage<Void> safe(SessionToken rows, Duration limit);

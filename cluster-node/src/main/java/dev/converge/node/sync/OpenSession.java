@@ -9,18 +9,24 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link GatewaySession} with its lock, and with those who wait for its news. Thread-safe. */
 final class OpenSession {
+  private static final long WRITE_WAIT_MILLIS = 250;
+
   private final String id;
   private final Principal who;
   private final DeviceRecord record;
   private final GatewaySession session;
   private final Activity activity;
   private final DecidedBatches batches = new DecidedBatches();
+  private final SessionHistory history = new SessionHistory();
+  private final long since;
   private final AtomicBoolean isWatched = new AtomicBoolean();
   private final List<CompletableFuture<Void>> polls = new ArrayList<>(1);
 
@@ -32,10 +38,17 @@ final class OpenSession {
 
   private Frame.@Nullable Problem end;
 
+  /** Whether the scopes of the token leave out something that the device wants. */
+  private volatile boolean denies;
+
+  /** Completes when the device's last batch has been answered. */
+  private volatile CompletableFuture<Void> written = CompletableFuture.allOf();
+
   OpenSession(String id, Principal who, DeviceRecord record, Frame.Hello hello, long now) {
     this.id = id;
     this.who = who;
     this.record = record;
+    this.since = now;
     this.session = new GatewaySession(hello);
     this.activity = new Activity(id, record.isEnrolled() ? record.by() : who.name(), hello, now);
   }
@@ -55,6 +68,41 @@ final class OpenSession {
 
   Activity activity() {
     return activity;
+  }
+
+  /** Returns the cluster's time at which the session began. */
+  long since() {
+    return since;
+  }
+
+  SessionHistory history() {
+    return history;
+  }
+
+  boolean can(String capability) {
+    return hello().can().contains(capability);
+  }
+
+  synchronized boolean hasCode(String type) {
+    return session.hasCode(type);
+  }
+
+  void denies(boolean something) {
+    denies = something;
+  }
+
+  /** Returns {@link Checkpoint#scopes} for the checkpoints of this session. */
+  int narrowedBy() {
+    return denies ? Scoped.fingerprint(who.scopes()) : 0;
+  }
+
+  void writing(CompletableFuture<Void> answered) {
+    written = answered;
+  }
+
+  /** Completes when the device's last batch has been answered, or after a moment. */
+  CompletionStage<Void> afterWrites() {
+    return written.copy().completeOnTimeout(null, WRITE_WAIT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   DecidedBatches batches() {
@@ -79,9 +127,21 @@ final class OpenSession {
     return session.hello();
   }
 
-  synchronized void hello(Frame.Hello again, long now) {
-    session.hello(again);
-    activity.hello(again, now);
+  /** Replaces what the device wants, and wakes the polls for what it wanted before. */
+  void hello(Frame.Hello again, long now) {
+    List<CompletableFuture<Void>> woken;
+    synchronized (this) {
+      session.hello(again);
+      activity.hello(again, now);
+      woken = List.copyOf(polls);
+    }
+    woken.forEach(poll -> poll.complete(null));
+  }
+
+  /** Tells whether a hello has come since {@code want} was read. */
+  @SuppressWarnings("ReferenceEquality") // each hello makes a new one
+  synchronized boolean hasReplaced(Wanted want) {
+    return session.want() != want;
   }
 
   synchronized <T extends @Nullable Object> T with(Function<GatewaySession, T> use) {

@@ -3,49 +3,67 @@ package dev.converge.node.sync;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.node.security.access.Scopes;
+import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
-/** Holds a device to the entities that its token is for. */
-final class Scoped {
-  private Scoped() {}
-
-  /**
-   * Returns why a frame is not answered; null if it is. Of commands each has a verdict of its own
-   * instead.
-   */
-  static Frame.@Nullable Problem refusal(Scopes scopes, Frame frame) {
+/**
+ * A device's filters, divided by the scopes of its token.
+ *
+ * @param granted the allowed ids, and the allowed prefixes within each prefix
+ * @param denied the other ids, and the prefix filters that are not granted in full
+ */
+record Scoped(List<Filter> granted, List<Filter> denied) {
+  static Scoped of(Scopes scopes, List<Filter> filters) {
     if (scopes.isAll()) {
-      return null;
+      return new Scoped(filters, List.of());
     }
-    if (frame instanceof Frame.Hello hello) {
-      return refusal(scopes, hello.want());
-    }
-    if (frame instanceof Frame.Presence room && !scopes.hasEntity(room.type(), room.id())) {
-      return refusal(room.type(), room.id());
-    }
-    if (frame instanceof Frame.Got got) {
-      return refusal(scopes, got.behind());
-    }
-    return null;
-  }
-
-  private static Frame.@Nullable Problem refusal(Scopes scopes, List<Filter> wanted) {
-    for (Filter filter : wanted) {
+    List<Filter> granted = new ArrayList<>();
+    List<Filter> denied = new ArrayList<>();
+    for (Filter filter : filters) {
+      String type = filter.type();
       String prefix = filter.prefix();
-      if (prefix != null && !scopes.hasEntity(filter.type(), prefix)) {
-        return refusal(filter.type(), prefix.isEmpty() ? "" : prefix + "...");
-      }
-      for (String id : filter.ids()) {
-        if (!scopes.hasEntity(filter.type(), id)) {
-          return refusal(filter.type(), id);
+      if (prefix != null) {
+        for (String part : scopes.idsWithin(type, prefix)) {
+          granted.add(new Filter(type, filter.ids(), part, filter.where()));
         }
+        if (!scopes.hasEntity(type, prefix)) {
+          denied.add(filter);
+        }
+        continue;
+      }
+      SortedSet<String> allowed = new TreeSet<>();
+      SortedSet<String> others = new TreeSet<>();
+      filter.ids().forEach(id -> (scopes.hasEntity(type, id) ? allowed : others).add(id));
+      if (!allowed.isEmpty()) {
+        granted.add(new Filter(type, allowed, null, filter.where()));
+      }
+      if (!others.isEmpty()) {
+        denied.add(new Filter(type, others));
       }
     }
-    return null;
+    return new Scoped(granted, denied);
   }
 
-  /** Returns the problem for a device that requests an entity outside its scopes. */
+  /** Returns the problem of the first filter that is denied. */
+  Optional<Frame.Problem> firstRefusal() {
+    return denied.stream()
+        .findFirst()
+        .map(
+            first ->
+                refusal(
+                    first.type(),
+                    first.prefix() == null ? first.ids().first() : first.prefix() + "..."));
+  }
+
+  /** Returns a positive hash of the scopes that is the same at every node. */
+  static int fingerprint(Scopes scopes) {
+    return Math.max(1, scopes.types().stream().sorted().toList().hashCode() & Integer.MAX_VALUE);
+  }
+
+  /** Returns the problem of an entity outside the scopes. */
   static Frame.Problem refusal(String type, String id) {
     return Frame.Problem.of(
         Frame.Problem.NOT_ALLOWED, "the token is not for " + (type + " " + id).strip());

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,15 @@ import org.jspecify.annotations.Nullable;
 final class Sessions {
   static final Frame.Problem UNKNOWN =
       Frame.Problem.of(Frame.Problem.HELLO_FIRST, "this gateway does not know the session");
+
+  /** The problem of a session that may be alive at a gateway which this one cannot forward to. */
+  static final Frame.Problem ELSEWHERE =
+      new Frame.Problem(
+          Frame.Problem.HELLO_FIRST,
+          "this gateway does not have the session, and cannot reach the one that has",
+          "session",
+          0,
+          0);
 
   static final Frame.Problem FULL =
       Frame.Problem.passing(
@@ -35,6 +45,7 @@ final class Sessions {
   private static final long SILENCE = Duration.ofMinutes(5).toMillis();
 
   private final SecureRandom random = new SecureRandom();
+  private final String node;
   private final int most;
   private final long capacity;
   private final Rooms rooms;
@@ -49,7 +60,8 @@ final class Sessions {
   /** The estimated heap of the open sessions: their last measure, and the hellos since. */
   private long bytes;
 
-  Sessions(int most, GatewayMemory memory, Rooms rooms, IntConsumer count) {
+  Sessions(String node, int most, GatewayMemory memory, Rooms rooms, IntConsumer count) {
+    this.node = node;
     this.most = most;
     this.capacity = memory.sessions();
     this.rooms = rooms;
@@ -62,12 +74,24 @@ final class Sessions {
             .build();
   }
 
+  /** Returns the name of this gateway. */
+  String node() {
+    return node;
+  }
+
+  /** Returns the gateway that a session's id names; empty for the id of an older node. */
+  static String nodeOf(String id) {
+    int dot = id.indexOf('.');
+    return dot < 0 ? "" : id.substring(dot + 1);
+  }
+
   /** Finds a session, if {@code who} has begun it and may still do the same. */
   @Nullable OpenSession find(String id, Principal who) {
     synchronized (open) {
       OpenSession found = open.get(id);
       return found != null
               && found.who().name().equals(who.name())
+              && found.who().role() == who.role()
               && found.who().scopes().equals(who.scopes())
               && found.who().device().equals(who.device())
           ? found
@@ -77,12 +101,13 @@ final class Sessions {
 
   /**
    * Reserves memory for a hello, if need be by ending sessions whose devices are offline. Those
-   * that are online stay: they would come back at once and displace others.
+   * that are online stay: they would come back at once and displace others. The exception is a
+   * caller with more than half of the memory, who must not keep all others out.
    *
    * @param replaced the session in which the hello is repeated; null for a new session
    * @return false if there is no room
    */
-  boolean makeRoom(@Nullable OpenSession replaced, Frame.Hello hello, long now) {
+  boolean makeRoom(@Nullable OpenSession replaced, Principal who, Frame.Hello hello, long now) {
     long more =
         GatewaySession.bytes(hello)
             - (replaced == null ? 0 : GatewaySession.bytes(replaced.hello()));
@@ -97,7 +122,32 @@ final class Sessions {
         }
       }
     }
+    List<OpenSession> largest = ofLargestCaller(OpenSession::bytes);
+    long share = largest.stream().mapToLong(OpenSession::bytes).sum();
+    for (OpenSession session : largest) {
+      if (share <= capacity / 2 || session.who().name().equals(who.name())) {
+        return false;
+      }
+      share -= session.bytes();
+      end(session, UNKNOWN);
+      if (reserve(more, replaced)) {
+        return true;
+      }
+    }
     return false;
+  }
+
+  /** Returns the sessions of the caller whose sessions weigh most, the longest silent first. */
+  private List<OpenSession> ofLargestCaller(ToLongFunction<OpenSession> weight) {
+    List<OpenSession> all = all();
+    Map<String, Long> weights = new HashMap<>();
+    all.forEach(one -> weights.merge(one.who().name(), weight.applyAsLong(one), Long::sum));
+    String caller =
+        weights.entrySet().stream()
+            .max(Map.Entry.comparingByValue())
+            .map(Map.Entry::getKey)
+            .orElse("");
+    return all.stream().filter(one -> one.who().name().equals(caller)).toList();
   }
 
   private boolean reserve(long more, @Nullable OpenSession replaced) {
@@ -116,19 +166,16 @@ final class Sessions {
   }
 
   OpenSession begin(Principal who, DeviceRecord record, Frame.Hello hello, long now) {
-    OpenSession begun =
-        new OpenSession(
-            Long.toString(random.nextLong() >>> 1, Character.MAX_RADIX), who, record, hello, now);
-    OpenSession eldest = null;
+    String id = Long.toString(random.nextLong() >>> 1, Character.MAX_RADIX) + '.' + node;
+    OpenSession begun = new OpenSession(id, who, record, hello, now);
+    boolean isTooMany;
     synchronized (open) {
       open.put(begun.id(), begun);
-      if (open.size() > most) {
-        eldest = open.remove(open.keySet().iterator().next());
-      }
+      isTooMany = open.size() > most;
       count.accept(open.size());
     }
-    if (eldest != null) {
-      end(eldest, UNKNOWN);
+    if (isTooMany) {
+      ofLargestCaller(one -> 1).stream().findFirst().ifPresent(eldest -> end(eldest, UNKNOWN));
     }
     return begun;
   }

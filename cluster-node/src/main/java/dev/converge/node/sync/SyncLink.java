@@ -45,7 +45,9 @@ public final class SyncLink {
 
   /** Answers a message, and calls {@code onLongPoll} if the device allows the answer to wait. */
   public CompletionStage<byte[]> answer(byte[] message, Runnable onLongPoll) {
-    return gateway.answer(exchange().onLongPoll(onLongPoll), message);
+    Exchange exchange = exchange();
+    exchange.onLongPoll = onLongPoll;
+    return gateway.answer(exchange, message);
   }
 
   /** Pushes an empty message, which tells the device that its answer is still being worked on. */
@@ -64,11 +66,12 @@ public final class SyncLink {
     return gateway.answer(exchange(), List.of(frame));
   }
 
-  private Gateway.Exchange exchange() {
+  private Exchange exchange() {
     OpenSession open = session;
-    return gateway
-        .exchange(Optional.ofNullable(open).map(OpenSession::id), who, this::carry)
-        .onlyFor(onlyDevice);
+    Exchange exchange =
+        gateway.exchange(Optional.ofNullable(open).map(OpenSession::id), who, this::carry);
+    exchange.onlyDevice = onlyDevice;
+    return exchange;
   }
 
   void carry(OpenSession open) {
@@ -86,8 +89,13 @@ public final class SyncLink {
 
   /** Tells whether the device reads compressed messages. */
   public boolean takesGzip() {
+    return can(Capabilities.GZIP);
+  }
+
+  /** Tells whether the device has announced one of the {@link Capabilities}. */
+  public boolean can(String capability) {
     OpenSession open = session;
-    return open != null && open.hello().can().contains(Capabilities.GZIP);
+    return open != null && open.can(capability);
   }
 
   /**

@@ -23,6 +23,14 @@ final class SyncLog {
         .log("{} hello: client={} pending={}", open, quoted(hello.client()), hello.pending());
   }
 
+  static void denied(OpenSession open, Frame.Problem first) {
+    of(open, LOG.atInfo()).log("{} denied={}", open, quoted(first.detail()));
+  }
+
+  static void reset(String device, String why) {
+    LOG.atWarn().addKeyValue("device", device).log("device={} is reset: {}", device, why);
+  }
+
   /** Logs one line for a batch, and its first write that was refused or has met a conflict. */
   static void decided(OpenSession open, List<Verdict> verdicts, long now) {
     of(open, LOG.atDebug())

@@ -71,7 +71,7 @@ final class Upstream {
   }
 
   Frame piece(OpenSession open, Frame.Piece piece) {
-    return admission.piece(open.device(), open.who(), piece);
+    return admission.piece(open, piece);
   }
 
   private static boolean isPutOff(Verdict verdict) {
@@ -108,7 +108,7 @@ final class Upstream {
 
   private CompletionStage<List<Verdict>> withinQuota(
       OpenSession open, Frame.Write write, boolean isRepeat) {
-    List<WriteItem> items = admission.withParts(open.device(), open.who(), write.items());
+    List<WriteItem> items = admission.withParts(open, write.items());
     Quotas.Grant grant = quotas.take(open.device(), items, node.now());
     List<Verdict> rest =
         putOff(
@@ -120,7 +120,7 @@ final class Upstream {
         new Frame.Write(write.batch(), write.until(), items.subList(0, grant.items()));
     long began = System.nanoTime();
     return admission
-        .run(open.device(), open.record().writer(open.who()), granted)
+        .run(open, granted)
         .thenApply(
             verdicts -> {
               metrics.applied(System.nanoTime() - began);

@@ -6,7 +6,11 @@
  * comes, a message of frames goes. Behind it
  *
  * <pre>
+ * SessionRelay         messages of sessions at other gateways
+ * Handshakes           who gets a session, and which of its filters
  * Sessions, SyncLink   what each device has said, and its socket or stream
+ * SessionFrames        the frames of a session
+ * Histories            devices that hold what the cluster has lost; DigestCheck finds the rest
  * Upstream             Throttle, Quotas, then Admission: commands to entities, and verdicts
  * Downstream           states since a Checkpoint, found by RecentChanges or the ScopeIndex
  * EncodedStates        states and patches, made once for all devices

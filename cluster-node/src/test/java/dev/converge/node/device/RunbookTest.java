@@ -81,10 +81,11 @@ class RunbookTest {
     }
     assertThat(listed("van")).doesNotContain("lastSeen");
     try (EdgeClient van = EdgeClient.open(narrow)) {
-      awaitError(van, "not-allowed");
+      settle(van);
     }
-    assertThat(listed("van")).contains("problem:{code:not-allowed", "stops", "pending:1");
+    assertThat(listed("van")).contains("lastRefusal:{code:not-allowed", "stops", "pending:0");
     try (EdgeClient van = EdgeClient.open(enrolVan("'types':['counter']"))) {
+      van.queue().again(van.queue().all().get(0).number());
       settle(van);
     }
     assertThat(count("stops")).isOne();

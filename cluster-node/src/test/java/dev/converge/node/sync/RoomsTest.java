@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class RoomsTest {
   private final Rooms rooms = new Rooms();
   private final Sessions sessions =
-      new Sessions(1_000, new GatewayMemory(MemoryBudget.ofHeap()), rooms, count -> {});
+      new Sessions("node-1", 1_000, new GatewayMemory(MemoryBudget.ofHeap()), rooms, count -> {});
 
   private OpenSession session(String device) {
     return sessions.begin(

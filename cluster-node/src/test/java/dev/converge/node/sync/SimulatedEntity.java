@@ -67,9 +67,17 @@ final class SimulatedEntity implements EntityRef<Tag, Tag, List<String>> {
       }
     }
     for (OriginId earlier : options.own()) {
-      context =
-          context.with(
-              replica.find(earlier).orElseThrow(() -> new EarlierRequestMissingException(earlier)));
+      if (replica.find(earlier).isEmpty()) {
+        throw new EarlierRequestMissingException(earlier);
+      }
+      for (SimulatedNode.Row row : node.journal()) {
+        OriginId other = Objects.requireNonNull(row.event().originId());
+        if (row.key().equals(key)
+            && Objects.equals(other.author(), earlier.author())
+            && other.numberByAuthor() <= earlier.numberByAuthor()) {
+          context = context.with(row.event().dot());
+        }
+      }
     }
     Effect<Tag> effect =
         new TagsType().type().factory().apply(id).onCommand(replica.state(), command);
@@ -166,6 +174,12 @@ final class SimulatedEntity implements EntityRef<Tag, Tag, List<String>> {
   @Override
   public CompletionStage<EntityAnswer<List<String>>> decide(
       Dot conflict, Choice<Tag> choice, RunOptions options) {
-    throw unasked();
+    return node.writeGate.thenApply(
+        now ->
+            answer(
+                List.of(
+                    node.replica(key)
+                        .find(Objects.requireNonNull(options.request()))
+                        .orElseThrow(() -> new CommandRefusedException("no conflict is open")))));
   }
 }

@@ -8,6 +8,7 @@ import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.sync.TagsType.Tag;
 import dev.converge.pekko.memory.MemoryBudget;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -30,7 +31,19 @@ public final class SimulatedGateway {
   }
 
   SimulatedGateway(LongSupplier millis, MemoryBudget budget, Pace pace) {
-    node = new SimulatedNode("node-1", millis, new ArrayList<>());
+    this(new SimulatedNode("node-1", millis, new ArrayList<>()), budget, pace);
+  }
+
+  /** Starts a gateway that waits for nothing that the node lacks. */
+  SimulatedGateway(SimulatedNode node) {
+    this(
+        node,
+        MemoryBudget.ofHeap(),
+        new Pace(Duration.ZERO, Pace.USUAL.size(), 1_000, Duration.ofDays(1), Duration.ZERO));
+  }
+
+  private SimulatedGateway(SimulatedNode node, MemoryBudget budget, Pace pace) {
+    this.node = node;
     gateway =
         new Gateway(
             node.name(),

@@ -102,7 +102,45 @@ final class SimulatedNode implements NodeSide {
 
   @Override
   public long now() {
-    return time.getAsLong();
+    return Math.max(time.getAsLong(), clock.last().millis());
+  }
+
+  @Override
+  public VersionVector held() {
+    return vector;
+  }
+
+  @Override
+  public boolean hasWholeLog(ReplicaId origin) {
+    return origin.equals(id) || all.size() == 1;
+  }
+
+  @Override
+  public CompletionStage<LogMatch> match(ReplicaId origin, long lsn, long stamp) {
+    return CompletableFuture.completedFuture(
+        LogMatch.of(
+            lsn,
+            stamp,
+            from ->
+                journal.stream()
+                    .filter(row -> row.origin().equals(origin) && row.lsn() >= from)
+                    .findFirst()
+                    .map(row -> new LogMatch.Row(row.lsn(), row.event().time().millis()))));
+  }
+
+  /** Goes back to the first rows of the journal, as when a copy of the files is put back. */
+  void putBack(int rows) {
+    List<Row> kept = List.copyOf(journal.subList(0, rows));
+    journal.clear();
+    replicas.clear();
+    promises.clear();
+    waits.clear();
+    vector = VersionVector.empty();
+    for (Row row : kept) {
+      replica(row.key()).load(List.of(row.event()));
+      journal.add(row);
+      vector = vector.with(row.origin(), row.lsn());
+    }
   }
 
   @Override

@@ -102,7 +102,7 @@ class MqttLinksTest {
     holder = holder(new Scopes(List.of(), List.of("tags:b")));
     node.write("a");
     assertThat(answers.poll()).contains("hello-first");
-    assertThat(say("ann", HELLO)).contains("the token is not for tags a");
+    assertThat(say("ann", HELLO)).contains("\"denied\":[{\"type\":\"tags\"");
   }
 
   @Test

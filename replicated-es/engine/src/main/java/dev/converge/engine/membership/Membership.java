@@ -56,6 +56,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Membership {
   /**
+   * A name among the former replicas of a {@linkplain #restored restored} set that marks it as
+   * {@linkplain #isRolledBack rolled back}. Every replica learns the mark with the set, of whatever
+   * version it is.
+   */
+  public static final ReplicaId ROLLED_BACK = ReplicaId.of("restore-from--until");
+
+  /**
    * The state that must survive a crash.
    *
    * @param self this replica
@@ -257,6 +264,11 @@ public final class Membership {
       }
     }
     return false;
+  }
+
+  /** Returns whether the set began with a backup whose later events were left out on purpose. */
+  public boolean isRolledBack() {
+    return isRestored() && durable.changes.get(0).retired().contains(ROLLED_BACK);
   }
 
   /** See {@link #restored}. In any other first set each name stands once. */

@@ -378,6 +378,11 @@ final class Incarnation {
     return now != null && now.isGivenUp(rows);
   }
 
+  boolean isRolledBack() {
+    Membership now = membership;
+    return now != null && now.isRolledBack();
+  }
+
   boolean isRetired(String name) {
     Membership now = membership;
     return now != null && now.isRetired(name);

@@ -164,6 +164,11 @@ public final class Replicas implements ReplicaState {
     return down.isEmpty() ? now.heldBackBy() : down;
   }
 
+  /** Returns whether the cluster began with a restore to an earlier moment than its backup's. */
+  public boolean isRolledBack() {
+    return incarnation.isRolledBack();
+  }
+
   /** Returns whether the node of this name was retired and has not joined again. */
   public boolean isRetired(String name) {
     return incarnation.isRetired(name);

@@ -27,6 +27,11 @@ public final class RestoredSet {
     }
   }
 
+  /** Records that the operator has chosen a moment, so that later events must not come back. */
+  public void rollBack() {
+    former.add(Membership.ROLLED_BACK);
+  }
+
   /**
    * Returns the named values to store with the last rows.
    *

@@ -1,0 +1,154 @@
+package dev.converge.node.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.edge.protocol.Digest;
+import dev.converge.edge.protocol.EntityState;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.sync.EncodedStates.Encoded;
+import dev.converge.pekko.peer.Keys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Compares a device's {@link Digest} with the states here. A comparison is optional, so it is given
+ * up whenever it could be wrong or would be costly. Thread-safe.
+ */
+final class DigestCheck {
+  /** The budget of all comparisons, in listed ids; a state that is read counts as many more. */
+  private static final long BURST = 200_000;
+
+  private static final long PER_SECOND = 10_000;
+  private static final int READ_COST = 50;
+  private static final int MOST_STATES = 2_000;
+  private static final int AT_ONCE = 64;
+  private static final int PAGE = 5_000;
+  private static final long LIMIT_SECONDS = 3;
+
+  private final NodeSide node;
+  private final DeviceTypes types;
+  private final RecentChanges recent;
+  private final EncodedStates states;
+  private long budget = BURST;
+  private long refilledAt;
+
+  DigestCheck(NodeSide node, DeviceTypes types, RecentChanges recent, EncodedStates states) {
+    this.node = node;
+    this.types = types;
+    this.recent = recent;
+    this.states = states;
+  }
+
+  /** Returns true only if the device's states at a checkpoint certainly differ from those here. */
+  CompletionStage<Boolean> differs(OpenSession open, Checkpoint from, Digest theirs) {
+    if (from.page() != null
+        || !recent.upTo().covers(from.token().positions())
+        || !open.history().pending().isEmpty()) {
+      return completedFuture(false);
+    }
+    Comparison comparison = new Comparison(open, from, theirs);
+    return CompletableFuture.allOf()
+        .thenCompose(now -> comparison.list())
+        .thenCompose(keys -> comparison.sum(keys, new Digest(theirs.part(), theirs.parts(), 0)))
+        .thenApply(ours -> !ours.equals(theirs))
+        .completeOnTimeout(false, LIMIT_SECONDS, TimeUnit.SECONDS)
+        .exceptionally(inconclusive -> false);
+  }
+
+  private synchronized void spend(long cost) {
+    long now = node.now();
+    budget = Math.min(BURST, budget + Math.max(0, now - refilledAt) * PER_SECOND / 1_000);
+    refilledAt = now;
+    require(budget > 0);
+    budget -= cost;
+  }
+
+  private static void require(boolean isConclusive) {
+    if (!isConclusive) {
+      throw new ReadDeferredException();
+    }
+  }
+
+  /** One comparison; its stages fail if it is inconclusive. */
+  private final class Comparison {
+    private final OpenSession open;
+    private final Checkpoint from;
+    private final Digest part;
+    private final Set<String> keys = new TreeSet<>();
+
+    Comparison(OpenSession open, Checkpoint from, Digest part) {
+      this.open = open;
+      this.from = from;
+      this.part = part;
+    }
+
+    CompletionStage<List<String>> list() {
+      Wanted want = open.with(GatewaySession::want);
+      want.keys().forEach(this::offer);
+      CompletionStage<Void> all = CompletableFuture.allOf();
+      for (String prefix : want.prefixes()) {
+        HostedType<?, ?, ?> type = types.find(Keys.typeOf(prefix));
+        if (type != null) {
+          all = all.thenCompose(before -> list(type, Keys.idOf(prefix), ""));
+        }
+      }
+      return all.thenApply(done -> List.copyOf(keys));
+    }
+
+    private CompletionStage<Void> list(HostedType<?, ?, ?> type, String prefix, String after) {
+      spend(READ_COST);
+      return node.ids(type.type(), prefix, after, PAGE)
+          .thenCompose(
+              ids -> {
+                spend(ids.size());
+                ids.forEach(id -> offer(type.type().key(id)));
+                require(keys.size() <= MOST_STATES);
+                return ids.size() < PAGE
+                    ? CompletableFuture.allOf()
+                    : list(type, prefix, ids.get(PAGE - 1));
+              });
+    }
+
+    private void offer(String key) {
+      if (types.find(Keys.typeOf(key)) != null && part.has(Keys.typeOf(key), Keys.idOf(key))) {
+        keys.add(key);
+      }
+    }
+
+    CompletionStage<Digest> sum(List<String> left, Digest before) {
+      if (left.isEmpty()) {
+        return completedFuture(before);
+      }
+      List<String> next = left.subList(0, Math.min(AT_ONCE, left.size()));
+      spend((long) READ_COST * next.size());
+      List<CompletableFuture<Encoded>> reads = new ArrayList<>();
+      next.forEach(key -> reads.add(states.latest(key, open.hasCode(Keys.typeOf(key)))));
+      return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
+          .thenCompose(
+              done -> {
+                Digest after = before;
+                for (int i = 0; i < next.size(); i++) {
+                  after = with(after, next.get(i), reads.get(i).join());
+                }
+                return sum(left.subList(next.size(), left.size()), after);
+              });
+    }
+
+    private Digest with(Digest digest, String key, Encoded encoded) {
+      EntityState state = encoded.state();
+      if (state.erased() != null) {
+        require(recent.isUnchanged(key, from.token().positions()));
+        return digest;
+      }
+      require(encoded.isComplete() && from.token().covers(encoded.seen()));
+      return encoded.meetsConditions(open.hello().want())
+          ? digest.with(state.type(), state.id(), state.seen(), state.time())
+          : digest;
+    }
+  }
+}

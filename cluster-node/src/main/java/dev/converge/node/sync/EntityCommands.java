@@ -1,0 +1,242 @@
+package dev.converge.node.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.edge.protocol.Decision;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteItem;
+import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.UserCodeException;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.json.BadInputException;
+import dev.converge.node.recording.DeviceCommands;
+import dev.converge.pekko.Choice;
+import dev.converge.pekko.CommandRefusedException;
+import dev.converge.pekko.CommandTooLateException;
+import dev.converge.pekko.EarlierRequestMissingException;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityDamagedException;
+import dev.converge.pekko.EntityErasedException;
+import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.HistoryGivenUpException;
+import dev.converge.pekko.OpenConflict;
+import dev.converge.pekko.RequestReusedException;
+import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.StaleContextException;
+import dev.converge.pekko.threads.Failures;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives a device's write to its entity, and turns the outcome into a verdict. Thread-safe. */
+final class EntityCommands {
+  private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
+
+  /** The rule of a refusal because the type's code threw on this write. */
+  static final String CODE_FAILED = "code-failed";
+
+  /** No event has this dot. */
+  private static final Dot NO_EVENT = Dot.of(ReplicaId.of("_"), Long.MAX_VALUE);
+
+  private static final long SOON = 1_000;
+
+  /** A write that can be run; the result is empty if an earlier one of its device is missing. */
+  interface Command {
+    CompletionStage<Optional<Verdict>> run(RunOptions options);
+  }
+
+  private final NodeSide node;
+  private final Conflicts conflicts;
+
+  EntityCommands(NodeSide node, Conflicts conflicts) {
+    this.node = node;
+    this.conflicts = conflicts;
+  }
+
+  /** Reads a write's command; throws as its type does if it is none. */
+  <C, E, S> Command parse(HostedType<C, E, S> type, WriteItem item) {
+    EntityRef<C, E, S> ref = node.entity(type.type(), item.id());
+    Function<RunOptions, CompletionStage<EntityAnswer<S>>> write;
+    if (Decision.is(item.command())) {
+      Dot conflict = conflicts.event(Decision.conflict(item.command()));
+      write =
+          options ->
+              ref.conflicts()
+                  .thenCompose(
+                      open ->
+                          ref.decide(
+                              conflict, choice(type, item.command(), open, conflict), options));
+    } else {
+      C command = DeviceCommands.parse(type, item);
+      write = options -> ref.run(command, options);
+    }
+    return options -> {
+      long finalTo = node.finalTo();
+      return write
+          .apply(options)
+          .thenCompose(answer -> stands(type.type(), ref, item, answer))
+          .thenApply(Optional::of)
+          .exceptionally(
+              error ->
+                  Failures.cause(error) instanceof EarlierRequestMissingException
+                      ? Optional.empty()
+                      : Optional.of(failed(item, Failures.cause(error), finalTo)));
+    };
+  }
+
+  /**
+   * Refuses a write without running it. One that was sent before may have been applied under other
+   * rules, so its name is looked up first.
+   */
+  <C, E, S> CompletionStage<Optional<Verdict>> refuse(
+      @Nullable HostedType<C, E, S> type,
+      WriteItem item,
+      RunOptions options,
+      String rule,
+      String why) {
+    long finalTo = node.finalTo();
+    if (type == null || item.tried() == 0) {
+      return completedFuture(Optional.of(Refusals.at(node, item, rule, why, finalTo)));
+    }
+    return CompletableFuture.allOf()
+        .thenCompose(
+            now -> {
+              // An entity looks for the name before it refuses a decision on no conflict.
+              EntityRef<C, E, S> ref = node.entity(type.type(), item.id());
+              return ref.decide(NO_EVENT, new Choice.Side<>(NO_EVENT), options)
+                  .thenCompose(answer -> stands(type.type(), ref, item, answer));
+            })
+        .exceptionally(
+            error -> {
+              Throwable cause = Failures.cause(error);
+              return isEntityFailure(cause) || cause instanceof RequestReusedException
+                  ? failed(item, cause, finalTo)
+                  : Refusals.at(node, item, rule, why, finalTo);
+            })
+        .thenApply(Optional::of);
+  }
+
+  private <C, E> Choice<C> choice(
+      HostedType<C, E, ?> type, JsonNode command, List<OpenConflict<E>> open, Dot conflict) {
+    for (OpenConflict<E> one : open) {
+      if (one.escalation().id().equals(conflict)) {
+        return conflicts.choice(type, Decision.choose(command), one);
+      }
+    }
+    // It is settled. If by this very write, that is found by its name, and nothing is chosen.
+    return new Choice.Side<>(NO_EVENT);
+  }
+
+  private <C, E, S> CompletionStage<Verdict> stands(
+      EntityType<C, E, S> type, EntityRef<C, E, S> ref, WriteItem item, EntityAnswer<S> answer) {
+    if (answer.written().isEmpty()) {
+      return completedFuture(
+          new Verdict(
+              item.name(),
+              Verdict.Is.NONE,
+              null,
+              Verdict.NO_EFFECT,
+              "the command changes nothing in the entity as this gateway has it",
+              null,
+              0));
+    }
+    String place = answer.place().text();
+    Verdict applied = applied(item, place, answer.lost());
+    if (!type.escalates()) {
+      return completedFuture(applied);
+    }
+    return ref.conflicts()
+        .thenApply(
+            open ->
+                open.stream()
+                    .filter(one -> one.escalation().sides().contains(answer.written().get(0)))
+                    .findFirst()
+                    .map(
+                        one ->
+                            Verdict.conflict(
+                                item.name(),
+                                place,
+                                conflicts.name(type.name(), item.id(), one.escalation().id()),
+                                "somebody else has written meanwhile; a person decides"))
+                    .orElse(applied))
+        .exceptionally(
+            error -> {
+              if (Failures.cause(error) instanceof EntityErasedException erased) {
+                throw erased;
+              }
+              // The write is stored, so it must not be refused as a failure of the type's code.
+              throw new EntityUnavailableException("its conflicts cannot be read now", error);
+            });
+  }
+
+  /**
+   * Builds the verdict for a stored write; a resolver's reason starts with the rule and a colon.
+   */
+  private static Verdict applied(WriteItem item, String place, @Nullable String lost) {
+    if (lost == null) {
+      return Verdict.applied(item.name(), place);
+    }
+    int colon = lost.indexOf(": ");
+    String rule = colon < 0 ? "concurrent" : lost.substring(0, colon);
+    return new Verdict(item.name(), Verdict.Is.APPLIED, place, rule, lost, null, 0);
+  }
+
+  private Verdict failed(WriteItem item, Throwable cause, long finalTo) {
+    String why = String.valueOf(cause.getMessage());
+    if (cause instanceof StaleContextException) {
+      return Refusals.at(node, item, Verdict.STALE_CONTEXT, why, finalTo);
+    }
+    if (cause instanceof CommandRefusedException
+        || cause instanceof IllegalArgumentException
+        || cause instanceof BadInputException) {
+      String rule = why.startsWith(Verdict.NOT_LOADED + ": ") ? Verdict.NOT_LOADED : "command";
+      return Refusals.at(node, item, rule, why, finalTo);
+    }
+    if (cause instanceof EntityErasedException) {
+      return Verdict.refused(item.name(), "erased", why);
+    }
+    if (cause instanceof RequestReusedException) {
+      return Verdict.renamed(item.name());
+    }
+    if (cause instanceof CommandTooLateException) {
+      return Verdict.again(item.name(), Frame.Problem.LATE_BATCH, why, 0);
+    }
+    if (!isEntityFailure(cause)) {
+      // A retry would fail again, and the device's later writes would wait for it indefinitely.
+      return Refusals.at(
+          node,
+          item,
+          CODE_FAILED,
+          cause instanceof UserCodeException ? why : cause.toString(),
+          finalTo);
+    }
+    if (!(cause instanceof EntityUnavailableException)) {
+      LOG.warn("a device's command to {} '{}' failed", item.type(), item.id(), cause);
+    }
+    // A commit that took too long may still succeed.
+    return new Verdict(item.name(), Verdict.Is.WAIT, null, Verdict.UNDECIDED, why, null, SOON);
+  }
+
+  /**
+   * Returns whether the entity could not look at the write, which may therefore be stored already.
+   * Any other exception comes from the type's code, and nothing is stored.
+   */
+  private static boolean isEntityFailure(Throwable cause) {
+    return cause instanceof EntityUnavailableException
+        || cause instanceof EntityDamagedException
+        || cause instanceof FoldException
+        || cause instanceof HistoryGivenUpException
+        || !(cause instanceof RuntimeException);
+  }
+}

@@ -1,0 +1,60 @@
+package dev.converge.node.sync;
+
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.node.security.access.Principal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A message on its way through a gateway. Used by one thread after the other. */
+final class Exchange {
+  final Principal who;
+  final Consumer<OpenSession> onHello;
+  final List<Frame> answer = new ArrayList<>();
+
+  /** Completes when the answer has been handed to the transport. */
+  final CompletableFuture<Void> answered = new CompletableFuture<>();
+
+  @Nullable OpenSession session;
+
+  /** The answer to a frame that needs a session, while there is none. */
+  Frame.Problem noSession = Sessions.UNKNOWN;
+
+  /** The only name that a hello may have; null for any. */
+  @Nullable String onlyDevice;
+
+  Runnable onLongPoll = () -> {};
+
+  /** The name in the session, or in a hello that was turned away; empty without either. */
+  String device = "";
+
+  /** The bytes of the unpacked message. */
+  int size;
+
+  private int measuredFrames;
+  private long measuredBytes;
+
+  Exchange(Principal who, Consumer<OpenSession> onHello) {
+    this.who = who;
+    this.onHello = onHello;
+  }
+
+  /** Returns the bytes of the answer so far; each frame is measured once. */
+  long answerBytes() {
+    for (; measuredFrames < answer.size(); measuredFrames++) {
+      measuredBytes += FrameCodec.write(List.of(answer.get(measuredFrames))).length;
+    }
+    return measuredBytes;
+  }
+
+  /** A reset or a problem ends the exchange, unless that is about a frame of a newer version. */
+  boolean isOver() {
+    Frame last = answer.isEmpty() ? null : answer.get(answer.size() - 1);
+    return last instanceof Frame.Reset
+        || (last instanceof Frame.Problem problem
+            && !problem.code().equals(Frame.Problem.UNKNOWN_FRAME));
+  }
+}

@@ -1,0 +1,105 @@
+package dev.converge.node.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The result of comparing what a device has seen with the history that the cluster has now.
+ *
+ * @param known the positions that are here, and belong to this history
+ * @param pending those that this node lacks, but another may have
+ * @param lost of each log that has lost something, the last position that is left
+ * @param isGivenUp whether the loss is due to a restore from a backup
+ */
+record HistoryCheck(
+    VersionVector known, Stamp pending, Map<ReplicaId, Long> lost, boolean isGivenUp) {
+  static final HistoryCheck EMPTY =
+      new HistoryCheck(VersionVector.empty(), Stamp.NONE, Map.of(), false);
+
+  /** Checks stamps whose positions are all those of events. */
+  static CompletionStage<HistoryCheck> ofEvents(NodeSide node, List<Stamp> stamps) {
+    CompletionStage<HistoryCheck> all = completedFuture(EMPTY);
+    for (Stamp stamp : stamps) {
+      all = all.thenCombine(of(node, stamp, true), HistoryCheck::and);
+    }
+    return all;
+  }
+
+  /** Checks the positions of a checkpoint, which may be those of other rows than events. */
+  static CompletionStage<HistoryCheck> ofRows(NodeSide node, Stamp stamp) {
+    return of(node, stamp, false);
+  }
+
+  private static CompletionStage<HistoryCheck> of(NodeSide node, Stamp stamp, boolean areEvents) {
+    // In this order: what is final is among the rows that are held afterwards.
+    boolean isFinal = node.finalTo() >= stamp.time();
+    VersionVector held = node.held();
+    // A retired replica's last rows may be gone for good; devices cope with that without a reset.
+    VersionVector reachable = node.reachable(stamp.rows());
+    CompletionStage<HistoryCheck> all = completedFuture(EMPTY);
+    for (Map.Entry<ReplicaId, Long> entry : stamp.rows().entries().entrySet()) {
+      ReplicaId origin = entry.getKey();
+      long lsn = reachable.get(origin);
+      long here = Math.min(lsn, held.get(origin));
+      boolean isGone = here < lsn && (isFinal || node.hasWholeLog(origin));
+      boolean isEvent = areEvents && here == entry.getValue();
+      CompletionStage<HistoryCheck> one;
+      if (node.isGivenUp(at(origin, entry.getValue()))) {
+        one = completedFuture(lost(origin, here, true));
+      } else {
+        one =
+            (here == 0
+                    ? completedFuture(new LogMatch(0, false))
+                    : node.match(origin, here, stamp.time()))
+                .thenApply(
+                    match ->
+                        isGone || match.isReused() || (isEvent && match.lastEvent() < here)
+                            ? lost(origin, match.lastEvent(), false)
+                            : found(new Stamp(at(origin, lsn), stamp.time()), here == lsn));
+      }
+      all = all.thenCombine(one, HistoryCheck::and);
+    }
+    return all;
+  }
+
+  private static VersionVector at(ReplicaId origin, long lsn) {
+    return VersionVector.empty().with(origin, lsn);
+  }
+
+  private static HistoryCheck lost(ReplicaId origin, long left, boolean isGivenUp) {
+    // A backup may end with another row than an event, which a history must not name.
+    VersionVector known = isGivenUp ? VersionVector.empty() : at(origin, left);
+    return new HistoryCheck(known, Stamp.NONE, Map.of(origin, left), isGivenUp);
+  }
+
+  private static HistoryCheck found(Stamp stamp, boolean isHere) {
+    return isHere
+        ? new HistoryCheck(stamp.rows(), Stamp.NONE, Map.of(), false)
+        : new HistoryCheck(VersionVector.empty(), stamp, Map.of(), false);
+  }
+
+  private HistoryCheck and(HistoryCheck other) {
+    Map<ReplicaId, Long> both = new TreeMap<>(lost);
+    other.lost.forEach((origin, lsn) -> both.merge(origin, lsn, Math::min));
+    return new HistoryCheck(
+        known.merge(other.known), pending.merge(other.pending), both, isGivenUp || other.isGivenUp);
+  }
+
+  boolean isLost() {
+    return !lost.isEmpty();
+  }
+
+  /** Returns positions without what is lost. */
+  VersionVector cut(VersionVector rows) {
+    Map<ReplicaId, Long> left = new TreeMap<>(rows.entries());
+    left.replaceAll((origin, lsn) -> Math.min(lsn, lost.getOrDefault(origin, lsn)));
+    left.values().removeIf(lsn -> lsn == 0);
+    return VersionVector.of(left);
+  }
+}

@@ -1,0 +1,82 @@
+package dev.converge.node.sync;
+
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.binary.DecodingLimits;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.Role;
+import dev.converge.node.security.access.Scopes;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A device's message on its way to the gateway that has its session.
+ *
+ * @param id the number that the response begins with
+ * @param node the gateway that has authenticated the caller, and awaits the response
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record RelayedMessage(long id, String node, String session, Principal who, byte[] message) {
+  private static final int FORMAT = 1;
+
+  byte[] encode() {
+    BinaryWriter out = new BinaryWriter(message.length + 256);
+    out.writeByte(FORMAT).writeVarint(id).writeString(node).writeString(session);
+    out.writeString(who.name()).writeString(who.role().name());
+    for (List<String> scopes : List.of(who.scopes().keys(), who.scopes().types())) {
+      out.writeVarint(scopes.size());
+      scopes.forEach(out::writeString);
+    }
+    out.writeString(who.until().map(Instant::toString).orElse(""));
+    return out.writeString(who.device().orElse("")).writeBytes(message).toByteArray();
+  }
+
+  /** Reads what {@link #encode} gave; throws an unchecked exception for anything else. */
+  static RelayedMessage decode(byte[] bytes) {
+    BinaryReader in = new BinaryReader(bytes, DecodingLimits.INPUT_SIZE);
+    int format = in.readByte();
+    if (format != FORMAT) {
+      throw in.malformed("a forwarded sync request has the unknown format version " + format);
+    }
+    long id = in.readNatural();
+    String node = in.readString();
+    String session = in.readString();
+    Principal who =
+        new Principal(
+            in.readString(),
+            Role.valueOf(in.readString()),
+            new Scopes(strings(in), strings(in)),
+            optional(in).map(Instant::parse),
+            optional(in));
+    return new RelayedMessage(id, node, session, who, in.readBytes());
+  }
+
+  private static List<String> strings(BinaryReader in) {
+    List<String> strings = new ArrayList<>();
+    for (int left = in.readInt(in.remaining()); left > 0; left--) {
+      strings.add(in.readString());
+    }
+    return strings;
+  }
+
+  private static Optional<String> optional(BinaryReader in) {
+    return Optional.of(in.readString()).filter(text -> !text.isEmpty());
+  }
+
+  /** Returns a response: the request's id in eight bytes, then the answer to the device. */
+  static byte[] response(long id, byte[] answer) {
+    return ByteBuffer.allocate(Long.BYTES + answer.length).putLong(id).put(answer).array();
+  }
+
+  static long idOf(byte[] response) {
+    return ByteBuffer.wrap(response).getLong();
+  }
+
+  static byte[] answerOf(byte[] response) {
+    return Arrays.copyOfRange(response, Long.BYTES, response.length);
+  }
+}

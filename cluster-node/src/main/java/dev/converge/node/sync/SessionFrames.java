@@ -1,0 +1,148 @@
+package dev.converge.node.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.Digest;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.WriteName;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.StoreLimitException;
+import dev.converge.node.sync.GatewaySession.Work;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Answers the frames of a session, other than {@code hello}. Thread-safe. */
+final class SessionFrames {
+  private final Upstream upstream;
+  private final Downstream downstream;
+  private final Histories histories;
+  private final Rooms rooms;
+  private final DeviceTypes types;
+
+  SessionFrames(
+      Upstream upstream,
+      Downstream downstream,
+      Histories histories,
+      Rooms rooms,
+      DeviceTypes types) {
+    this.upstream = upstream;
+    this.downstream = downstream;
+    this.histories = histories;
+    this.rooms = rooms;
+    this.types = types;
+  }
+
+  CompletionStage<List<Frame>> answer(Exchange exchange, OpenSession open, Frame frame) {
+    return histories
+        .objection(open, frame)
+        .thenCompose(
+            objection ->
+                objection.isPresent()
+                    ? say(objection.get())
+                    : take(exchange, open, frame)
+                        .thenApply(answer -> histories.marked(open, frame, answer)));
+  }
+
+  private static CompletionStage<List<Frame>> say(Frame frame) {
+    return completedFuture(List.of(frame));
+  }
+
+  private CompletionStage<List<Frame>> take(Exchange exchange, OpenSession open, Frame frame) {
+    if (frame instanceof Frame.Piece piece) {
+      return say(upstream.piece(open, piece));
+    }
+    if (frame instanceof Frame.Presence presence) {
+      return say(presence(open, presence));
+    }
+    Work work = open.with(session -> session.take(frame));
+    if (work instanceof Work.Run run) {
+      open.writing(exchange.answered);
+      return upstream.write(open, run.write(), exchange.size);
+    }
+    if (work instanceof Work.Send send) {
+      return got(exchange, open, send.got());
+    }
+    if (work instanceof Work.Look look) {
+      return downstream.read(open, look.read()).thenApply(List::of);
+    }
+    return say(((Work.Say) work).frame());
+  }
+
+  private Frame presence(OpenSession open, Frame.Presence presence) {
+    if (!open.who().scopes().hasEntity(presence.type(), presence.id())) {
+      return new Frame.Peers(presence.type(), presence.id(), List.of(), true);
+    }
+    // As with filters, an unknown type or a malformed id must not stop the sync.
+    return types.find(presence.type()) == null || !isId(presence.id())
+        ? new Frame.Peers(presence.type(), presence.id(), List.of())
+        : rooms.take(open, presence);
+  }
+
+  private static boolean isId(String id) {
+    try {
+      Key.check(id);
+      return true;
+    } catch (IllegalArgumentException | StoreLimitException e) {
+      return false;
+    }
+  }
+
+  private CompletionStage<List<Frame>> got(Exchange exchange, OpenSession open, Frame.Got got) {
+    if (got.delay() > 0) {
+      exchange.onLongPoll.run();
+    }
+    Checkpoint given = got.from() == null ? Checkpoint.START : Checkpoint.parse(got.from());
+    boolean isRescoped =
+        given.scopes() != 0 && given.scopes() != Scoped.fingerprint(open.who().scopes());
+    long decisions = open.with(GatewaySession::decisions);
+    upstream.watch(open);
+    return (isRescoped ? completedFuture(Checkpoint.AGAIN) : histories.verified(open, given))
+        .thenCompose(
+            from ->
+                differs(open, got, from)
+                    .thenCompose(
+                        differs -> differs ? reload(open) : changes(open, got, from, decisions)));
+  }
+
+  private CompletionStage<Boolean> differs(OpenSession open, Frame.Got got, Checkpoint from) {
+    Digest digest = got.digest();
+    return digest == null || !got.behind().isEmpty() || !open.can(Capabilities.HISTORY)
+        ? completedFuture(false)
+        : downstream.differs(open, from, digest);
+  }
+
+  private CompletionStage<List<Frame>> reload(OpenSession open) {
+    Frame.Reset reset = histories.reload(open);
+    open.history().reset(reset);
+    return say(reset);
+  }
+
+  private CompletionStage<List<Frame>> changes(
+      OpenSession open, Frame.Got got, Checkpoint from, long decisions) {
+    return downstream
+        .changes(open, got, from)
+        .thenCompose(
+            changes ->
+                // A state that overtakes the verdicts cannot be taken, and would be fetched again.
+                got.delay() > 0 && !changes.items().isEmpty()
+                    ? open.afterWrites().thenApply(done -> changes)
+                    : completedFuture(changes))
+        .thenApply(changes -> withNews(open, changes, decisions));
+  }
+
+  private List<Frame> withNews(OpenSession open, Frame.Changes changes, long decisionsBefore) {
+    Frame.Problem end = open.end();
+    if (end != null && !end.equals(Gateway.STOPS)) {
+      return List.of(end);
+    }
+    List<Frame> answer = new ArrayList<>(open.hasLink() ? List.of() : rooms.news(open));
+    List<WriteName> safe = open.with(session -> session.takeNews(decisionsBefore));
+    if (!safe.isEmpty()) {
+      answer.add(new Frame.Verdicts(0, List.of(), safe));
+    }
+    answer.add(changes);
+    return answer;
+  }
+}

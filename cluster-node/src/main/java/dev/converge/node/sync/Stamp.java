@@ -1,0 +1,54 @@
+package dev.converge.node.sync;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.SessionToken;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Log positions with a time at which they existed. Positions alone do not identify a history: a
+ * node whose files were put back gives them out again, but to later events.
+ *
+ * @param rows {origin → LSN}
+ * @param time none of these rows is later, in milliseconds since 1970
+ */
+record Stamp(VersionVector rows, long time) {
+  static final Stamp NONE = new Stamp(VersionVector.empty(), 0);
+
+  private static final int MOST = 2;
+
+  boolean isEmpty() {
+    return rows.isEmpty();
+  }
+
+  Stamp merge(Stamp other) {
+    return other.isEmpty() ? this : new Stamp(rows.merge(other.rows), Math.max(time, other.time));
+  }
+
+  /** Returns the text of {@code mark.history}: each stamp's token and time, joined by dots. */
+  static String text(Stamp... stamps) {
+    return Stream.of(stamps)
+        .filter(stamp -> !stamp.isEmpty())
+        .map(stamp -> SessionToken.of(stamp.rows).text() + '.' + stamp.time)
+        .collect(Collectors.joining("."));
+  }
+
+  /**
+   * Reads what {@link #text} gave.
+   *
+   * @throws IllegalArgumentException if it is anything else
+   */
+  static List<Stamp> parse(String text) {
+    String[] parts = text.isEmpty() ? new String[0] : text.split("\\.", -1);
+    if (parts.length % 2 == 1 || parts.length > 2 * MOST) {
+      throw new IllegalArgumentException("not a history: it has " + parts.length + " parts");
+    }
+    List<Stamp> stamps = new ArrayList<>();
+    for (int i = 0; i < parts.length; i += 2) {
+      stamps.add(new Stamp(SessionToken.parse(parts[i]).positions(), Long.parseLong(parts[i + 1])));
+    }
+    return stamps;
+  }
+}

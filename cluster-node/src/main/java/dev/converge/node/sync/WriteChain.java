@@ -1,0 +1,166 @@
+package dev.converge.node.sync;
+
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.WriteName;
+import dev.converge.engine.event.OriginId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writes of a batch to one entity. They are given to it together, in their order, so that they
+ * share a commit. One may lack an earlier write that came to nothing, or that arrives from another
+ * gateway in a moment; it is then tried again. Thread-safe.
+ */
+final class WriteChain {
+  /** The most runs of a device that a write may build on. */
+  static final int MOST_RUNS = 2_000;
+
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  /** Runs a write on top of these requests; the result is empty if one of them is missing. */
+  interface Attempt extends Function<List<OriginId>, CompletionStage<Optional<Verdict>>> {}
+
+  private record Link(WriteItem item, Attempt attempt) {}
+
+  private final String device;
+  private final long deadline;
+  private final List<Link> links = new ArrayList<>();
+  private final Map<WriteName, Verdict> verdicts = new HashMap<>();
+  private final Map<WriteName, OriginId> requests = new HashMap<>();
+
+  /** The earlier writes that each write was last tried with. */
+  private final Map<WriteName, Set<WriteName>> earlier = new HashMap<>();
+
+  /** Creates a chain whose writes wait up to {@code wait} for the earlier ones. */
+  WriteChain(String device, Duration wait) {
+    this.device = device;
+    this.deadline = System.nanoTime() + wait.toNanos();
+  }
+
+  synchronized void add(WriteItem item, Attempt attempt) {
+    links.add(new Link(item, attempt));
+  }
+
+  synchronized Verdict verdict(WriteName name) {
+    return Objects.requireNonNull(verdicts.get(name));
+  }
+
+  /** Completes when every write has a verdict. */
+  CompletionStage<Void> run() {
+    List<Supplier<CompletionStage<Optional<Verdict>>>> attempts = new ArrayList<>();
+    synchronized (this) {
+      for (Link link : links) {
+        Set<WriteName> names = resolve(link.item());
+        earlier.put(link.item().name(), names);
+        if (!verdicts.containsKey(link.item().name())) {
+          List<OriginId> own = names.stream().map(this::request).toList();
+          attempts.add(() -> link.attempt().apply(own));
+        }
+      }
+    }
+    return CompletableFuture.allOf(
+            attempts.stream()
+                .map(one -> one.get().thenAccept(is -> is.ifPresent(this::decided)))
+                .map(CompletionStage::toCompletableFuture)
+                .toArray(CompletableFuture[]::new))
+        .thenCompose(done -> again());
+  }
+
+  private synchronized void decided(Verdict verdict) {
+    verdicts.put(verdict.name(), verdict);
+  }
+
+  private OriginId request(WriteName name) {
+    return requests.computeIfAbsent(name, one -> new OriginId(one.request(device)));
+  }
+
+  /**
+   * Finds the writes that an item is to be run on: the highest number of each run, which stands for
+   * the lower ones, and the write just before it, which a renaming may have made another one.
+   */
+  private Set<WriteName> resolve(WriteItem item) {
+    Map<String, WriteName> highest = new HashMap<>();
+    WriteName last = null;
+    for (WriteName name : item.own()) {
+      for (WriteName inherited : earlier.getOrDefault(name, Set.of())) {
+        last = keep(highest, inherited, last);
+      }
+      last = keep(highest, name, last);
+    }
+    Set<WriteName> names = new LinkedHashSet<>(highest.values());
+    if (last != null) {
+      names.remove(last);
+      names.add(last);
+    }
+    return names;
+  }
+
+  private @Nullable WriteName keep(
+      Map<String, WriteName> highest, WriteName name, @Nullable WriteName last) {
+    if (cameToNothing(name) || highest.size() > MOST_RUNS) {
+      return last;
+    }
+    highest.merge(name.run(), name, (a, b) -> a.number() > b.number() ? a : b);
+    return name;
+  }
+
+  private boolean cameToNothing(WriteName name) {
+    Verdict verdict = verdicts.get(name);
+    return verdict != null
+        && (verdict.is() == Verdict.Is.NONE || verdict.is() == Verdict.Is.REFUSED);
+  }
+
+  private boolean isStuck(WriteName name) {
+    Verdict verdict = verdicts.get(name);
+    return verdict != null && verdict.place() == null && !cameToNothing(name);
+  }
+
+  private CompletionStage<Void> again() {
+    boolean isOver = System.nanoTime() - deadline > 0;
+    boolean hasChanged = false;
+    boolean isLeft = false;
+    synchronized (this) {
+      Set<WriteName> retried = new HashSet<>();
+      for (Link link : links) {
+        WriteName name = link.item().name();
+        // Also of decided writes: one that came to nothing passes on what it was made on.
+        Set<WriteName> own = resolve(link.item());
+        boolean isOther = !own.equals(earlier.put(name, own));
+        if (verdicts.containsKey(name)) {
+          continue;
+        }
+        isOther |= own.stream().anyMatch(retried::contains);
+        if (own.stream().anyMatch(this::isStuck) || (isOver && !isOther)) {
+          decided(Verdict.again(name, "own", "an earlier write of the device is not here yet", 0));
+        } else {
+          isLeft = true;
+          hasChanged |= isOther && retried.add(name);
+        }
+      }
+    }
+    if (!isLeft) {
+      return CompletableFuture.allOf();
+    }
+    Executor when =
+        hasChanged
+            ? Runnable::run
+            : CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+    return CompletableFuture.runAsync(() -> {}, when).thenCompose(due -> run());
+  }
+}

@@ -1,0 +1,107 @@
+package dev.converge.node.sync;
+
+import static dev.converge.node.sync.Caller.item;
+import static dev.converge.node.sync.Caller.user;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.WriteName;
+import dev.converge.node.json.Json;
+import dev.converge.node.security.access.Role;
+import dev.converge.pekko.memory.MemoryBudget;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Messages within the limit on their size that would cause unbounded work. */
+class RequestLimitsTest {
+  private final SimulatedGateway server = new SimulatedGateway(new MemoryBudget(8_000_000));
+  private final Caller phone = new Caller(() -> server.gateway);
+
+  private static String problem(List<Frame> answer) {
+    return ((Frame.Problem) answer.get(answer.size() - 1)).code();
+  }
+
+  private static Frame[] reads(int count) {
+    return Collections.nCopies(count, new Frame.Read(1, "tags", "a", false, null))
+        .toArray(Frame[]::new);
+  }
+
+  @Test
+  void framesAndTheBytesOfTheirAnswerAreBounded() {
+    phone.hello();
+    phone.write(
+        item(1, "a", "", 0)
+            .withCommand(Json.object().put("command", "add").put("tag", "x".repeat(500_000))));
+    assertThat(phone.send(reads(Gateway.MOST_FRAMES + 1)).join()).hasSize(1);
+    byte[] answer =
+        server
+            .gateway
+            .answer(
+                Optional.ofNullable(phone.session),
+                phone.who,
+                FrameCodec.write(List.of(reads(Gateway.MOST_FRAMES))))
+            .toCompletableFuture()
+            .join();
+    assertThat(answer.length).isLessThan(5 << 20);
+    assertThat(Json.read(answer).findValuesAsText("code")).containsExactly("too-large");
+  }
+
+  @Test
+  void prefixesAreBounded() {
+    Filter[] many =
+        IntStream.rangeClosed(0, Gateway.MOST_PREFIXES)
+            .mapToObj(i -> Filter.all("tags", "p" + i))
+            .toArray(Filter[]::new);
+    assertThat(problem(phone.send(phone.helloFrame(many)).join())).isEqualTo("too-large");
+  }
+
+  @Test
+  void aWriteOnTopOfTooManyRunsIsRefusedAlone() {
+    phone.hello();
+    WriteItem plain = item(1, "a", "", 0);
+    List<WriteName> runs =
+        LongStream.range(0, 10_000).mapToObj(run -> new WriteName("r" + run, 1)).toList();
+    WriteItem heavy =
+        new WriteItem(
+            plain.name(), "tags", "a", plain.command(), "", runs, 0, plain.how(), 1, 0, "");
+    assertThat(phone.write(heavy, item(2, "b", "", 0)))
+        .extracting(Verdict::rule)
+        .containsExactly("too-large", null);
+  }
+
+  @Test
+  void aPresenceStateThatOthersCouldNotReadIsRefused() {
+    phone.hello();
+    JsonNode state = Json.array();
+    for (int depth = 1; depth <= Frame.Presence.MAX_DEPTH; depth++) {
+      state = Json.array().add(state);
+    }
+    assertThat(problem(phone.send(new Frame.Presence("tags", "a", state)).join()))
+        .isEqualTo("too-large");
+  }
+
+  @Test
+  void oneCallersSessionsDoNotKeepOthersOutOrEndTheirs() {
+    phone.who = user("ada", Role.WRITE, "tags");
+    phone.hello();
+    Caller greedy = new Caller(() -> server.gateway);
+    greedy.who = user("ben", Role.WRITE, "tags");
+    do {
+      greedy.session = null;
+    } while (greedy.hello() instanceof Frame.Welcome);
+
+    assertThat(phone.changes(null).items()).isEmpty();
+    Caller late = new Caller(() -> server.gateway);
+    late.who = user("cleo", Role.WRITE, "tags");
+    assertThat(late.hello()).isInstanceOf(Frame.Welcome.class);
+  }
+}
