@@ -82,13 +82,12 @@ public final class TypingReport {
         "| µs of CPU a character | %,d | %,d | ratio |%n| --- | --- | --- | --- |%n",
         few,
         many);
+    // Otherwise the compiler's work would count for whichever length first needs some code.
+    type(many, Commands.BY_POSITION, true);
     for (Commands commands : Commands.values()) {
       for (boolean isShared : new boolean[] {false, true}) {
-        // Without a warm-up the compiler would make the short text look costly.
-        for (int round = 0; round < 3; round++) {
-          type(few, commands, isShared);
-        }
-        double brief = type(few, commands, isShared);
+        type(few, commands, isShared);
+        double brief = (type(few, commands, isShared) + type(few, commands, isShared)) / 2;
         double lengthy = type(many, commands, isShared);
         System.out.printf(
             Locale.ROOT,
