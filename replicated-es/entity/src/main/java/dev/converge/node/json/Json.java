@@ -44,6 +44,8 @@ public final class Json {
           .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
           .build();
 
+  private static final JavaValues VALUES = new JavaValues(MAPPER);
+
   /** The advice for programmers that the parser appends to its error messages. */
   private static final Pattern ADVICE =
       Pattern.compile(
@@ -131,9 +133,13 @@ public final class Json {
     return JsonNodeFactory.instance.textNode(value);
   }
 
-  /** Returns {@code value} as a JSON tree. */
+  /**
+   * Returns {@code value} as a JSON tree. The classes of {@code java.time} become ISO 8601 strings.
+   *
+   * @throws IllegalArgumentException if a part has no JSON form, such as NaN; names its path
+   */
   public static JsonNode tree(Object value) {
-    return MAPPER.valueToTree(value);
+    return VALUES.tree(value);
   }
 
   /** Returns the bytes of {@code node}, UTF-8. */

@@ -1,0 +1,132 @@
+package dev.converge.node.json;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.time.ZoneId;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalAmount;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Converts an application's values to JSON trees, or names the field that has no JSON form. */
+final class JavaValues {
+  private static final int LONGEST_PATH = 200;
+
+  private final ObjectMapper mapper;
+
+  private interface Writer<T> {
+    void write(T value, JsonGenerator to, SerializerProvider others) throws IOException;
+  }
+
+  JavaValues(ObjectMapper base) {
+    SimpleModule module = new SimpleModule("java-values");
+    // Widening 21.1f to a double would give 21.100000381469727.
+    Writer<Number> decimal = (value, to, others) -> to.writeNumber(finite(value, to));
+    module.addSerializer(Float.class, serializer(decimal));
+    module.addSerializer(float.class, serializer(decimal));
+    module.addSerializer(Double.class, serializer(decimal));
+    module.addSerializer(double.class, serializer(decimal));
+    module.addSerializer(
+        float[].class,
+        serializer(
+            (float[] values, JsonGenerator to, SerializerProvider others) -> {
+              to.writeStartArray();
+              for (float value : values) {
+                to.writeNumber(finite(value, to));
+              }
+              to.writeEndArray();
+            }));
+    module.addSerializer(
+        Optional.class,
+        serializer(
+            (Object value, JsonGenerator to, SerializerProvider others) ->
+                others.defaultSerializeValue(((Optional<?>) value).orElse(null), to)));
+    // Month and DayOfWeek are enums, whose names are their toString() too.
+    module.addSerializer(TemporalAccessor.class, ToStringSerializer.instance);
+    module.addSerializer(TemporalAmount.class, ToStringSerializer.instance);
+    module.addSerializer(ZoneId.class, ToStringSerializer.instance);
+    this.mapper = base.copy().registerModule(module);
+  }
+
+  private static <T> JsonSerializer<T> serializer(Writer<T> writer) {
+    return new JsonSerializer<>() {
+      @Override
+      public void serialize(T value, JsonGenerator to, SerializerProvider others)
+          throws IOException {
+        writer.write(value, to, others);
+      }
+    };
+  }
+
+  private static BigDecimal finite(Number value, JsonGenerator to) throws JsonMappingException {
+    if (!Double.isFinite(value.doubleValue())) {
+      throw JsonMappingException.from(to, value + " is not a JSON number; use null or a string");
+    }
+    return new BigDecimal(value.toString());
+  }
+
+  JsonNode tree(Object value) {
+    JsonNode tree;
+    try {
+      tree = mapper.valueToTree(value);
+    } catch (IllegalArgumentException e) {
+      throw e.getCause() instanceof JsonMappingException cause ? refusal(cause) : e;
+    }
+    String malformed = malformedPath(tree);
+    if (malformed != null) {
+      throw refusal(
+          malformed, "the string has half of a surrogate pair; cut strings at code points", null);
+    }
+    return tree;
+  }
+
+  private static IllegalArgumentException refusal(JsonMappingException cause) {
+    StringBuilder path = new StringBuilder();
+    for (JsonMappingException.Reference step : cause.getPath()) {
+      path.append('.').append(step.getFieldName() == null ? step.getIndex() : step.getFieldName());
+    }
+    String why =
+        cause instanceof InvalidDefinitionException unknown && unknown.getType() != null
+            ? unknown.getType().getRawClass().getName()
+                + " has no JSON form; use a map, list, record, string, number or boolean"
+            : cause.getOriginalMessage();
+    return refusal(path.toString(), why, cause);
+  }
+
+  private static IllegalArgumentException refusal(
+      String path, String why, @Nullable Throwable cause) {
+    String shown = path.substring(Math.min(1, path.length()), Math.min(path.length(), LONGEST_PATH));
+    return new IllegalArgumentException(
+        (path.isEmpty() ? "the value" : "the field '" + shown + "'") + " is invalid: " + why, cause);
+  }
+
+  /** Returns the path of the first string that is not valid Unicode, or null. */
+  private static @Nullable String malformedPath(JsonNode node) {
+    if (node.isTextual()) {
+      return Json.isWellFormed(node.textValue()) ? null : "";
+    }
+    for (Map.Entry<String, JsonNode> field : node.properties()) {
+      String rest = Json.isWellFormed(field.getKey()) ? malformedPath(field.getValue()) : "";
+      if (rest != null) {
+        return "." + field.getKey() + rest;
+      }
+    }
+    for (int i = 0; node.isArray() && i < node.size(); i++) {
+      String rest = malformedPath(node.get(i));
+      if (rest != null) {
+        return "." + i + rest;
+      }
+    }
+    return null;
+  }
+}
