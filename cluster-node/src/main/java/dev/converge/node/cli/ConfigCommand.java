@@ -1,5 +1,8 @@
 package dev.converge.node.cli;
 
+import dev.converge.node.config.Problem;
+import java.util.ArrayList;
+import java.util.List;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig;
@@ -30,11 +33,13 @@ final class ConfigCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InvalidConfigException {
-    NodeConfig node = ConfigLoader.load(file).node();
+    List<Problem> warnings = new ArrayList<>();
+    NodeConfig node = ConfigLoader.load(file, warnings::add).node();
     PrintWriter out = spec.commandLine().getOut();
+    warnings.forEach(warning -> out.println("Warning: " + warning));
     out.println(
         file
-            + " is fine: "
+            + (warnings.isEmpty() ? " is fine: " : " is valid, with warnings: ")
             + node.name()
             + ", HTTP on "
             + node.http()

@@ -115,6 +115,7 @@ final class TokenCommand implements Runnable {
     }
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
+    token.principal().scopes().warnings().forEach(warning -> err.println("Warning: " + warning));
     if (print) {
       out.println(token.line());
     } else {

@@ -1,5 +1,7 @@
 package dev.converge.node.config;
 
+import org.slf4j.LoggerFactory;
+import java.util.function.Consumer;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -47,6 +49,12 @@ public final class ConfigLoader {
    * @throws InvalidConfigException if the file cannot be read or says something wrong
    */
   public static LoadedConfig load(Path file) throws InvalidConfigException {
+    return load(file, ConfigLoader::log);
+  }
+
+  /** Works like {@link #load(Path)}, and passes on warnings instead of logging them. */
+  public static LoadedConfig load(Path file, Consumer<Problem> warnings)
+      throws InvalidConfigException {
     if (!Files.isRegularFile(file)) {
       throw new InvalidConfigException(
           Files.exists(file)
@@ -57,7 +65,13 @@ public final class ConfigLoader {
       throw new InvalidConfigException("The configuration file " + file + " cannot be read.");
     }
     try {
-      return load(file.toString(), Utf8Files.parse(file), overrides());
+      LoadedConfig loaded = load(file.toString(), Utf8Files.parse(file), overrides(), warnings);
+      List<Problem> problems = new ArrayList<>();
+      MisplacedKeys.check(loaded.raw(), problems, warnings);
+      if (!problems.isEmpty()) {
+        throw new InvalidConfigException(file.toString(), problems);
+      }
+      return loaded;
     } catch (ConfigException e) {
       throw unreadable(file.toString(), e);
     } catch (IOException e) {
@@ -85,6 +99,16 @@ public final class ConfigLoader {
   /** Works like {@link #load(Path)} on an already parsed configuration. */
   static LoadedConfig load(String source, Config said, Config overrides)
       throws InvalidConfigException {
+    return load(source, said, overrides, ConfigLoader::log);
+  }
+
+  private static void log(Problem warning) {
+    LoggerFactory.getLogger(ConfigLoader.class).warn("{}", warning);
+  }
+
+  private static LoadedConfig load(
+      String source, Config said, Config overrides, Consumer<Problem> warnings)
+      throws InvalidConfigException {
     Config raw;
     try {
       raw =
@@ -101,7 +125,7 @@ public final class ConfigLoader {
     if (!(root instanceof ConfigObject object)) {
       throw new InvalidConfigException(source + ": converge must be an object, not " + root);
     }
-    Section converge = new Section(object, "converge", problems);
+    Section converge = new Section(object, "converge", problems, warnings);
     LoadedConfig loaded = read(converge, raw);
     if (!problems.isEmpty()) {
       throw new InvalidConfigException(source, problems);
@@ -343,13 +367,27 @@ public final class ConfigLoader {
               rules.choice("resolver", Resolver.values()),
               rules.choice("on-delete-update", OnDeleteUpdate.values()),
               rules.choice("on-create-create", OnCreateCreate.values()),
-              Set.copyOf(
-                  rules.texts(
-                      "sealed",
-                      field -> field.matches("\\*|[^.*]+"),
-                      "must be \"*\" or top-level fields, named without '.' and '*'"))));
+              sealed(rules)));
       rules.finish();
     }
     return documents;
+  }
+
+  private static Set<String> sealed(Section rules) {
+    List<String> fields =
+        rules.texts(
+            "sealed",
+            field -> field.matches("\\*|[^.*]+"),
+            "must be \"*\" or top-level fields, named without '.' and '*'");
+    for (String field : fields) {
+      if (field.matches("\\[.*]")) {
+        rules.problem("sealed", "must be a list without quotes around it, not \"" + field + '"');
+      } else if (field.matches(".*[\\s,].*")) {
+        rules.warning(
+            "sealed",
+            "names the single field \"" + field + "\"; write several as [name, chart]");
+      }
+    }
+    return Set.copyOf(fields);
   }
 }

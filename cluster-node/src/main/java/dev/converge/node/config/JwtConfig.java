@@ -22,8 +22,16 @@ public record JwtConfig(
     String roles = claim(jwt, "roles");
     String keys = claim(jwt, "keys");
     String types = claim(jwt, "types");
+    // Only validated here: the access guard reads it from the actor system's settings.
+    boolean requiresScopes = jwt.flag("require-scopes");
     if (!jwt.has("issuer") && !jwt.has("audience") && !jwt.has("jwks")) {
       return Optional.empty();
+    }
+    if (!requiresScopes) {
+      jwt.warning(
+          "require-scopes",
+          "is off, so a token without the claims %s and %s has access to all data; set it to on"
+              .formatted(types, keys));
     }
     return Optional.of(
         new JwtConfig(

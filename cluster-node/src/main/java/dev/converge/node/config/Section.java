@@ -1,5 +1,7 @@
 package dev.converge.node.config;
 
+import dev.converge.crdt.platform.ConfiguredPath;
+import java.util.function.Consumer;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigList;
@@ -34,19 +36,21 @@ final class Section {
   private final ConfigObject object;
   private final String path;
   private final List<Problem> problems;
+  private final Consumer<Problem> warnings;
   private final Set<String> known = new LinkedHashSet<>();
 
-  Section(ConfigObject object, String path, List<Problem> problems) {
+  Section(ConfigObject object, String path, List<Problem> problems, Consumer<Problem> warnings) {
     this.object = object;
     this.path = path;
     this.problems = problems;
+    this.warnings = warnings;
   }
 
   /** Returns the object under {@code key}; an empty one where it is absent or something else. */
   Section section(String key) {
     ConfigValue value = value(key);
     if (value == null) {
-      return new Section(emptyHere(), at(key), problems);
+      return new Section(emptyHere(), at(key), problems, warnings);
     }
     return sectionOf(value, at(key));
   }
@@ -67,11 +71,11 @@ final class Section {
 
   private Section sectionOf(ConfigValue value, String where) {
     if (value instanceof ConfigObject child) {
-      return new Section(child, where, problems);
+      return new Section(child, where, problems, warnings);
     }
     problems.add(
         new Problem(where, origin(value.origin()), "must be an object, not " + shown(value)));
-    return new Section(ConfigValueFactory.fromMap(Map.of()), where, new ArrayList<>());
+    return new Section(ConfigValueFactory.fromMap(Map.of()), where, new ArrayList<>(), warnings);
   }
 
   /** Returns the keys of this object, for objects whose keys are names; each counts as known. */
@@ -143,8 +147,45 @@ final class Section {
         });
   }
 
-  /** Reads a duration with a unit, within bounds. */
+  /** Reads a duration within bounds, and warns if it has no unit. */
   Duration duration(String key, Duration least, Duration most, String description) {
+    if (lacksUnit(key)) {
+      warning(key, "has no unit, so it is read as milliseconds; add ms, s, m, h or d");
+    }
+    return boundedDuration(key, least, most, description);
+  }
+
+  /**
+   * Reads the time after which data is deleted. A unit is required.
+   *
+   * @param plausible a shorter time other than zero gets a warning
+   */
+  Duration lifetime(
+      String key, Duration least, Duration plausible, Duration most, String description) {
+    if (lacksUnit(key)) {
+      problem(key, "deletes data, so it must have a unit: ms, s, m (minutes), h or d");
+      return least;
+    }
+    Duration time = boundedDuration(key, least, most, description);
+    if (!time.isZero() && time.compareTo(plausible) < 0) {
+      warning(key, "deletes data after only " + time.toMillis() / 1000.0 + " s; m means minutes");
+    }
+    return time;
+  }
+
+  private boolean lacksUnit(String key) {
+    ConfigValue value = value(key);
+    if (value == null) {
+      return false;
+    }
+    // A Duration that a program puts into a Config becomes a number without a line.
+    boolean isFromProgram =
+        value.valueType() == ConfigValueType.NUMBER && value.origin().lineNumber() < 0;
+    String text = String.valueOf(value.unwrapped()).strip();
+    return !isFromProgram && text.matches("[0-9.]+([eE][0-9]+)?") && !text.matches("[0.]+");
+  }
+
+  private Duration boundedDuration(String key, Duration least, Duration most, String description) {
     return scalar(
         key,
         description,
@@ -225,7 +266,7 @@ final class Section {
     if (!characters.equals("UTF-8")) {
       rule += " in the characters of the locale, " + characters + " (LC_ALL=C.UTF-8 has all)";
     }
-    return Path.of(text(key, Section::isPath, rule, "invalid"));
+    return ConfiguredPath.resolve(null, text(key, Section::isPath, rule, "invalid")).toPath();
   }
 
   private static boolean isPath(String text) {
@@ -249,9 +290,17 @@ final class Section {
 
   /** Notes a problem with {@code key}, which may be absent. */
   void problem(String key, String what) {
+    problems.add(finding(key, what));
+  }
+
+  /** Notes a value that is valid, but probably not what was meant. */
+  void warning(String key, String what) {
+    warnings.accept(finding(key, what));
+  }
+
+  private Problem finding(String key, String what) {
     ConfigValue value = object.get(key);
-    problems.add(
-        new Problem(at(key), origin(value == null ? object.origin() : value.origin()), what));
+    return new Problem(at(key), origin(value == null ? object.origin() : value.origin()), what);
   }
 
   /** Notes the keys that nobody asked for, each with the known key that it may have meant. */
@@ -288,7 +337,7 @@ final class Section {
   }
 
   /** Formats file and line, without the path when the parser gives a URL. */
-  private static String origin(ConfigOrigin origin) {
+  static String origin(ConfigOrigin origin) {
     String name = origin.filename() != null ? origin.filename() : origin.description();
     return origin.filename() != null && origin.lineNumber() > 0
         ? name + ":" + origin.lineNumber()

@@ -49,9 +49,10 @@ final class StorageKeys {
             Duration.ofMinutes(1),
             "must be a duration from 10ms to 1m");
     Duration retention =
-        section.duration(
+        section.lifetime(
             "retention",
             Duration.ZERO,
+            Duration.ofHours(1),
             Duration.ofDays(36_500),
             "must be a duration such as 7d; 0s for none");
     section.duration(
@@ -124,9 +125,10 @@ final class StorageKeys {
               "must be what keys start with, of at most " + MAX_PREFIX + " characters",
               "");
       Duration after =
-          entry.duration(
+          entry.lifetime(
               "after",
               Duration.ofMillis(100),
+              Duration.ofSeconds(1),
               Duration.ofDays(36_500),
               "must be a duration from 100ms");
       entry.finish();

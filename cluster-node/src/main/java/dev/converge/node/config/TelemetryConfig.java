@@ -30,8 +30,8 @@ public record TelemetryConfig(Duration hot, Optional<Path> cold, Duration forget
         new TelemetryConfig(
             section.duration("hot", Duration.ZERO, LONGEST, "must be a duration such as 7d"),
             section.has("cold") ? Optional.of(section.folder("cold")) : Optional.empty(),
-            section.duration(
-                "forget", Duration.ZERO, LONGEST, "must be a duration such as 400d; 0s for never"));
+            section.lifetime(
+                "forget", Duration.ZERO, Duration.ofDays(1), LONGEST, "must be a duration such as 400d; 0s for never"));
     section.finish();
     return config;
   }

@@ -1,5 +1,6 @@
 package dev.converge.node.http;
 
+import com.typesafe.config.Config;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.RateConfig;
@@ -33,6 +34,8 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * ScopeCheck}. Thread-safe.
  */
 final class AccessGuard {
+  private static final String REQUIRE_SCOPES = "converge.security.jwt.require-scopes";
+
   /** Lets everybody do everything, as a node does that was told nothing of tokens. */
   static final AccessGuard NONE =
       new AccessGuard(
@@ -93,10 +96,11 @@ final class AccessGuard {
    * @param devices knows the tokens of enrolled devices, also where the node asks for no others
    * @throws IllegalStateException if the file of tokens is not whole
    */
-  static AccessGuard of(NodeConfig node, Optional<Credentials> devices) {
+  static AccessGuard of(NodeConfig node, Config settings, Optional<Credentials> devices) {
+    boolean requiresScopes = settings.hasPath(REQUIRE_SCOPES) && settings.getBoolean(REQUIRE_SCOPES);
     AccessConfig config = node.access();
     Optional<Credentials> file = config.tokensFile().map(TokensFile::new);
-    Optional<Credentials> jwt = config.jwt().map(JwtCredentials::new);
+    Optional<Credentials> jwt = config.jwt().map(it -> new JwtCredentials(it, requiresScopes));
     Optional<Credentials> credentials =
         file.isPresent() && jwt.isPresent()
             ? Optional.of(file.get().or(jwt.get()))

@@ -1,5 +1,6 @@
 package dev.converge.node.security.access;
 
+import java.util.stream.Stream;
 import dev.converge.pekko.journal.IdOrder;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,11 +11,16 @@ import java.util.Optional;
  *
  * @param keys what the keys of the store begin with; {@code ""} for all of them
  * @param types types of entities: {@code cart}, {@code cart:eu-} for those whose ids begin so,
- *     {@code ""} for all of them
+ *     {@code *:eu-} for those of every application type, {@code ""} for all of them
  */
 public record Scopes(List<String> keys, List<String> types) {
   /** Everything. */
   public static final Scopes ALL = new Scopes(List.of(""), List.of(""));
+
+  private static final String ANY_TYPE = "*:";
+
+  /** Built-in types with this prefix hold telemetry and the device registry. */
+  private static final String SYSTEM_TYPES = "converge.";
 
   public Scopes {
     keys = List.copyOf(keys);
@@ -29,6 +35,17 @@ public record Scopes(List<String> keys, List<String> types) {
     return keys.isEmpty() && types.isEmpty()
         ? ALL
         : new Scopes(keys.orElse(List.of()), types.orElse(List.of()));
+  }
+
+  /** Describes the prefixes that are valid, but probably not what was meant. */
+  public List<String> warnings() {
+    return Stream.concat(keys.stream(), types.stream())
+        .filter(each -> each.endsWith("*") || each.matches("\\s.*|.*\\s|[^:]*(\\s:|:\\s).*"))
+        .map(
+            each ->
+                "the scope '%s' is a literal prefix, including its '*' or space; remove that"
+                    .formatted(each))
+        .toList();
   }
 
   /** Returns whether this is everything. */
@@ -73,6 +90,8 @@ public record Scopes(List<String> keys, List<String> types) {
           && each.charAt(type.length()) == ':'
           && each.startsWith(type)) {
         prefixes.add(each.substring(type.length() + 1));
+      } else if (each.startsWith(ANY_TYPE) && !type.startsWith(SYSTEM_TYPES)) {
+        prefixes.add(each.substring(ANY_TYPE.length()));
       }
     }
     return prefixes;

@@ -1,5 +1,6 @@
 package dev.converge.node.security.access;
 
+import java.util.List;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.HashMap;
@@ -79,6 +80,12 @@ final class Tokens {
   /** Looks up a principal by name. */
   Optional<Principal> named(String name) {
     return Optional.ofNullable(byName.get(name));
+  }
+
+  List<String> warnings() {
+    return byName.values().stream()
+        .flatMap(who -> who.scopes().warnings().stream().map(it -> who.name() + ": " + it))
+        .toList();
   }
 
   int size() {

@@ -46,7 +46,9 @@ public final class TokensFile implements Credentials {
   }
 
   private Tokens read() throws IOException {
-    return new Tokens(Files.readString(file));
+    Tokens read = new Tokens(Files.readString(file));
+    read.warnings().forEach(warning -> LOG.warn("{}: token {}", file, warning));
+    return read;
   }
 
   private String why(Exception e) {

@@ -23,9 +23,11 @@ final class Claims {
   private static final int LONGEST_NAME = 255;
 
   private final JwtConfig config;
+  private final boolean requiresScopes;
 
-  Claims(JwtConfig config) {
+  Claims(JwtConfig config, boolean requiresScopes) {
     this.config = config;
+    this.requiresScopes = requiresScopes;
   }
 
   /**
@@ -49,9 +51,21 @@ final class Claims {
               + "' has none of the roles read, write and operate in the claim "
               + config.roles());
     }
-    Scopes scopes =
-        Scopes.said(texts(claims, config.keys(), null), texts(claims, config.types(), null));
+    Scopes scopes = Scopes.said(scope(claims, config.keys()), scope(claims, config.types()));
     return new Principal(name, role, scopes, Optional.of(until));
+  }
+
+  private Optional<List<String>> scope(Map<String, Object> claims, String path)
+      throws RefusedException {
+    Optional<List<String>> said = texts(claims, path, null);
+    if (!requiresScopes) {
+      return said;
+    }
+    return Optional.of(
+        said.orElse(List.of()).stream()
+            .filter(each -> !each.isBlank())
+            .map(each -> each.equals("*") ? "" : each)
+            .toList());
   }
 
   private static String name(Map<String, Object> claims) throws RefusedException {
@@ -77,6 +91,9 @@ final class Claims {
       return Optional.empty();
     }
     if (value instanceof String text) {
+      if (text.isBlank()) {
+        return Optional.of(List.of());
+      }
       return Optional.of(between == null ? List.of(text) : List.of(text.split(between)));
     }
     List<String> texts = new ArrayList<>();
@@ -91,10 +108,13 @@ final class Claims {
 
   /**
    * Finds a claim by path; claim names may contain dots themselves, as those starting with https://
-   * do.
+   * do. Issuers write null for an empty list.
    */
   private static @Nullable Object find(Map<?, ?> claims, String path) {
     Object whole = claims.get(path);
+    if (whole == null && claims.containsKey(path)) {
+      return List.of();
+    }
     for (int dot = path.indexOf('.'); whole == null && dot > 0; dot = path.indexOf('.', dot + 1)) {
       if (claims.get(path.substring(0, dot)) instanceof Map<?, ?> inner) {
         whole = find(inner, path.substring(dot + 1));

@@ -97,11 +97,16 @@ public final class JwtCredentials implements Credentials {
 
   /** Creates credentials for an issuer, whose keys are fetched when the first token arrives. */
   public JwtCredentials(JwtConfig config) {
-    this(config, Times.DEFAULT);
+    this(config, false);
   }
 
-  JwtCredentials(JwtConfig config, Times times) {
-    this.claims = new Claims(config);
+  /** Creates credentials; with {@code requiresScopes}, a token without scope claims has no data. */
+  public JwtCredentials(JwtConfig config, boolean requiresScopes) {
+    this(config, requiresScopes, Times.DEFAULT);
+  }
+
+  JwtCredentials(JwtConfig config, boolean requiresScopes, Times times) {
+    this.claims = new Claims(config, requiresScopes);
     this.issuer = new IssuerKeys(config);
     this.checkedFor = times.token();
     ThreadPoolExecutor pool =

@@ -49,4 +49,21 @@ class ScopesTest {
     assertThat(Role.READ.includes(Role.READ)).isTrue();
     assertThat(Role.READ.includes(Role.WRITE)).isFalse();
   }
+
+  @Test
+  void aStarAsTheTypeCoversEveryApplicationType() {
+    Scopes team = new Scopes(List.of(), List.of("*:north/"));
+    assertThat(team.hasEntity("job", "north/1")).isTrue();
+    assertThat(team.idsWithin("note", "")).containsExactly("north/");
+    assertThat(team.hasEntity("job", "south/1")).isFalse();
+    assertThat(team.hasEntity("converge.telemetry", "north/1")).isFalse();
+    assertThat(team.warnings()).isEmpty();
+  }
+
+  @Test
+  void wildcardsAndStraySpacesInPrefixesGetAWarning() {
+    List<String> slips = List.of("note:north/*", "note: north/", "note :north/", "note:north/ ");
+    assertThat(new Scopes(List.of("cart/*"), slips).warnings()).hasSize(5);
+    assertThat(new Scopes(List.of(""), List.of("note:New York/")).warnings()).isEmpty();
+  }
 }

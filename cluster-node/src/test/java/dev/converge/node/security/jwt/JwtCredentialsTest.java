@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import java.util.Arrays;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.MACSigner;
@@ -76,6 +77,30 @@ class JwtCredentialsTest {
     assertThat(some.scopes()).isEqualTo(new Scopes(List.of("cart/"), List.of("cart:eu-")));
   }
 
+  private Scopes scopes(JwtCredentials with, @Nullable Object types) throws Exception {
+    JWTClaimsSet claims =
+        issuer.claims().claim("converge_types", types).serializeNullClaims(true).build();
+    return principal(with, issuer.sign(claims)).scopes();
+  }
+
+  @Test
+  void anEmptyScopeClaimGrantsNothingHoweverItIsWritten() throws Exception {
+    for (Object empty : Arrays.asList(null, "", " ", List.of())) {
+      assertThat(scopes(credentials, empty))
+          .as("'%s'", empty)
+          .isEqualTo(new Scopes(List.of(), List.of()));
+    }
+  }
+
+  @Test
+  void withRequiredScopesOnlyAStarGrantsEverything() throws Exception {
+    JwtCredentials strict = new JwtCredentials(issuer.config(), true);
+    assertThat(principal(strict, issuer.token("alice", "write")).scopes())
+        .isEqualTo(new Scopes(List.of(), List.of()));
+    assertThat(scopes(strict, List.of("")).hasEntity("note", "a")).isFalse();
+    assertThat(scopes(strict, "*").hasEntity("note", "a")).isTrue();
+  }
+
   @Test
   void whatAGoodTokenHasMustBeThere() throws Exception {
     JWTClaimsSet.Builder claims = issuer.claims();
@@ -140,6 +165,7 @@ class JwtCredentialsTest {
     JwtCredentials forgetful =
         new JwtCredentials(
             issuer.config(),
+            false,
             new JwtCredentials.Times(
                 Duration.ofMillis(400),
                 Duration.ofMillis(200),

@@ -2,6 +2,9 @@ package dev.converge.edge.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import dev.converge.crdt.platform.ConfiguredPath;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Settings;
@@ -37,6 +40,11 @@ final class ConfigFile {
           "d", Duration.ofDays(1));
   private static final Set<String> READY_MADE = Set.of("cart", "counter");
 
+  /** Nodes may declare document types of these names, so only the file can say which is meant. */
+  private static final Set<String> READY_MADE_OR_DOCUMENT = Set.of("value", "text", "list");
+
+  private static final Logger LOG = LoggerFactory.getLogger(ConfigFile.class);
+
   private ConfigFile() {}
 
   static EdgeConfig read(File file) {
@@ -53,7 +61,7 @@ final class ConfigFile {
     Fields all = Fields.of("the configuration", json);
     Fields storage = part(all, "storage");
     Fields transport = part(all, "transport");
-    File folder = new File(storage.has("folder") ? storage.text("folder") : "device");
+    String folder = storage.has("folder") ? storage.text("folder") : "device";
     EdgeConfig config = EdgeConfig.in(inFolderOf(file, folder));
     if (all.has("device")) {
       config = config.device(all.text("device"));
@@ -76,8 +84,7 @@ final class ConfigFile {
       config = config.credential(transport.text("credential"));
     }
     if (transport.has("authorities")) {
-      File authorities = new File(transport.text("authorities"));
-      config = config.trust(inFolderOf(file, authorities));
+      config = config.trust(inFolderOf(file, transport.text("authorities")));
     }
     if (transport.oneOf("kind", "websocket", "http").equals("http")) {
       config = config.httpOnly();
@@ -119,7 +126,7 @@ final class ConfigFile {
   }
 
   private static SecretKey key(File file, String name) {
-    File keyFile = inFolderOf(file, new File(name));
+    File keyFile = inFolderOf(file, name);
     try {
       return AesGcm.key(
           Base64.getDecoder()
@@ -132,8 +139,8 @@ final class ConfigFile {
     }
   }
 
-  private static File inFolderOf(File file, File named) {
-    return named.isAbsolute() ? named : new File(file.getParentFile(), named.getPath());
+  private static File inFolderOf(File file, String path) {
+    return ConfiguredPath.resolve(file.getParentFile(), path);
   }
 
   private static Fields part(Fields all, String name) {
@@ -161,6 +168,12 @@ final class ConfigFile {
   }
 
   private static EdgeConfig type(EdgeConfig before, String name, Fields type) {
+    if (READY_MADE_OR_DOCUMENT.contains(name) && !type.has("readyMade")) {
+      LOG.warn(
+          "The type '{}' is configured as a document type, which hides the ready-made type of that"
+              + " name. Set \"readyMade\" to true for the ready-made type, or to false.",
+          name);
+    }
     EdgeConfig config =
         type.flag("readyMade", READY_MADE.contains(name)) ? before : before.documents(name);
     String level = type.oneOf("read", "session", "strong", "eventual");

@@ -116,4 +116,12 @@ class ConfigFileTest {
     assertThatThrownBy(() -> EdgeConfig.read(new File("/nowhere.json")))
         .hasMessageContaining("cannot read");
   }
+
+  @Test
+  void aTildeIsTheHomeDirectoryUnlessTheDataIsInAFolderOfThatName() throws Exception {
+    String json = "{'storage': {'folder': '~/till'}, 'transport': {'gateways': ['http://a']}}";
+    assertThat(read(json).folder()).isEqualTo(new File(System.getProperty("user.home"), "till"));
+    Path literal = Files.createDirectories(folder.resolve("~/till"));
+    assertThat(read(json).folder()).isEqualTo(literal.toFile());
+  }
 }
