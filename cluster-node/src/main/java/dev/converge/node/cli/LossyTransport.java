@@ -49,6 +49,11 @@ final class LossyTransport implements Transport {
           public void lost(long link, String why, long after) {
             listener.lost(link, why, after);
           }
+
+          @Override
+          public void refused(long link, String code, String why, long after) {
+            listener.refused(link, code, why, after);
+          }
         });
   }
 

@@ -89,8 +89,8 @@ final class MqttLink {
         .whenComplete(
             (who, error) -> {
               if (error != null) {
-                refuse(
-                    Frame.Problem.NOT_ALLOWED, String.valueOf(Failures.cause(error).getMessage()));
+                String why = String.valueOf(Failures.cause(error).getMessage());
+                refuse(new Frame.Problem(Frame.Problem.NOT_ALLOWED, why, Packet.TOKEN_FIELD, 0, 0));
               } else if (!isClosed.get()) {
                 then.accept(who);
               }
@@ -210,9 +210,13 @@ final class MqttLink {
 
   /** Ends the link, and tells the device why. */
   void refuse(String code, String detail) {
+    refuse(Frame.Problem.of(code, detail));
+  }
+
+  private void refuse(Frame.Problem problem) {
     if (close()) {
-      context.sync().problem(code);
-      publish(FrameCodec.write(List.of(Frame.Problem.of(code, detail))), false);
+      context.sync().problem(problem.code());
+      publish(FrameCodec.write(List.of(problem)), false);
     }
   }
 

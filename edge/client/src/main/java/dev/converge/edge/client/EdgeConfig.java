@@ -1,5 +1,12 @@
 package dev.converge.edge.client;
 
+import dev.converge.edge.client.mqtt.MqttTransport;
+import dev.converge.edge.client.mqtt.Broker;
+import dev.converge.edge.client.shell.WebSocketTransport;
+import dev.converge.edge.client.shell.HttpTransport;
+import dev.converge.edge.client.shell.Transport;
+import dev.converge.edge.client.shell.BearerToken;
+import java.util.function.Supplier;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.crypto.Keyring;
 import dev.converge.edge.client.crypto.Sealing;
@@ -186,7 +193,27 @@ public record EdgeConfig(
 
   /** Returns a copy with a bearer token. */
   public EdgeConfig credential(String token) {
-    return with(next -> next.credential = token);
+    return with(
+        next -> {
+          next.credential = token;
+          next.platform = CredentialPlatform.baseOf(platform);
+        });
+  }
+
+  /**
+   * Returns a copy with a bearer token that changes, such as one of an identity provider.
+   *
+   * @param token called on a background thread for each request or connection, so it should cache.
+   *     It may block. If it throws, the attempt fails with the code {@code unauthenticated} and is
+   *     repeated after the back-off
+   */
+  public EdgeConfig credential(Supplier<String> token) {
+    Platform base = CredentialPlatform.baseOf(platform);
+    return with(
+        next -> {
+          next.credential = null;
+          next.platform = new CredentialPlatform(base, new BearerToken(token));
+        });
   }
 
   /** Takes certificates of the authorities in that PEM file, and no others. */
@@ -243,7 +270,11 @@ public record EdgeConfig(
 
   /** Returns a copy for another platform than the JVM. */
   public EdgeConfig platform(Platform other) {
-    return with(next -> next.platform = other);
+    Platform kept =
+        platform instanceof CredentialPlatform with
+            ? new CredentialPlatform(CredentialPlatform.baseOf(other), with.token())
+            : other;
+    return with(next -> next.platform = kept);
   }
 
   /**
@@ -272,6 +303,17 @@ public record EdgeConfig(
     }
     Sealing sealing = new Sealing(new SealedFields(Set.copyOf(List.of(fields))), keys);
     return with(next -> next.sealed.put(type, sealing));
+  }
+
+  /** Creates the transport that the gateways' addresses call for. */
+  Transport transport() {
+    BearerToken token =
+        platform instanceof CredentialPlatform with ? with.token() : BearerToken.of(credential);
+    if (gateways.stream().anyMatch(Broker::isAddress)) {
+      return new MqttTransport(token, gateways, authorities);
+    }
+    HttpTransport http = new HttpTransport(token, gateways, authorities, settings.answer());
+    return triesWebSocket ? new WebSocketTransport(http) : http;
   }
 
   private EdgeConfig with(Consumer<Draft> change) {

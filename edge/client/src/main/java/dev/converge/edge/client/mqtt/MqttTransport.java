@@ -2,6 +2,7 @@ package dev.converge.edge.client.mqtt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.converge.edge.client.shell.BearerToken;
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.client.shell.Wire;
 import dev.converge.edge.protocol.Frame;
@@ -25,7 +26,7 @@ public final class MqttTransport implements Transport {
   private record Endpoint(Broker broker, BrokerTls tls) {}
 
   private final List<Endpoint> endpoints = new ArrayList<>();
-  private final String token;
+  private final BearerToken token;
   private final Map<Long, Link> links = new ConcurrentHashMap<>();
 
   /** Calls the listener where the caller may be the listener itself. Its thread ends when idle. */
@@ -45,6 +46,11 @@ public final class MqttTransport implements Transport {
    */
   public MqttTransport(
       List<String> brokers, @Nullable String credential, @Nullable File authorities) {
+    this(BearerToken.of(credential), brokers, authorities);
+  }
+
+  /** Creates a transport whose token may change from link to link. */
+  public MqttTransport(BearerToken token, List<String> brokers, @Nullable File authorities) {
     if (brokers.isEmpty() || !brokers.stream().allMatch(Broker::isAddress)) {
       throw new IllegalArgumentException(
           "a device's gateways are either all brokers (mqtt://, mqtts://) or all nodes");
@@ -59,7 +65,7 @@ public final class MqttTransport implements Transport {
       Broker broker = Broker.parse(address);
       endpoints.add(new Endpoint(broker, BrokerTls.read(broker, authorities)));
     }
-    this.token = credential == null ? "" : credential;
+    this.token = token;
   }
 
   @Override
@@ -72,7 +78,7 @@ public final class MqttTransport implements Transport {
     last = next;
     links.put(link, next);
     // The connection waits for the hello, which has the device's name for the topics.
-    later.execute(() -> listener.opened(link));
+    later.execute(next::authenticate);
   }
 
   @Override
@@ -106,6 +112,7 @@ public final class MqttTransport implements Transport {
     final String id = BrokerConnection.randomId();
     final Wire wire = new Wire(true);
     final Reassembly incoming = new Reassembly(Wire.ANSWERS.message());
+    volatile String credential = "";
     volatile String device = "";
     volatile List<Frame> hello = List.of();
 
@@ -122,6 +129,18 @@ public final class MqttTransport implements Transport {
       this.endpoint = endpoints.get((int) Math.floorMod(gateway, (long) endpoints.size()));
       this.topics = endpoint.broker().topics();
       this.connection = new BrokerConnection(endpoint.broker(), this);
+    }
+
+    void authenticate() {
+      try {
+        credential = token.get();
+      } catch (BearerToken.UnavailableException e) {
+        unauthenticated(String.valueOf(e.getMessage()));
+        return;
+      }
+      if (links.get(number) == this) {
+        listener.opened(number);
+      }
     }
 
     void send(List<Frame> message) {
@@ -141,7 +160,7 @@ public final class MqttTransport implements Transport {
 
     private void publish(String topic, List<Frame> message) {
       try {
-        connection.send(new Packet(topic, id, token, "", "", wire.encode(message)));
+        connection.send(new Packet(topic, id, credential, "", "", wire.encode(message)));
       } catch (IllegalArgumentException e) {
         lost(String.valueOf(e.getMessage()));
       }
@@ -177,6 +196,9 @@ public final class MqttTransport implements Transport {
         List<Frame> frames = message == null ? List.of() : wire.decode(message);
         if (frames.isEmpty()) {
           listener.progress(number);
+        } else if (frames.get(0) instanceof Frame.Problem problem
+            && Packet.TOKEN_FIELD.equals(problem.field())) {
+          unauthenticated(endpoint.broker() + ": " + problem.detail());
         } else {
           listener.received(number, frames);
         }
@@ -197,9 +219,17 @@ public final class MqttTransport implements Transport {
 
     @Override
     public void lost(String why) {
+      end(() -> listener.lost(number, endpoint.broker() + ": " + why, 0));
+    }
+
+    private void unauthenticated(String why) {
+      end(() -> listener.refused(number, Listener.UNAUTHENTICATED, why, 0));
+    }
+
+    private void end(Runnable report) {
       if (links.remove(number, this)) {
         connection.close();
-        later.execute(() -> listener.lost(number, endpoint.broker() + ": " + why, 0));
+        later.execute(report);
       }
     }
   }

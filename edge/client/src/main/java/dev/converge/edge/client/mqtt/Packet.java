@@ -19,6 +19,9 @@ import java.util.List;
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record Packet(
     String topic, String link, String token, String replyTo, String fragment, byte[] payload) {
+  /** The {@code field} of the problem with which a gateway refuses a packet's token. */
+  public static final String TOKEN_FIELD = "token";
+
   /** An upper bound for headers, lengths, names of properties and the value of {@code fragment}. */
   private static final int FRAMING = 96;
 

@@ -2,7 +2,6 @@ package dev.converge.edge.client.shell;
 
 import dev.converge.edge.protocol.Compression;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.FrameProblem;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -30,9 +29,10 @@ public final class HttpTransport implements Transport {
   private static final String SESSION = "X-Session-Id";
   static final int CONNECT_MILLIS = 5_000;
   private static final int OK = 200;
+  private static final int MISROUTED_REPEATS = 4;
 
   private final List<String> gateways;
-  final @Nullable String credential;
+  final BearerToken token;
   final @Nullable SSLSocketFactory tls;
   private final int answerMillis;
   private final Map<Long, Link> links = new ConcurrentHashMap<>();
@@ -68,6 +68,12 @@ public final class HttpTransport implements Transport {
       @Nullable String credential,
       @Nullable File authorities,
       long answerMillis) {
+    this(BearerToken.of(credential), gateways, authorities, answerMillis);
+  }
+
+  /** Creates a transport whose token may change. */
+  public HttpTransport(
+      BearerToken token, List<String> gateways, @Nullable File authorities, long answerMillis) {
     this.gateways = new ArrayList<>();
     for (String gateway : gateways) {
       URI address = URI.create(gateway);
@@ -80,7 +86,7 @@ public final class HttpTransport implements Transport {
     if (gateways.isEmpty()) {
       throw new IllegalArgumentException("name a gateway, such as http://127.0.0.1:8551");
     }
-    this.credential = credential;
+    this.token = token;
     this.tls = authorities == null ? null : Authorities.trusting(authorities);
     this.answerMillis = (int) Math.min(answerMillis, Integer.MAX_VALUE / 2);
     this.threads =
@@ -122,11 +128,18 @@ public final class HttpTransport implements Transport {
     List<Frame> answer;
     try {
       answer = post(link, to, message);
+      for (int repeats = 0; repeats < MISROUTED_REPEATS && isMisrouted(answer); repeats++) {
+        answer = post(link, to, message);
+      }
     } catch (IOException | FrameProblem e) {
-      tellLost(link, to, to.address + ": " + e.getMessage(), 0);
+      end(link, to, () -> to.listener.lost(link, to.address + ": " + e.getMessage(), 0));
       return;
-    } catch (StatusException e) {
-      tellLost(link, to, String.valueOf(e.getMessage()), e.after);
+    } catch (HttpRefusal e) {
+      end(link, to, () -> e.report(link, to.listener));
+      return;
+    } catch (BearerToken.UnavailableException e) {
+      String why = String.valueOf(e.getMessage());
+      end(link, to, () -> to.listener.refused(link, Listener.UNAUTHENTICATED, why, 0));
       return;
     }
     if (links.get(link) == to) {
@@ -134,14 +147,25 @@ public final class HttpTransport implements Transport {
     }
   }
 
-  private void tellLost(long link, Link to, String why, long after) {
+  /**
+   * Returns whether a load balancer chose a node that cannot reach the session's gateway. That node
+   * has run nothing, and the balancer may choose another one next time.
+   */
+  private static boolean isMisrouted(List<Frame> answer) {
+    return answer.size() == 1
+        && answer.get(0) instanceof Frame.Problem problem
+        && problem.code().equals(Frame.Problem.HELLO_FIRST)
+        && "session".equals(problem.field());
+  }
+
+  private void end(long link, Link to, Runnable report) {
     if (links.remove(link, to)) {
-      to.listener.lost(link, why, after);
+      report.run();
     }
   }
 
   private List<Frame> post(long link, Link to, List<Frame> message)
-      throws IOException, StatusException {
+      throws IOException, HttpRefusal, BearerToken.UnavailableException {
     long delay = 0;
     for (Frame frame : message) {
       delay = frame instanceof Frame.Got got ? Math.max(delay, got.delay()) : delay;
@@ -156,7 +180,8 @@ public final class HttpTransport implements Transport {
     request.setConnectTimeout(CONNECT_MILLIS);
     request.setReadTimeout((int) Math.min(delay + answerMillis, Integer.MAX_VALUE));
     request.setRequestProperty("Content-Type", "application/json");
-    if (credential != null) {
+    String credential = token.get();
+    if (!credential.isEmpty()) {
       request.setRequestProperty("Authorization", "Bearer " + credential);
     }
     String session = to.wire.session();
@@ -169,13 +194,18 @@ public final class HttpTransport implements Transport {
     if (Compression.isPacked(body)) {
       request.setRequestProperty("Content-Encoding", "gzip");
     }
-    request.setFixedLengthStreamingMode(body.length);
+    // Not in streaming mode, in which the JDK discards the body of a 401 and with it the reason.
+    request.setInstanceFollowRedirects(false);
     try (OutputStream out = request.getOutputStream()) {
       out.write(body);
     }
     int status = request.getResponseCode();
     if (status != OK) {
-      throw new StatusException(to.address, status, request);
+      try (InputStream in = request.getErrorStream()) {
+        byte[] reason = in == null ? new byte[0] : all(in, () -> {});
+        long after = request.getHeaderFieldLong("Retry-After", 0) * 1_000;
+        throw new HttpRefusal(to.address, status, reason, after);
+      }
     }
     try (InputStream in = request.getInputStream()) {
       return to.wire.decode(all(in, () -> to.listener.progress(link)));
@@ -192,39 +222,6 @@ public final class HttpTransport implements Transport {
       bytes.write(some, 0, n);
     }
     return bytes.toByteArray();
-  }
-
-  /** The gateway answers something else than a message. */
-  private static final class StatusException extends Exception {
-    private static final long serialVersionUID = 1L;
-    private static final int UNAUTHORIZED = 401;
-    private static final int FORBIDDEN = 403;
-    private static final int NOT_FOUND = 404;
-
-    private final long after;
-
-    StatusException(String address, int status, HttpURLConnection answer) throws IOException {
-      super(address + " answers " + status + hint(status) + detail(answer));
-      this.after = answer.getHeaderFieldLong("Retry-After", 0) * 1_000;
-    }
-
-    private static String hint(int status) {
-      return switch (status) {
-        case UNAUTHORIZED, FORBIDDEN -> ": it does not let this device in";
-        case NOT_FOUND -> ": it is no gateway, or sync is switched off there";
-        default -> "";
-      };
-    }
-
-    private static String detail(HttpURLConnection answer) throws IOException {
-      try (InputStream in = answer.getErrorStream()) {
-        byte[] body = in == null ? new byte[0] : all(in, () -> {});
-        String detail = FrameCodec.json(body).path("detail").asText("");
-        return detail.isEmpty() ? "" : " (" + detail + ")";
-      } catch (FrameProblem e) {
-        return "";
-      }
-    }
   }
 
   @Override

@@ -10,6 +10,12 @@ import java.util.List;
 public interface Transport extends AutoCloseable {
   /** A receiver of transport events, called from any thread. */
   interface Listener {
+    /** The code for a token that is missing, unknown or expired. */
+    String UNAUTHENTICATED = "unauthenticated";
+
+    /** The code for an address at which no gateway runs. */
+    String NO_GATEWAY = "no-gateway";
+
     /** Signals an opened connection. */
     void opened(long link);
 
@@ -21,6 +27,16 @@ public interface Transport extends AutoCloseable {
 
     /** Signals a lost connection. */
     void lost(long link, String why, long after);
+
+    /**
+     * Signals a connection that has ended for a known cause.
+     *
+     * @param code {@link #UNAUTHENTICATED}, {@link #NO_GATEWAY} or a code of {@link Frame.Problem}
+     * @param after how many milliseconds to wait before the next attempt, at least
+     */
+    default void refused(long link, String code, String why, long after) {
+      lost(link, why, after);
+    }
   }
 
   /**
@@ -33,6 +49,11 @@ public interface Transport extends AutoCloseable {
 
   /** Sends a message over an open connection. */
   void send(long link, List<Frame> message);
+
+  /** Returns whether the messages of a connection reach one gateway once, in the order sent. */
+  default boolean keepsOrder(long link) {
+    return false;
+  }
 
   /** Ends a connection; nothing more is told of it. */
   void close(long link);

@@ -52,7 +52,7 @@ public final class WebSocketTransport implements Transport {
     }
     Link socket = new Link(link, gateway, listener);
     links.put(link, socket);
-    socket.connect();
+    http.run(socket::authenticateAndConnect);
   }
 
   @Override
@@ -62,16 +62,16 @@ public final class WebSocketTransport implements Transport {
       http.send(link, message);
       return;
     }
-    byte[] bytes = socket.wire.encode(message);
     try {
-      if (Compression.isPacked(bytes)) {
-        socket.send(bytes);
-      } else {
-        socket.send(new String(bytes, StandardCharsets.UTF_8));
-      }
+      socket.wire.send(message, socket::send, socket::send);
     } catch (WebsocketNotConnectedException e) {
       http.run(() -> socket.lost("the connection has ended"));
     }
+  }
+
+  @Override
+  public boolean keepsOrder(long link) {
+    return links.containsKey(link);
   }
 
   @Override
@@ -106,7 +106,7 @@ public final class WebSocketTransport implements Transport {
     final long link;
     final long gateway;
     final Listener listener;
-    final Wire wire = new Wire(true);
+    final SocketWire wire = new SocketWire();
     final long began = System.nanoTime();
     volatile boolean wasOpen;
 
@@ -114,7 +114,7 @@ public final class WebSocketTransport implements Transport {
       super(
           URI.create(http.address(gateway).replaceFirst("^http", "ws") + "/v1/sync"),
           new Framing(() -> listener.progress(link)),
-          http.credential == null ? Map.of() : Map.of("Authorization", "Bearer " + http.credential),
+          Map.of(),
           HttpTransport.CONNECT_MILLIS);
       this.link = link;
       this.gateway = gateway;
@@ -124,6 +124,24 @@ public final class WebSocketTransport implements Transport {
       setConnectionLostTimeout(0); // the device's own syncs find a dead connection
       if (http.tls != null && uri.getScheme().equals("wss")) {
         setSocketFactory(http.tls);
+      }
+    }
+
+    void authenticateAndConnect() {
+      String credential;
+      try {
+        credential = http.token.get();
+      } catch (BearerToken.UnavailableException e) {
+        if (links.remove(link, this)) {
+          listener.refused(link, Listener.UNAUTHENTICATED, String.valueOf(e.getMessage()), 0);
+        }
+        return;
+      }
+      if (!credential.isEmpty()) {
+        addHeader("Authorization", "Bearer " + credential);
+      }
+      if (links.get(link) == this) {
+        connect();
       }
     }
 
@@ -139,19 +157,19 @@ public final class WebSocketTransport implements Transport {
 
     @Override
     public void onMessage(String text) {
-      received(text.getBytes(StandardCharsets.UTF_8));
+      received(wire.decode(text));
     }
 
     @Override
     public void onMessage(ByteBuffer buffer) {
       byte[] bytes = new byte[buffer.remaining()];
       buffer.get(bytes);
-      received(bytes);
+      received(wire.decode(bytes));
     }
 
-    private void received(byte[] bytes) {
+    private void received(List<Frame> message) {
       if (links.get(link) == this) {
-        listener.received(link, wire.decode(bytes));
+        listener.received(link, message);
       }
     }
 

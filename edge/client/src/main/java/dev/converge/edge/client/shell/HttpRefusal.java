@@ -1,0 +1,59 @@
+package dev.converge.edge.client.shell;
+
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.FrameProblem;
+import org.jspecify.annotations.Nullable;
+
+/** A response of a gateway or a proxy that has another status than 200. */
+final class HttpRefusal extends Exception {
+  private static final long serialVersionUID = 1L;
+
+  private final int status;
+  private final long afterMillis;
+
+  HttpRefusal(String address, int status, byte[] body, long afterMillis) {
+    super(address + " answers " + status + hint(status) + detail(body), null, false, false);
+    this.status = status;
+    this.afterMillis = afterMillis;
+  }
+
+  void report(long link, Transport.Listener listener) {
+    String code = code();
+    if (code == null) {
+      listener.lost(link, String.valueOf(getMessage()), afterMillis);
+    } else {
+      listener.refused(link, code, String.valueOf(getMessage()), afterMillis);
+    }
+  }
+
+  private @Nullable String code() {
+    return switch (status) {
+      case 401, 431 -> Transport.Listener.UNAUTHENTICATED;
+      case 403 -> Frame.Problem.NOT_ALLOWED;
+      case 404, 405 -> Transport.Listener.NO_GATEWAY;
+      case 413 -> Frame.Problem.TOO_LARGE;
+      case 429, 503 -> Frame.Problem.OVERLOADED;
+      default -> null;
+    };
+  }
+
+  private static String hint(int status) {
+    return switch (status) {
+      case 401, 403 -> ": it does not let this device in";
+      case 404, 405 -> ": it is no gateway, or sync is switched off there";
+      case 413 -> ": the message exceeds the body limit of the gateway or of a proxy";
+      case 431 -> ": the token exceeds the header limit of the gateway or of a proxy";
+      default -> "";
+    };
+  }
+
+  private static String detail(byte[] body) {
+    try {
+      String detail = FrameCodec.json(body).path("detail").asText("");
+      return detail.isEmpty() ? "" : " (" + detail + ")";
+    } catch (FrameProblem e) {
+      return ""; // a proxy's HTML page
+    }
+  }
+}

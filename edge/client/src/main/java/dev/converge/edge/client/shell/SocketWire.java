@@ -1,0 +1,79 @@
+package dev.converge.edge.client.shell;
+
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.Compression;
+import dev.converge.edge.protocol.Deltas;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The messages of one WebSocket, of which small ones are delta-encoded. One thread receives. */
+final class SocketWire {
+  private final Wire wire = new Wire(true);
+  private final Deltas sent = new Deltas();
+  private final Deltas received = new Deltas();
+  private volatile boolean sendsDeltas;
+
+  /** Sends a message. The lock keeps deltas in the order in which they were encoded. */
+  synchronized void send(List<Frame> frames, Consumer<String> text, Consumer<byte[]> binary) {
+    List<Frame> message = new ArrayList<>(frames);
+    message.replaceAll(frame -> frame instanceof Frame.Hello hello ? withDeltas(hello) : frame);
+    if (sendsDeltas) {
+      byte[] plain = FrameCodec.write(message);
+      if (plain.length <= Deltas.LARGEST) {
+        binary.accept(sent.encode(plain));
+        return;
+      }
+    }
+    byte[] bytes = wire.encode(message);
+    if (Compression.isPacked(bytes)) {
+      binary.accept(bytes);
+    } else {
+      text.accept(new String(bytes, StandardCharsets.UTF_8));
+    }
+  }
+
+  /** The transport announces this itself, as an application's own transport cannot read deltas. */
+  private static Frame.Hello withDeltas(Frame.Hello hello) {
+    Set<String> can = new HashSet<>(hello.can());
+    can.add(Capabilities.DELTA);
+    return new Frame.Hello(
+        hello.lowest(),
+        hello.highest(),
+        hello.device(),
+        hello.run(),
+        hello.client(),
+        hello.types(),
+        hello.want(),
+        hello.code(),
+        hello.now(),
+        hello.lastSync(),
+        hello.pending(),
+        hello.oldest(),
+        can,
+        hello.history());
+  }
+
+  List<Frame> decode(String text) {
+    return read(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  List<Frame> decode(byte[] binary) {
+    return read(Compression.isPacked(binary) ? binary : received.decode(binary));
+  }
+
+  private List<Frame> read(byte[] bytes) {
+    List<Frame> message = wire.decode(bytes);
+    for (Frame frame : message) {
+      if (frame instanceof Frame.Welcome welcome) {
+        sendsDeltas = welcome.can().contains(Capabilities.DELTA);
+      }
+    }
+    return message;
+  }
+}
