@@ -29,7 +29,8 @@ import picocli.CommandLine.Spec;
     description =
         "Be a device: write entities offline, unplug it, plug it in again. Two terminals with two"
             + " folders are two devices. Commands come from the keyboard or a pipe; 'help' lists"
-            + " them. --url may name an MQTT broker.",
+            + " them. --url may name an MQTT broker. At the end of piped input it syncs, and exits"
+            + " with 1 if a write did not arrive.",
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 final class DeviceCommand implements Callable<Integer> {
@@ -112,9 +113,7 @@ final class DeviceCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new CommandFailedException("Cannot read what is typed: " + e.getMessage());
     }
-    if (shell.isPlugged()) {
-      print(out, shell.sync()); // what was piped in is meant to get there
-    }
+    print(out, shell.finish());
   }
 
   private static void print(PrintWriter out, List<String> lines) {

@@ -45,14 +45,34 @@ final class DeviceShell {
               List.of("quit", "end; what is pending stays on the disk")));
 
   private final EdgeClient device;
+  private final int refusedBefore;
   private boolean isPlugged = true;
+  private int failedLines;
 
   DeviceShell(EdgeClient device) {
     this.device = device;
+    this.refusedBefore = device.queue().statistics().failed();
   }
 
-  boolean isPlugged() {
-    return isPlugged;
+  /**
+   * Sends what is pending at the end of the input, and returns the outcome.
+   *
+   * @throws CommandFailedException if a line failed, or a write did not reach the cluster
+   */
+  List<String> finish() throws InterruptedException, CommandFailedException {
+    List<String> outcome = isPlugged ? List.of(syncOnce("")) : List.of();
+    QueueStatistics queue = device.queue().statistics();
+    int unsent = queue.pending() + queue.sending();
+    if (isPlugged && unsent > 0) {
+      throw new CommandFailedException(
+          "%d writes did not reach the cluster (%s). They remain in the data folder; run the command again to send them."
+              .formatted(unsent, outcome.get(0)));
+    }
+    int failed = failedLines + Math.max(0, queue.failed() - refusedBefore);
+    if (failed > 0) {
+      throw new CommandFailedException(failed + " commands failed or were refused; see above.");
+    }
+    return outcome;
   }
 
   /** Returns the answer to a line, in lines. */
@@ -95,8 +115,10 @@ final class DeviceShell {
         default -> List.of("there is no command '" + words.get(0) + "'; try help");
       };
     } catch (RefusedException e) {
+      failedLines++;
       return List.of("refused: " + e.getMessage());
     } catch (BadInputException | IllegalArgumentException | StoreException e) {
+      failedLines++;
       return List.of(String.valueOf(e.getMessage()));
     }
   }
@@ -179,26 +201,20 @@ final class DeviceShell {
         + (view.problems().isEmpty() ? "" : "  " + String.join("; ", view.problems()));
   }
 
-  List<String> sync() throws InterruptedException {
-    if (!isPlugged) {
-      return List.of("this device is unplugged");
-    }
+  private List<String> sync() throws InterruptedException {
+    return List.of(
+        isPlugged ? syncOnce("; it is tried again by itself") : "this device is unplugged");
+  }
+
+  private String syncOnce(String afterFailure) throws InterruptedException {
     try {
       News.Synced came = device.sync().get(SYNC_SECONDS, TimeUnit.SECONDS);
-      return List.of(
-          came.error() == null
-              ? "in step: "
-                  + came.uploaded()
-                  + " up, "
-                  + came.downloaded()
-                  + " down, "
-                  + came.conflicts()
-                  + " conflicts, "
-                  + came.refused()
-                  + " refused"
-              : "not in step: " + came.error() + "; it is tried again by itself");
+      return came.error() == null
+          ? "in step: %d up, %d down, %d conflicts, %d refused"
+              .formatted(came.uploaded(), came.downloaded(), came.conflicts(), came.refused())
+          : "not in step: " + came.error() + afterFailure;
     } catch (ExecutionException | TimeoutException | IllegalStateException e) {
-      return List.of("not in step: " + e.getMessage());
+      return "not in step: " + e.getMessage();
     }
   }
 

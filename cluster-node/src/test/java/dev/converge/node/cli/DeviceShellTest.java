@@ -1,7 +1,10 @@
 package dev.converge.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.converge.node.cli.local.FreePorts;
+import java.util.Random;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import java.nio.file.Path;
@@ -15,7 +18,7 @@ class DeviceShellTest {
   private EdgeClient open() {
     EdgeClient device =
         EdgeClient.open(
-            EdgeConfig.in(folder.toFile()).documents("note").gateway("http://127.0.0.1:9"));
+            EdgeConfig.in(folder.toFile()).documents("note").gateway("http://127.0.0.1:" + FreePorts.row(1, new Random())));
     device.pause();
     return device;
   }
@@ -61,6 +64,23 @@ class DeviceShellTest {
       assertThat(say(shell, "drop")).contains("which write?");
       assertThat(say(shell, "drop 7")).contains("not in the queue");
       assertThat(say(shell, "show")).doesNotContain("poem");
+    }
+  }
+
+  @Test
+  void inputEndsWithAFailureIfAWriteDidNotArrive() throws Exception {
+    try (EdgeClient device = open()) {
+      DeviceShell shell = new DeviceShell(device);
+      say(shell, "patch note n title=x");
+      assertThatThrownBy(shell::finish)
+          .isInstanceOf(CommandFailedException.class)
+          .hasMessageContaining("1 writes did not reach the cluster")
+          .hasMessageNotContaining("by itself");
+
+      say(shell, "unplug");
+      assertThat(shell.finish()).isEmpty();
+      say(shell, "patch poem n title=x");
+      assertThatThrownBy(shell::finish).hasMessageContaining("1 commands failed");
     }
   }
 }
