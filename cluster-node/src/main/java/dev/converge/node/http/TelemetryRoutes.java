@@ -55,7 +55,7 @@ final class TelemetryRoutes {
   private CompletionStage<HttpResponse> readings(Call call) {
     String device = call.key("device");
 
-    call.onlyQuery("from", "to", "type", "limit", "format", "fields");
+    call.onlyQuery("from", "to", "type", "limit", "format", "fields", "bom");
     ScopeCheck.entity(call.who(), TelemetryType.NAME, device);
     if (!TelemetryType.isDevice(device)) {
       throw Problem.badRequest(TelemetryType.DEVICE_RULE);
@@ -112,7 +112,8 @@ final class TelemetryRoutes {
         throw Problem.badParameter(
             "fields", "'fields' has at most " + MAX_FIELDS + " names, each once");
       }
-      return new Format(ContentTypes.TEXT_CSV_UTF8, csv.header(), csv::row);
+      String mark = call.query("bom", "false").equals("true") ? "\uFEFF" : "";
+      return new Format(ContentTypes.TEXT_CSV_UTF8, mark + csv.header(), csv::row);
     }
     if (!name.equals("jsonl")) {
       throw Problem.badParameter("format", "'format' must be jsonl or csv");

@@ -162,6 +162,8 @@ class TelemetryOverHttpTest {
         .startsWith("eventId,sequence,timestamp,clock,received,type,schemaVersion,celsius,note\r\n")
         .contains(",climate,2,-20,\"'=1,\"\"x\"\"\n\"\r\n")
         .endsWith(",door,1,,\r\n");
+    assertThat(ask(NORTH, "telemetry/north-1?format=csv&bom=true", "").body())
+        .startsWith("\uFEFFeventId,");
     try (EdgeTelemetry upgraded =
         EdgeTelemetry.open(device("north-1"), TelemetryOptions.DEFAULT.schemas(SCHEMAS))) {
       assertThat(upgraded.since(0, 1))
