@@ -81,50 +81,9 @@ class EveryMomentTest {
     }
     Disk empty = Disk.of(fresh);
     Disk old = Disk.of(carried);
-    Path trace = trace(steps, bytes, fresh, carried);
+    Path trace = Trace.record(folder, DiskWriter.class, steps, bytes, fresh, carried);
     look(empty, Map.of(), Trace.read(trace, fresh), moments);
     look(old, ofH2, Trace.read(trace, carried), moments);
-  }
-
-  private Path trace(int steps, int bytes, Path... written) throws Exception {
-    Path trace = folder.resolve("trace");
-    List<String> command = new ArrayList<>(Trace.command(trace));
-    command.addAll(
-        List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx256m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            DiskWriter.class.getName(),
-            Integer.toString(steps),
-            Integer.toString(bytes)));
-    for (Path each : written) {
-      command.add(each.toString());
-    }
-    Path output = folder.resolve("output");
-    ProcessBuilder builder =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
-    builder
-        .environment()
-        .put(
-            "CLASSPATH",
-            System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")));
-    Process process;
-    try {
-      process = builder.start();
-    } catch (IOException e) {
-      assumeTrue(false, "there is no strace here: " + e.getMessage());
-      throw e;
-    }
-    try {
-      assertThat(process.waitFor(10, TimeUnit.MINUTES)).isTrue();
-    } finally {
-      process.destroyForcibly();
-    }
-    String said = Files.readString(output);
-    assumeTrue(!said.contains("ptrace"), () -> "strace may not look on here: " + said);
-    assertThat(process.exitValue()).as(said).isZero();
-    return trace;
   }
 
   /**
@@ -254,7 +213,7 @@ class EveryMomentTest {
     }
   }
 
-  private static void delete(Path folder) throws IOException {
+  static void delete(Path folder) throws IOException {
     try (var found = Files.walk(folder)) {
       for (Path each : found.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(each);

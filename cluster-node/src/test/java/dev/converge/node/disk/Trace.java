@@ -1,5 +1,9 @@
 package dev.converge.node.disk;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.util.concurrent.TimeUnit;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -79,8 +83,45 @@ final class Trace {
     this.folder = folder;
   }
 
-  /** Returns a command that writes the trace of another, which follows, to {@code file}. */
-  static List<String> command(Path file) {
+  /** Runs a main class under strace, and returns the trace's file, which is in {@code folder}. */
+  static Path record(Path folder, Class<?> main, Object... arguments) throws Exception {
+    Path trace = folder.resolve("trace");
+    List<String> command = new ArrayList<>(command(trace));
+    command.addAll(
+        List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-Xmx256m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            main.getName()));
+    Stream.of(arguments).map(String::valueOf).forEach(command::add);
+    Path output = folder.resolve("output");
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+    builder
+        .environment()
+        .put(
+            "CLASSPATH",
+            System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")));
+    Process process;
+    try {
+      process = builder.start();
+    } catch (IOException e) {
+      assumeTrue(false, "there is no strace here: " + e.getMessage());
+      throw e;
+    }
+    try {
+      assertThat(process.waitFor(10, TimeUnit.MINUTES)).isTrue();
+    } finally {
+      process.destroyForcibly();
+    }
+    String said = Files.readString(output);
+    assumeTrue(!said.contains("ptrace"), () -> "strace may not look on here: " + said);
+    assertThat(process.exitValue()).as(said).isZero();
+    return trace;
+  }
+
+  private static List<String> command(Path file) {
     return List.of(
         "strace",
         "-f",
