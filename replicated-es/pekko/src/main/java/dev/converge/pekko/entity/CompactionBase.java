@@ -26,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  * Blocks on the database.
  */
 final class CompactionBase<S, E> {
-  private static final int PAGE = 1_000;
-
   /** The most events that a checkpoint keeps as rivals. */
   private static final int MAX_RIVALS = 20_000;
 
@@ -78,22 +76,17 @@ final class CompactionBase<S, E> {
     }
     IndexedFold<S, E> fold =
         new IndexedFold<>(kind.model(), new FoldOptions(key, false), base.fold());
-    List<LogRow> page = log.entityRows(key, base.position(), PAGE);
-    while (!page.isEmpty()) {
-      for (LogRow row : page) {
-        if (row.entry() instanceof LogEntry.Event stored
-            && !base.fold().vector().contains(stored.record().dot())
-            && !stored.record().context().vector().covers(seen)) {
-          ReplicatedEvent<E> event = kind.schema().read(key, LoggedEvent.of(row, stored)).event();
-          if (event == null) {
-            return null;
-          }
-          if (fold.needsTail(event, VersionVector.empty())) {
-            seen = seen.meet(event.context().vector());
-          }
+    for (LoggedEvent row : EntityStorage.rows(log, key, base.position())) {
+      if (!base.fold().vector().contains(row.record().dot())
+          && !row.record().context().vector().covers(seen)) {
+        ReplicatedEvent<E> event = kind.schema().read(key, row).event();
+        if (event == null) {
+          return null;
+        }
+        if (fold.needsTail(event, VersionVector.empty())) {
+          seen = seen.meet(event.context().vector());
         }
       }
-      page = log.entityRows(key, page.get(page.size() - 1).position(), PAGE);
     }
     return seen;
   }

@@ -51,7 +51,6 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; nothing blocks.
  */
 public final class EntityRuntime implements EntityHost {
-  private static final int DOTS_PAGE = 500;
 
   /** The most alarms for failing code; a faulty deploy can affect every entity. */
   private static final int MAX_FAILING = 10_000;
@@ -320,20 +319,11 @@ public final class EntityRuntime implements EntityHost {
     return CompletableFuture.supplyAsync(
         () -> {
           VersionVector dots = VersionVector.empty();
-          long position = 0;
-          while (true) {
-            List<LogRow> rows = parts.log().entityRows(key, position, DOTS_PAGE);
-            for (LogRow row : rows) {
-              position = row.position();
-              if (row.entry() instanceof LogEntry.Event event) {
-                Dot dot = event.record().dot();
-                dots = dots.with(dot.replica(), Math.max(dot.sequence(), dots.get(dot.replica())));
-              }
-            }
-            if (rows.size() < DOTS_PAGE) {
-              return dots;
-            }
+          for (LoggedEvent row : EntityStorage.rows(parts.log(), key, 0)) {
+            Dot dot = row.record().dot();
+            dots = dots.with(dot.replica(), Math.max(dot.sequence(), dots.get(dot.replica())));
           }
+          return dots;
         },
         blocking);
   }

@@ -211,11 +211,16 @@ final class EntityStorage<S, E> {
 
   /** Returns all rows in the journal's order; reads them page by page as they are iterated. */
   Iterable<LoggedEvent> rows() {
+    return rows(log, key, 0);
+  }
+
+  /** Works like {@link #rows()} for the rows behind a position. */
+  static Iterable<LoggedEvent> rows(ReplicaLog log, String key, long after) {
     // A page may be short because of a damaged row behind it, which the next one reports.
     return () ->
         new Iterator<>() {
           private final ArrayDeque<LoggedEvent> page = new ArrayDeque<>();
-          private long position;
+          private long position = after;
 
           @Override
           public boolean hasNext() {
