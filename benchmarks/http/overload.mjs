@@ -2,13 +2,15 @@
 // refuses the rest, and when it is back to normal. Exits with 1 if a request fails in any other way than 429.
 //
 //   node benchmarks/http/overload.mjs [--url URL] [--work counters|documents|store] [--batch 100] [--factor 3]
-//                                     [--warm-up 40] [--seconds 20]
+//                                     [--warm-up 40] [--seconds 20] [--pool 0]
+//
+// --pool opens so many connections in advance, as a load balancer or a client's connection pool has them.
 import net from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { run, startConverge } from '../documents/servers.mjs';
 
-const defaults = { url: '', work: 'counters', batch: '100', factor: '3', 'warm-up': '40', seconds: '20' };
+const defaults = { url: '', work: 'counters', batch: '100', factor: '3', 'warm-up': '40', seconds: '20', pool: '0' };
 const { values: options } = parseArgs({
   options: Object.fromEntries(Object.entries(defaults).map(([name, value]) => [name, { type: 'string', default: value }])),
 });
@@ -96,6 +98,16 @@ class Client {
     });
   }
 
+  /** Opens connections until there are `size`, and uses each once. */
+  async fill(size) {
+    const ready = this.idle.splice(0);
+    while (ready.length < size) {
+      await Promise.all(Array.from({ length: 4 }, () => this.send()));
+      ready.push(...this.idle.splice(0));
+    }
+    this.idle = ready;
+  }
+
   /** Returns the requests a second that so many callers complete, each waiting for its answer. */
   async closedLoop(callers, duration) {
     const began = performance.now();
@@ -144,6 +156,7 @@ function recovery(answers, began, limit) {
 await run(async () => {
   const client = new Client(options.url || (await startConverge()).url);
   const callers = batch === 1 ? [16, 64, 256] : [4, 16, 64];
+  await client.fill(Number(options.pool));
   await client.closedLoop(callers[1], Number(options['warm-up']));
   let peak = 0;
   for (const count of callers) peak = Math.max(peak, await client.closedLoop(count, seconds / 2));

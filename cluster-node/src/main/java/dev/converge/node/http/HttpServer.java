@@ -217,7 +217,7 @@ public final class HttpServer {
         && route.access() != Access.NODE
         && !PROBES.contains(route.pattern())) {
       metrics.overloaded("requests");
-      throw Problem.tooMany(maxUnderWay + " requests are under way at this node already");
+      throw Problem.tooMany(maxUnderWay + " requests are in progress at this node already");
     }
   }
 

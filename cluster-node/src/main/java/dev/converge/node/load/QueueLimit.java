@@ -69,7 +69,7 @@ public final class QueueLimit {
     observedAt = now;
     double rate = throughput.perSecond(now, finished);
     double excess = pending - Math.max(MIN_LENGTH, rate * maxMillis / 1_000);
-    if (excess <= 0 || now - busySince < BURST) {
+    if (excess <= 0 || now - busySince < Math.min(BURST, maxMillis)) {
       return 0;
     }
     return (long) Math.min(LONGEST_RETRY_SECONDS, Math.ceil(excess / rate));

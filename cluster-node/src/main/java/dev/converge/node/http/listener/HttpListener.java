@@ -86,7 +86,7 @@ public final class HttpListener {
                 settings.getSocketOptions(),
                 false,
                 Optional.empty())
-            .mapAsyncUnordered(settings.maxConnections(), this::serve)
+            .mapAsyncUnordered(settings.maxConnections(), this::serveAside)
             .to(Sink.ignore())
             .run(materializer)
             .toCompletableFuture()
@@ -127,6 +127,12 @@ public final class HttpListener {
     return limit.isFinite()
         ? BidiFlow.bidirectionalIdleTimeout(Duration.ofNanos(limit.toNanos()))
         : BidiFlow.identity();
+  }
+
+  /** Building a connection's stream takes longer than accepting the next one. */
+  private CompletionStage<Done> serveAside(Tcp.IncomingConnection socket) {
+    return CompletableFuture.supplyAsync(() -> serve(socket), materializer.executionContext())
+        .thenCompose(Function.identity());
   }
 
   private CompletionStage<Done> serve(Tcp.IncomingConnection socket) {

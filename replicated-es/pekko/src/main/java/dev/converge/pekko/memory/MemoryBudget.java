@@ -18,7 +18,10 @@ public record MemoryBudget(long bytes) {
     ENTITIES(30),
     /** The events that live entities keep because they are not final yet. */
     EVENTS(20),
-    /** Data that is kept only to avoid reading or computing it again. */
+    /**
+     * Data that is kept only to avoid reading or computing it again: half at the gateway, and a
+     * quarter each for old events and for the filter of stored keys.
+     */
     CACHES(15),
     /** The sessions of devices and streams. */
     SESSIONS(20),
