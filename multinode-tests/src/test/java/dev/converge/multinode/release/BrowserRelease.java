@@ -51,6 +51,11 @@ final class BrowserRelease {
     step("tour", releasedClient(), folder.resolve("tour-profile"), folder.resolve("unused.json"));
   }
 
+  /** Runs the current client over both transports. */
+  void tourOfCurrentClient() throws Exception {
+    step("tour", CURRENT_CLIENT, folder.resolve("tour-profile"), folder.resolve("unused.json"));
+  }
+
   private Path releasedClient() throws Exception {
     run("tar", "-xzf", release.file("client.tgz").toString(), "-C", folder.toString());
     return folder.resolve("package/client");

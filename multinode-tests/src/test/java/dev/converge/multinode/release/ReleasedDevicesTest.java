@@ -1,6 +1,7 @@
 package dev.converge.multinode.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -53,6 +54,17 @@ class ReleasedDevicesTest {
       assertThat(Release.WITH_DEVICES.run(folder, DeviceTour.class, url, folder.toString()))
           .contains("/release/a01615c7/lib/converge-edge-client");
       UpgradedDevices.assertVanGoesOn(url, folder);
+    }
+  }
+
+  @Test
+  void bothCurrentClientsWorkWithANodeOfTheLastRelease() throws Exception {
+    ReleasedNode released = ReleasedNode.start(Release.LAST, node());
+    try (released) {
+      DeviceTour.run(url, folder);
+      UpgradedDevices.assertVanGoesOn(url, folder);
+      assumeTrue(BrowserRelease.isAvailable(), "needs Chromium, Node.js and 'npm ci'");
+      new BrowserRelease(Release.LAST, url, folder).tourOfCurrentClient();
     }
   }
 
