@@ -66,15 +66,20 @@ final class Rates {
    * Counts a wrong token.
    *
    * @param refusal what is said of it
-   * @return the same, or a 429 in its place if there were too many. Right tokens go on, as several
-   *     clients may have one address
+   * @return the same, or a 429 in its place if there were too many. That keeps the challenge, so
+   *     that a client still renews its token. Right tokens go on, as several clients may have one
+   *     address
    */
   Problem wrongToken(HttpRequest request, Problem refusal) {
     Duration wait = wrongTokens.take(address(request), System.nanoTime());
-    return wait.isZero()
-        ? refusal
-        : tooOften(
-            "more than " + WRONG_TOKENS + " wrong tokens came from your address in a minute", wait);
+    if (wait.isZero()) {
+      return refusal;
+    }
+    String detail =
+        "more than %d wrong tokens came from your address in a minute, and %s"
+            .formatted(WRONG_TOKENS, refusal.getMessage());
+    return tooOften(detail, wait)
+        .withHeader(RawHeader.create("WWW-Authenticate", "Bearer error=\"invalid_token\""));
   }
 
   private static Problem tooOften(String detail, Duration wait) {

@@ -1,5 +1,6 @@
 package dev.converge.edge.client.shell;
 
+import java.net.HttpURLConnection;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.FrameProblem;
@@ -11,11 +12,13 @@ final class HttpRefusal extends Exception {
 
   private final int status;
   private final long afterMillis;
+  private final boolean asksForToken;
 
-  HttpRefusal(String address, int status, byte[] body, long afterMillis) {
+  HttpRefusal(String address, int status, HttpURLConnection response, byte[] body) {
     super(address + " answers " + status + hint(status) + detail(body), null, false, false);
     this.status = status;
-    this.afterMillis = afterMillis;
+    this.afterMillis = response.getHeaderFieldLong("Retry-After", 0) * 1_000;
+    this.asksForToken = response.getHeaderField("WWW-Authenticate") != null;
   }
 
   void report(long link, Transport.Listener listener) {
@@ -33,7 +36,8 @@ final class HttpRefusal extends Exception {
       case 403 -> Frame.Problem.NOT_ALLOWED;
       case 404, 405 -> Transport.Listener.NO_GATEWAY;
       case 413 -> Frame.Problem.TOO_LARGE;
-      case 429, 503 -> Frame.Problem.OVERLOADED;
+      case 429 -> asksForToken ? Transport.Listener.UNAUTHENTICATED : Frame.Problem.OVERLOADED;
+      case 503 -> Frame.Problem.OVERLOADED;
       default -> null;
     };
   }

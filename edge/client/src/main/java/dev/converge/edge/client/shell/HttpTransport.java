@@ -203,8 +203,7 @@ public final class HttpTransport implements Transport {
     if (status != OK) {
       try (InputStream in = request.getErrorStream()) {
         byte[] reason = in == null ? new byte[0] : all(in, () -> {});
-        long after = request.getHeaderFieldLong("Retry-After", 0) * 1_000;
-        throw new HttpRefusal(to.address, status, reason, after);
+        throw new HttpRefusal(to.address, status, request, reason);
       }
     }
     try (InputStream in = request.getInputStream()) {
