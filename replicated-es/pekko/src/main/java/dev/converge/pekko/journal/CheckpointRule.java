@@ -14,7 +14,8 @@ public interface CheckpointRule {
    * It cannot if the checkpoint has dropped one of {@code aboveFloor}: an event to come may not
    * have seen that, and would need it as a rival.
    *
-   * @param aboveFloor events that the checkpoint covers and that are not below the floor
+   * @param aboveFloor of each replica, the first event that is not below the floor, if the
+   *     checkpoint covers it
    */
   boolean mayStartFrom(String persistenceId, StoredCheckpoint checkpoint, List<Dot> aboveFloor);
 

@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal;
 
+import java.util.Comparator;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
@@ -153,15 +154,24 @@ final class Compactor {
       String id, Retention retention, CheckpointRule rule, @Nullable JournalArchive archive)
       throws SQLException {
     List<Long> positions = snapshots.positions(id);
-    List<Key> covered = positions.isEmpty() ? List.of() : keys(id, positions.get(0));
-    if (covered.stream().noneMatch(key -> key.mayLeave(retention))) {
+    LongSummaryStatistics free = new LongSummaryStatistics();
+    Map<ReplicaId, Key> firstAbove = new TreeMap<>();
+    forEachPage(
+        id,
+        positions.isEmpty() ? 0 : positions.get(0),
+        page -> {
+          for (Key key : page) {
+            if (key.mayLeave(retention)) {
+              free.accept(key.position());
+            }
+            if (key.isAbove(retention)) {
+              firstAbove.putIfAbsent(key.origin(), key);
+            }
+          }
+        });
+    if (free.getCount() == 0) {
       return 0;
     }
-    LongSummaryStatistics free =
-        covered.stream()
-            .filter(key -> key.mayLeave(retention))
-            .mapToLong(Key::position)
-            .summaryStatistics();
     // The rule may read the whole entity, so it is asked only where rows would leave.
     List<StoredCheckpoint> candidates =
         snapshots.checkpoints(id).stream()
@@ -170,25 +180,30 @@ final class Compactor {
     if (candidates.isEmpty()) {
       return -1;
     }
-    long newest = candidates.get(0).position();
     List<Key> above =
-        covered.stream().filter(key -> key.position() <= newest && key.isAbove(retention)).toList();
+        firstAbove.values().stream().sorted(Comparator.comparingLong(Key::position)).toList();
     long base = base(id, candidates, free.getMax(), above, rule);
     if (base < 0 || !isPinned(id, base)) {
       return -1;
     }
-    List<Key> leaving =
-        covered.stream().filter(key -> key.position() <= base && key.mayLeave(retention)).toList();
-    for (int from = 0; from < leaving.size(); from += CHUNK) {
-      List<Key> chunk = leaving.subList(from, Math.min(leaving.size(), from + CHUNK));
-      if (archive != null) {
-        List<LogRow> rows = new ArrayList<>(chunk.size());
-        read(id, chunk, rows::add);
-        archive.append(rows);
-      }
-      delete(id, chunk);
-    }
-    return leaving.size();
+    long[] removed = {0};
+    forEachPage(
+        id,
+        Math.min(base, free.getMax()),
+        page -> {
+          List<Key> leaving = page.stream().filter(key -> key.mayLeave(retention)).toList();
+          if (leaving.isEmpty()) {
+            return;
+          }
+          if (archive != null) {
+            List<LogRow> rows = new ArrayList<>(leaving.size());
+            read(id, leaving, rows::add);
+            archive.append(rows);
+          }
+          delete(id, leaving);
+          removed[0] += leaving.size();
+        });
+    return removed[0];
   }
 
   /**
@@ -234,16 +249,25 @@ final class Compactor {
     return !left.isEmpty() && left.get(left.size() - 1) == base;
   }
 
-  private List<Key> keys(String id, long to) throws SQLException {
-    List<Key> keys = new ArrayList<>();
-    for (StoredRow row : reader.keys(id, to)) {
-      ReplicaId origin = row.origin();
-      if (origin != null && row.kind() == RowKind.EVENT.code()) {
-        HybridTimestamp time = HybridTimestamp.ofPacked(row.time());
-        keys.add(new Key(row.position(), origin, row.originNumber(), row.lsn(), time));
+  private interface PageAction {
+    void accept(List<Key> page) throws SQLException;
+  }
+
+  /** Visits an entity's events up to a position. All of them together may not fit in the heap. */
+  private void forEachPage(String id, long to, PageAction action) throws SQLException {
+    List<StoredRow> rows = reader.keys(id, 1, to);
+    while (!rows.isEmpty()) {
+      List<Key> page = new ArrayList<>(rows.size());
+      for (StoredRow row : rows) {
+        ReplicaId origin = row.origin();
+        if (origin != null && row.kind() == RowKind.EVENT.code()) {
+          HybridTimestamp time = HybridTimestamp.ofPacked(row.time());
+          page.add(new Key(row.position(), origin, row.originNumber(), row.lsn(), time));
+        }
       }
+      action.accept(page);
+      rows = reader.keys(id, rows.get(rows.size() - 1).position() + 1, to);
     }
-    return keys;
   }
 
   /** Reads the rows of ascending keys; an error if one of them is damaged. */

@@ -88,6 +88,15 @@ final class LogReader {
    * {@code limit}, and one page. Not verified. Costs a look-up of the runs, and one for each row.
    */
   List<StoredRow> rows(String key, long from, long to, long limit) throws SQLException {
+    return page(key, from, to, limit, this::at);
+  }
+
+  private interface Lookup {
+    List<StoredRow> at(Connection connection, long[] positions) throws SQLException;
+  }
+
+  private List<StoredRow> page(String key, long from, long to, long limit, Lookup lookup)
+      throws SQLException {
     long next = from;
     try (Connection connection = source.getConnection()) {
       while (next <= to) {
@@ -95,7 +104,7 @@ final class LogReader {
         if (positions.length == 0) {
           break;
         }
-        List<StoredRow> page = at(connection, positions);
+        List<StoredRow> page = lookup.at(connection, positions);
         if (!page.isEmpty()) {
           return page;
         }
@@ -151,18 +160,15 @@ final class LogReader {
     return small;
   }
 
-  /** Returns the positions of an entity's rows up to {@code to}, without contents. */
-  List<StoredRow> keys(String key, long to) throws SQLException {
-    List<StoredRow> keys = new ArrayList<>();
-    try (Connection connection = source.getConnection()) {
-      long[] positions = positions(connection, key, 1, to, Integer.MAX_VALUE);
-      for (int from = 0; from < positions.length; from += PAGE) {
-        long[] page = Arrays.copyOfRange(positions, from, Math.min(positions.length, from + PAGE));
-        keys.addAll(
-            query(connection, StoredRow.KEYS, at(dialect), dialect.array(connection, page)));
-      }
-    }
-    return keys;
+  /** Works like {@link #rows}, without the rows' contents. */
+  List<StoredRow> keys(String key, long from, long to) throws SQLException {
+    return page(
+        key,
+        from,
+        to,
+        PAGE,
+        (connection, positions) ->
+            query(connection, StoredRow.KEYS, at(dialect), dialect.array(connection, positions)));
   }
 
   /** Returns the rows at ascending positions, as far as they are there. */
