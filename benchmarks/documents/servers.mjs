@@ -26,6 +26,9 @@ export async function run(benchmark) {
     await benchmark();
   } catch (error) {
     console.error(error);
+    for (const log of fs.readdirSync(folder).filter((name) => /^(?!gc).*\.log$/.test(name))) {
+      console.error(`The end of ${log}:\n${fs.readFileSync(path.join(folder, log), 'utf8').slice(-6000)}`);
+    }
     await end(1);
   }
   await end(0);

@@ -73,6 +73,7 @@ class LongOutageTest {
     @Override
     public Chain onEvent(Chain state, Entry event, EventContext context) {
       applied.incrementAndGet();
+      handlerMayGoOn.join();
       if (Thread.currentThread().getName().equals("converge-fold")) {
         foldBegan.complete(null);
         foldMayGoOn.join();
@@ -95,6 +96,7 @@ class LongOutageTest {
   private final AtomicInteger applied = new AtomicInteger();
   private final CompletableFuture<Void> foldBegan = new CompletableFuture<>();
   private final CompletableFuture<Void> foldMayGoOn = new CompletableFuture<>();
+  private volatile CompletableFuture<Void> handlerMayGoOn = CompletableFuture.completedFuture(null);
   private final EntityType<String, Entry, Chain> type =
       EntityType.<String, Entry, Chain>of("chain", Entry.class, id -> new Chained())
           .withStates(Chain.class);
@@ -114,15 +116,20 @@ class LongOutageTest {
     cluster.settle();
     for (int round = 0; round < ROUNDS; round++) {
       ofAbsent = join(at(absent).run("alone")).token();
-      IntStream.range(0, BATCH)
-          .mapToObj(i -> at(survivor).run("x"))
-          .toList()
-          .forEach(TestCluster::join);
+      writeBatch();
     }
+  }
+
+  private void writeBatch() {
+    IntStream.range(0, BATCH)
+        .mapToObj(i -> at(survivor).run("x"))
+        .toList()
+        .forEach(TestCluster::join);
   }
 
   @AfterEach
   void stop() {
+    handlerMayGoOn.complete(null);
     foldMayGoOn.complete(null);
     cluster.close();
   }
@@ -178,6 +185,27 @@ class LongOutageTest {
     assertThat(join(at(survivor).history(0, 3)).events())
         .extracting(Folded::isFinal)
         .doesNotContainSequence(true, true);
+  }
+
+  @Test
+  void an_entity_that_falls_behind_its_rows_keeps_taking_writes() {
+    IntStream.range(0, 2 * ROUNDS).forEach(round -> writeBatch());
+    join(at(absent).get());
+    handlerMayGoOn = new CompletableFuture<>();
+    applied.set(0);
+    var slow = at(absent).run("slow");
+    eventually(() -> assertThat(applied.get()).isPositive());
+    cluster.ship(survivor, absent);
+    handlerMayGoOn.complete(null);
+    join(slow);
+
+    join(foldBegan);
+    assertThat(join(at(absent).run("during")).state().events()).isEqualTo(1 + ROUNDS + 2);
+
+    foldMayGoOn.complete(null);
+    Chain all = expected(absent);
+    assertThat(all.events()).isEqualTo(3 * EVENTS + 1 + ROUNDS + 2);
+    assertThat(stateOfAllRows(absent)).isEqualTo(all);
   }
 
   @Test

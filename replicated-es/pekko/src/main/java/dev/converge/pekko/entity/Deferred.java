@@ -1,5 +1,7 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.wire.LoggedEvent;
+import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
@@ -12,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stored events of an entity that wait for a new fold of its journal, because they need what
- * has left memory or follow an event that does. Single-threaded; O(replicas) in memory.
+ * has left memory, came faster than the entity takes them, or follow such an event. Single-threaded; O(replicas) in memory.
  */
 final class Deferred {
   private final Parked events = new Parked();
@@ -27,12 +29,16 @@ final class Deferred {
    * @param wanted what it needs; null if it only {@linkplain #isBefore follows} a deferred one
    */
   void add(Schema.Read<?> read, @Nullable TailWanted wanted) {
-    EventRecord record = read.record();
-    events.add(record.dot(), record.time(), read.row().position());
-    firstLsns.putIfAbsent(record.dot().replica(), read.row().lsn());
+    add(read.record().dot(), read.record().time(), read.row());
     if (wanted != null) {
       wants.add(wanted);
     }
+  }
+
+  /** Defers an event that is no earlier than a time and a row. */
+  void add(Dot dot, HybridTimestamp time, LoggedEvent row) {
+    events.add(dot, time, row.position());
+    firstLsns.putIfAbsent(dot.replica(), row.lsn());
   }
 
   boolean isEmpty() {

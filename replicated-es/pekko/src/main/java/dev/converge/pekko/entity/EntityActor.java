@@ -518,19 +518,21 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
    * @return whether work can go on
    */
   private boolean takeRows(LiveEntity<C, E, S> present) {
-    List<LoggedEvent> rows = slot.inbox.takeRows();
+    CommittedRows.Taken taken = slot.inbox.rows.take();
+    List<LoggedEvent> rows = taken.rows();
     if (host.log().isErased(key)) {
       takeFormer(present, rows);
       stop(erased());
       return false;
     }
-    if (slot.inbox.rowsLost()) {
+    if (slot.inbox.rows.areOwnLost()) {
       LOG.info("more rows of {} came than it could take in; it reads its journal again", key);
       stop(null);
       return false;
     }
     try {
       if (!rows.isEmpty()) {
+        present.memory().deferDropped(taken.firstDropped(), taken.lastDropped());
         present.take(rows);
       }
       return true;

@@ -294,6 +294,18 @@ final class EntityMemory<S, E> {
     return fresh;
   }
 
+  /**
+   * Defers all further events of the replicas whose rows were dropped. The first dropped row may be
+   * a known one, so its time and positions are only lower bounds.
+   */
+  void deferDropped(Collection<LoggedEvent> firstDropped, long lastDropped) {
+    lastPosition = Math.max(lastPosition, lastDropped);
+    for (LoggedEvent row : firstDropped) {
+      EventRecord record = schema.read(entity, row).record();
+      deferred.add(replica.vector().next(record.dot().replica()), record.time(), row);
+    }
+  }
+
   private void admit(List<ReplicatedEvent<E>> events) {
     AdmitResult<E> result = replica.admitWithoutTail(events); // isFoldable has checked the tail
     if (!result.refused().isEmpty()) {

@@ -181,7 +181,7 @@ public final class EntityRuntime implements EntityHost {
         }
         EntityHandle slot = directory.slots.get(event.key());
         if (slot != null) {
-          slot.inbox.add(LoggedEvent.of(row, event));
+          slot.inbox.rows.add(LoggedEvent.of(row, event), parts.log().self());
           touched.add(slot);
         }
       }

@@ -14,25 +14,20 @@ import java.util.concurrent.atomic.AtomicInteger;
  * transaction, an idle one answers at once.
  *
  * <p>One thread adds work, one adds rows, another takes. Bounded: at most {@value #CAPACITY} pieces
- * of work wait; of more than {@value #ROWS} rows none are kept, and the entity reads the journal
- * again.
+ * of work wait, and {@link CommittedRows} bounds the rows.
  */
 public final class Inbox {
   /** The most work items that may wait; further ones are refused. */
   static final int CAPACITY = 1_000;
 
-  /** The most rows that may wait. */
-  static final int ROWS = 20_000;
-
   /** The most that share one commit. */
   private static final int BATCH = 200;
 
+  final CommittedRows rows = new CommittedRows();
+
   private final Queue<EntityMsg.Work> queue = new ConcurrentLinkedQueue<>();
   private final AtomicInteger waiting = new AtomicInteger();
-  private final Queue<LoggedEvent> rows = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger rowsWaiting = new AtomicInteger();
   private final AtomicBoolean told = new AtomicBoolean();
-  private volatile boolean rowsLost;
   private volatile boolean closed;
 
   /** The result of adding work. */
@@ -62,16 +57,6 @@ public final class Inbox {
   /** Rejects further additions; the caller must then drain the inbox. */
   void close() {
     closed = true;
-  }
-
-  /** Adds a row that was committed. */
-  void add(LoggedEvent row) {
-    if (rowsLost || rowsWaiting.incrementAndGet() > ROWS) {
-      rowsLost = true;
-      rows.clear();
-    } else {
-      rows.add(row);
-    }
   }
 
   /**
@@ -107,31 +92,6 @@ public final class Inbox {
     return batch;
   }
 
-  /** Takes all rows. Empty also if some were {@linkplain #rowsLost lost}. */
-  List<LoggedEvent> takeRows() {
-    if (rows.isEmpty() || rowsLost) {
-      return List.of();
-    }
-    List<LoggedEvent> taken = new ArrayList<>();
-    for (LoggedEvent row = rows.poll(); row != null; row = rows.poll()) {
-      taken.add(row);
-    }
-    rowsWaiting.addAndGet(-taken.size());
-    return taken;
-  }
-
-  /** Forgets the rows so far, and that some were lost; the caller then reads the journal. */
-  void dropRows() {
-    rows.clear();
-    rowsWaiting.set(0);
-    rowsLost = false;
-  }
-
-  /** Returns whether there were too many rows, so that the journal is to be read again. */
-  boolean rowsLost() {
-    return rowsLost;
-  }
-
   /** Returns whether no work waits. */
   boolean isEmpty() {
     return queue.isEmpty();
@@ -139,10 +99,6 @@ public final class Inbox {
 
   /** Returns whether rows wait. */
   boolean hasRows() {
-    return !rows.isEmpty();
-  }
-
-  int rowCount() {
-    return rowsWaiting.get();
+    return rows.count() > 0;
   }
 }

@@ -172,7 +172,7 @@ final class Refolder<S, E> {
     if (fold != null) {
       caughtUp = null;
       phase = Phase.BLOCKING;
-      slot.inbox.dropRows(); // they are in the journal
+      slot.inbox.rows.clear(); // they are in the journal
       run(
           host.blocking(),
           () -> {

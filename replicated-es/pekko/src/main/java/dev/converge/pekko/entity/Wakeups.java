@@ -34,7 +34,7 @@ final class Wakeups {
   synchronized void committed(List<EntityHandle> touched) {
     boolean isBusy = touched.size() >= BUSY;
     for (EntityHandle entity : touched) {
-      if (!isBusy || entity.isWatched || entity.inbox.rowCount() >= ENOUGH) {
+      if (!isBusy || entity.isWatched || entity.inbox.rows.count() >= ENOUGH) {
         entity.wake();
       } else if (!entity.isAsleep) {
         entity.isAsleep = true;

@@ -40,7 +40,7 @@ class WakeupsTest {
             null,
             new byte[32],
             new byte[0]);
-    entities.forEach(entity -> entity.inbox.add(new LoggedEvent(event, 1)));
+    entities.forEach(entity -> entity.inbox.rows.add(new LoggedEvent(event, 1), event.dot().replica()));
     wakeups.committed(entities);
   }
 
@@ -71,7 +71,7 @@ class WakeupsTest {
         soon.remove().run();
       }
       assertThat(actors.getAllReceived()).isEmpty();
-      entities.get(0).inbox.takeRows();
+      entities.get(0).inbox.rows.take();
 
       soon.remove().run();
       assertThat(actors.getAllReceived()).hasSize(Wakeups.BUSY - 1);
