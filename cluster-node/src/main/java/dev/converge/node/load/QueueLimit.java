@@ -16,7 +16,7 @@ public final class QueueLimit {
    */
   public static final long MIN_LENGTH = 1_500;
 
-  /** How long a queue must stand before its rate is trusted, in milliseconds. */
+  /** The longest that a queue must stand before its rate is trusted, in milliseconds. */
   private static final long BURST = 1_000;
 
   /** After this many milliseconds without an observation, as after a pause of the JVM, restart. */
