@@ -10,7 +10,8 @@ import java.util.Map;
 
 /**
  * The committed rows that a live entity has not taken yet. If it falls behind, the rows of other
- * replicas are dropped: they are in the journal, which it then folds in the background. Thread-safe.
+ * replicas are dropped: they are in the journal, which it then folds in the background.
+ * Thread-safe.
  */
 final class CommittedRows {
   /** The most rows that may wait. */
@@ -19,6 +20,7 @@ final class CommittedRows {
   private List<LoggedEvent> rows = List.of();
   private Map<ReplicaId, LoggedEvent> firstDropped = Map.of();
   private long lastDropped;
+  private long lastAdded;
   private volatile int count;
   private volatile boolean ownLost;
 
@@ -33,6 +35,7 @@ final class CommittedRows {
   }
 
   synchronized void add(LoggedEvent row, ReplicaId self) {
+    lastAdded = Math.max(lastAdded, row.position());
     if (ownLost) {
       return;
     }
@@ -75,13 +78,14 @@ final class CommittedRows {
     }
   }
 
-  /** Forgets everything so far; the caller then reads the journal. */
-  synchronized void clear() {
+  /** Forgets everything so far; the caller then reads the journal up to the returned position. */
+  synchronized long clear() {
     rows = List.of();
     firstDropped = Map.of();
     lastDropped = 0;
     count = 0;
     ownLost = false;
+    return lastAdded;
   }
 
   /** Returns whether own rows were dropped too, so that the entity must be loaded again. */

@@ -1,11 +1,11 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.pekko.wire.LoggedEvent;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.wire.LoggedEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stored events of an entity that wait for a new fold of its journal, because they need what
- * has left memory, came faster than the entity takes them, or follow such an event. Single-threaded; O(replicas) in memory.
+ * has left memory, came faster than the entity takes them, or follow such an event.
+ * Single-threaded; O(replicas) in memory.
  */
 final class Deferred {
   private final Parked events = new Parked();

@@ -242,6 +242,10 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   }
 
   private void onFoldIsLong() {
+    LOG.info(
+        "{} is folded in the background; {} requests wait for that",
+        key,
+        live == null ? "all" : "some");
     refolder.isLong();
     postponed.returnTo(slot);
     onWork();
@@ -271,6 +275,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   private boolean reloadIfInexact(LiveEntity<C, E, S> present) {
     TailWanted missed = present.memory().missed();
     if (missed != null) {
+      LOG.info("{} is loaded again, as a decision needs concurrent events that left memory", key);
       discard(List.of(missed));
     }
     return missed != null;

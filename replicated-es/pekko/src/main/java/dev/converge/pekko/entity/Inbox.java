@@ -1,6 +1,5 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.pekko.wire.LoggedEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;

@@ -135,6 +135,11 @@ final class JournalFold<S, E> {
     return found;
   }
 
+  /** Stops looking for rows once it has those up to a journal position. */
+  void endAt(long position) {
+    rows.endAt(position);
+  }
+
   /** Folds the next batch; returns false if there is none, or the start does not serve. */
   boolean step() {
     if (!mayDefer && memory.hasDeferred()) {

@@ -40,6 +40,7 @@ final class OrderedRows {
   private VersionVector found;
 
   private long scanned;
+  private long end = Long.MAX_VALUE;
   private long firstSkipped = Long.MAX_VALUE;
   private long remaining;
   private long rowsRead;
@@ -76,7 +77,7 @@ final class OrderedRows {
 
   /** Looks for more rows until more than {@code most} are unread; true if it reached the end. */
   boolean scan(long most) {
-    while (upTo == null || !found.covers(upTo)) {
+    while (scanned < end && (upTo == null || !found.covers(upTo))) {
       if (remaining > most) {
         return false;
       }
@@ -88,6 +89,11 @@ final class OrderedRows {
       page.forEach(this::scanned);
     }
     return true;
+  }
+
+  /** Makes scans end with the page that reaches a position. */
+  void endAt(long position) {
+    end = position;
   }
 
   private void scanned(LogRow row) {
@@ -154,11 +160,11 @@ final class OrderedRows {
     while (empty.buffer.isEmpty() && empty.readTo < empty.last) {
       long after = empty.readTo;
       List<LogRow> page = read(after);
-      long end = page.isEmpty() ? Long.MAX_VALUE : page.get(page.size() - 1).position();
+      long pageEnd = page.isEmpty() ? Long.MAX_VALUE : page.get(page.size() - 1).position();
       cursors.forEach(
           (origin, cursor) -> {
             if (cursor.readTo >= after && cursor.bytes < BUFFER_BYTES) {
-              long to = Math.min(end, cursor.last);
+              long to = Math.min(pageEnd, cursor.last);
               for (LogRow row : page) {
                 if (row.position() > cursor.readTo
                     && row.position() <= to

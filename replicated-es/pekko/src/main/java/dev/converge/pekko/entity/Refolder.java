@@ -157,7 +157,7 @@ final class Refolder<S, E> {
           long rows;
           do {
             rows = fold.catchUp(load.isWanted());
-          } while (rows > SHORT_ROWS && !fold.memory().hasDeferred());
+          } while (rows > SHORT_ROWS); // also past deferred events: the rest blocks the entity
           return new EntityMsg.CaughtUp(fold);
         });
   }
@@ -172,7 +172,8 @@ final class Refolder<S, E> {
     if (fold != null) {
       caughtUp = null;
       phase = Phase.BLOCKING;
-      slot.inbox.rows.clear(); // they are in the journal
+      // Later rows come through the inbox. A fold that waited for them might never end.
+      fold.endAt(slot.inbox.rows.clear());
       run(
           host.blocking(),
           () -> {
