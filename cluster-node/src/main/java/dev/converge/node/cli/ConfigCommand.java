@@ -1,13 +1,13 @@
 package dev.converge.node.cli;
 
-import dev.converge.node.config.Problem;
-import java.util.ArrayList;
-import java.util.List;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.Problem;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,7 +1,5 @@
 package dev.converge.node.config;
 
-import org.slf4j.LoggerFactory;
-import java.util.function.Consumer;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -28,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads a node's configuration from a HOCON file. The keys and their defaults stand in {@code
@@ -384,8 +384,7 @@ public final class ConfigLoader {
         rules.problem("sealed", "must be a list without quotes around it, not \"" + field + '"');
       } else if (field.matches(".*[\\s,].*")) {
         rules.warning(
-            "sealed",
-            "names the single field \"" + field + "\"; write several as [name, chart]");
+            "sealed", "names the single field \"" + field + "\"; write several as [name, chart]");
       }
     }
     return Set.copyOf(fields);

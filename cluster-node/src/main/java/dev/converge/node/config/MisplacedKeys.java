@@ -10,7 +10,8 @@ import java.util.function.Consumer;
 /** Finds settings that a node's file has outside {@code converge}, where they have no effect. */
 final class MisplacedKeys {
   /** Without these a node would accept every caller, so it must not start. */
-  private static final String GUARDS = "security\\.(tokens-file|without-token|exposed|jwt\\..+|tls\\..+)";
+  private static final String GUARDS =
+      "security\\.(tokens-file|without-token|exposed|jwt\\..+|tls\\..+)";
 
   private MisplacedKeys() {}
 

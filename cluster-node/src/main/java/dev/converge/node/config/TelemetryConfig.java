@@ -31,7 +31,11 @@ public record TelemetryConfig(Duration hot, Optional<Path> cold, Duration forget
             section.duration("hot", Duration.ZERO, LONGEST, "must be a duration such as 7d"),
             section.has("cold") ? Optional.of(section.folder("cold")) : Optional.empty(),
             section.lifetime(
-                "forget", Duration.ZERO, Duration.ofDays(1), LONGEST, "must be a duration such as 400d; 0s for never"));
+                "forget",
+                Duration.ZERO,
+                Duration.ofDays(1),
+                LONGEST,
+                "must be a duration such as 400d; 0s for never"));
     section.finish();
     return config;
   }

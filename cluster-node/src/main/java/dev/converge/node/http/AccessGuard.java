@@ -97,7 +97,8 @@ final class AccessGuard {
    * @throws IllegalStateException if the file of tokens is not whole
    */
   static AccessGuard of(NodeConfig node, Config settings, Optional<Credentials> devices) {
-    boolean requiresScopes = settings.hasPath(REQUIRE_SCOPES) && settings.getBoolean(REQUIRE_SCOPES);
+    boolean requiresScopes =
+        settings.hasPath(REQUIRE_SCOPES) && settings.getBoolean(REQUIRE_SCOPES);
     AccessConfig config = node.access();
     Optional<Credentials> file = config.tokensFile().map(TokensFile::new);
     Optional<Credentials> jwt = config.jwt().map(it -> new JwtCredentials(it, requiresScopes));

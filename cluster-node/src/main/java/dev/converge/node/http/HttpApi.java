@@ -96,7 +96,8 @@ public final class HttpApi {
     new FeedRoutes(FeedHost.of(entities), hosted, entities.names()).addTo(router);
     Limits limits =
         Limits.of(system.settings().config(), config.httpAccess(), config.edge().maxConnections());
-    AccessGuard access = AccessGuard.of(config, system.settings().config(), edge.map(Edge::registry));
+    AccessGuard access =
+        AccessGuard.of(config, system.settings().config(), edge.map(Edge::registry));
     StreamWatch watch = new StreamWatch(access, system);
     Connections connections = new Connections(limits, metrics.http(), watch);
     AdmissionControl admission =

@@ -3,11 +3,11 @@ package dev.converge.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.converge.node.cli.local.FreePorts;
-import java.util.Random;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
+import dev.converge.node.cli.local.FreePorts;
 import java.nio.file.Path;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,7 +18,9 @@ class DeviceShellTest {
   private EdgeClient open() {
     EdgeClient device =
         EdgeClient.open(
-            EdgeConfig.in(folder.toFile()).documents("note").gateway("http://127.0.0.1:" + FreePorts.row(1, new Random())));
+            EdgeConfig.in(folder.toFile())
+                .documents("note")
+                .gateway("http://127.0.0.1:" + FreePorts.row(1, new Random())));
     device.pause();
     return device;
   }

@@ -3,11 +3,11 @@ package dev.converge.node.disk;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.EdgeEntity;
+import dev.converge.edge.client.shell.Transport;
+import dev.converge.edge.protocol.Frame;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.json.Json;
 import dev.converge.node.lifecycle.ClockedCluster;
@@ -41,7 +41,8 @@ class DevicePowerLossTest {
       Path data = Path.of(args[0]);
       try (OutputStream said = new FileOutputStream(data.resolve(DiskWriter.SAID).toFile())) {
         for (boolean isOnline : List.of(false, true)) {
-          try (EdgeClient device = isOnline ? EdgeClient.open(config(data).gateway(args[1])) : offline(data)) {
+          try (EdgeClient device =
+              isOnline ? EdgeClient.open(config(data).gateway(args[1])) : offline(data)) {
             for (int i = 0; i < WRITES; i++) {
               counter(device).write(Json.object().put("command", "increment"));
               said.write(("writes " + count(device) + "\n").getBytes(US_ASCII));

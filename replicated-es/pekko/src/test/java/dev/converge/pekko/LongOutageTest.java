@@ -4,15 +4,6 @@ import static dev.converge.pekko.TestCluster.eventually;
 import static dev.converge.pekko.TestCluster.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.pekko.CommandAuthor;
-import dev.converge.pekko.Effect;
-import dev.converge.pekko.EntityAnswer;
-import dev.converge.pekko.EntityRef;
-import dev.converge.pekko.EntityType;
-import dev.converge.pekko.ReadLevel;
-import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.RunOptions;
-import dev.converge.pekko.SessionToken;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.conflict.ConflictResolver;

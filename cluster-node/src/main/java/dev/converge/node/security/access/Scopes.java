@@ -1,10 +1,10 @@
 package dev.converge.node.security.access;
 
-import java.util.stream.Stream;
 import dev.converge.pekko.journal.IdOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The data that a caller may read and change. Immutable.

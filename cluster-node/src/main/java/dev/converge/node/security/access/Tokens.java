@@ -1,10 +1,10 @@
 package dev.converge.node.security.access;
 
-import java.util.List;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 

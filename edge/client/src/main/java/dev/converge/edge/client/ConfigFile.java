@@ -2,10 +2,8 @@ package dev.converge.edge.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import dev.converge.crdt.platform.ConfiguredPath;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.crdt.platform.ConfiguredPath;
 import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.crypto.AesGcm;
@@ -27,6 +25,8 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.SecretKey;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** {@link EdgeConfig} as JSON. Everything has a usual value, and what is not known is an error. */
 final class ConfigFile {

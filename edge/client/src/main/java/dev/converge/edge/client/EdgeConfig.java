@@ -1,15 +1,14 @@
 package dev.converge.edge.client;
 
-import dev.converge.edge.client.mqtt.MqttTransport;
-import dev.converge.edge.client.mqtt.Broker;
-import dev.converge.edge.client.shell.WebSocketTransport;
-import dev.converge.edge.client.shell.HttpTransport;
-import dev.converge.edge.client.shell.Transport;
-import dev.converge.edge.client.shell.BearerToken;
-import java.util.function.Supplier;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.crypto.Keyring;
 import dev.converge.edge.client.crypto.Sealing;
+import dev.converge.edge.client.mqtt.Broker;
+import dev.converge.edge.client.mqtt.MqttTransport;
+import dev.converge.edge.client.shell.BearerToken;
+import dev.converge.edge.client.shell.HttpTransport;
+import dev.converge.edge.client.shell.Transport;
+import dev.converge.edge.client.shell.WebSocketTransport;
 import dev.converge.node.entity.CartType;
 import dev.converge.node.entity.CounterType;
 import dev.converge.node.entity.DocumentPolicy;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 

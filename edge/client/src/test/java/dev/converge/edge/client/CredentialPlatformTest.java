@@ -2,6 +2,7 @@ package dev.converge.edge.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.edge.client.store.JdbcDatabase;
 import java.io.File;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -21,7 +22,7 @@ class CredentialPlatformTest {
 
   @Test
   void theSupplierSurvivesAChangeOfPlatformAndTheLastCredentialCounts() throws Exception {
-    Platform other = Platform.JVM::openDatabase;
+    Platform other = JdbcDatabase::new;
     EdgeConfig config = EdgeConfig.in(new File("unused")).credential(() -> "a").platform(other);
 
     CredentialPlatform both = (CredentialPlatform) config.platform();

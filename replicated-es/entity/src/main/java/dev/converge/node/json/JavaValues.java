@@ -105,9 +105,11 @@ final class JavaValues {
 
   private static IllegalArgumentException refusal(
       String path, String why, @Nullable Throwable cause) {
-    String shown = path.substring(Math.min(1, path.length()), Math.min(path.length(), LONGEST_PATH));
+    String shown =
+        path.substring(Math.min(1, path.length()), Math.min(path.length(), LONGEST_PATH));
     return new IllegalArgumentException(
-        (path.isEmpty() ? "the value" : "the field '" + shown + "'") + " is invalid: " + why, cause);
+        (path.isEmpty() ? "the value" : "the field '" + shown + "'") + " is invalid: " + why,
+        cause);
   }
 
   /** Returns the path of the first string that is not valid Unicode, or null. */

@@ -43,10 +43,14 @@ class JavaValuesTest {
   @Test
   void aValueWithoutJsonFormIsRefusedByItsPath() {
     Map.<Object, String>of(
-            Double.NaN, "NaN is not a JSON number",
-            Float.POSITIVE_INFINITY, "Infinity is not a JSON number",
-            "😀".substring(0, 1), "half of a surrogate pair",
-            new Object(), "java.lang.Object has no JSON form")
+            Double.NaN,
+            "NaN is not a JSON number",
+            Float.POSITIVE_INFINITY,
+            "Infinity is not a JSON number",
+            "😀".substring(0, 1),
+            "half of a surrogate pair",
+            new Object(),
+            "java.lang.Object has no JSON form")
         .forEach(
             (value, why) ->
                 assertThatIllegalArgumentException()

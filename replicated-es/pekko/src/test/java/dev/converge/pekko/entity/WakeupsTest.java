@@ -40,7 +40,8 @@ class WakeupsTest {
             null,
             new byte[32],
             new byte[0]);
-    entities.forEach(entity -> entity.inbox.rows.add(new LoggedEvent(event, 1), event.dot().replica()));
+    entities.forEach(
+        entity -> entity.inbox.rows.add(new LoggedEvent(event, 1), event.dot().replica()));
     wakeups.committed(entities);
   }
 

@@ -1,9 +1,9 @@
 package dev.converge.edge.client.shell;
 
-import java.net.HttpURLConnection;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.FrameProblem;
+import java.net.HttpURLConnection;
 import org.jspecify.annotations.Nullable;
 
 /** A response of a gateway or a proxy that has another status than 200. */

@@ -1,11 +1,9 @@
 package dev.converge.edge.client.shell;
 
 import dev.converge.edge.protocol.Capabilities;
-import dev.converge.edge.protocol.Compression;
 import dev.converge.edge.protocol.Frame;
 import java.net.URI;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
