@@ -4,7 +4,7 @@
 /** @import { Machine } from './machine.js' */
 /** @import { Confirmed, Frame, Session } from './types.js' */
 import { namedBy } from './handshake.js';
-import { isDenied, UNLOADED } from './ledger.js';
+import { UNLOADED } from './ledger.js';
 import { keyOf } from './queue.js';
 import { covers, positions } from './tokens.js';
 
@@ -73,7 +73,7 @@ export const digestOf = (states, part, parts) => [
 export function sampleDigest(ledger, session, chance) {
   const { checkpoint, isPaging } = ledger.progress;
   if (!checkpoint || isPaging || ledger.isNarrower || ledger.untold.size || ledger.unlisted().length) return;
-  const states = [...ledger.states.values()].filter((known) => !isDenied(known));
+  const states = [...ledger.states.values()].filter((known) => !session.deferred.get(keyOf(known)));
   if (states.some((known) => known.isBehind)) return;
   const parts = Math.floor(states.length / STATES_PER_PART) + 1;
   return digestOf(states.filter(namedBy(session.welcome.want)), Math.floor(chance * parts), parts);
