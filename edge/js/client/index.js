@@ -100,12 +100,21 @@ export class EdgeClient {
     this.#tab.mirror.model(type);
     for (const id of ids ?? []) this.entity(type, id);
     demand(!(ids && where), "'where' goes with a prefix, not with ids");
-    const values = Object.values(where ?? {}).flat();
+    demand(!Object.values(where ?? {}).includes(undefined), "'where' has a value that is undefined");
+    const wanted = filter(plain({ type, ids, prefix, where }));
+    // Nodes refuse the whole `hello` beyond these limits.
+    const all = [
+      wanted,
+      ...this.#tab.mirror.progress.areas.flatMap((it) => (isEqual(it.filter, wanted) ? [] : it.filter)),
+    ];
+    const fits = all.length <= 2000 && all.flatMap((it) => Object.values(it.where ?? {}).flat()).length <= 1000;
     demand(
-      !values.some((value) => value === undefined) && values.length <= 1000,
-      "'where' has up to 1,000 values, none undefined",
+      fits || ids || method === 'leave',
+      'a device has at most 2,000 filters with 1,000 values',
+      'too-large',
+      RangeError,
     );
-    if (ids?.length !== 0) await this.#call('filter', method, filter(plain({ type, ids, prefix, where })));
+    if (ids?.length !== 0) await this.#call('filter', method, wanted);
   }
 
   /** Asks the leader once it knows of this tab's earlier writes. @type {Tab['call']} */

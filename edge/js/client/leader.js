@@ -131,12 +131,13 @@ export class Leader {
     input?.(machine);
     const change = machine.ledger.takeChange();
     if (change) await this.#tab.commit(change, this.#term);
+    // Before the effects, so that the status is current when `sync` resolves.
+    if (!this.#isStopped && !isEqual(this.#status(), this.#tab.status)) this.calls.status();
     for (const effect of machine.effects.splice(0)) if (!this.#isStopped) await this.#perform(effect);
     if (this.#isStopped) return;
     clearTimeout(this.#timer);
     if (!machine.isAtRest)
       this.#timer = setTimeout(() => this.step(() => machine.wake()), machine.due - performance.now());
-    if (!isEqual(this.#status(), this.#tab.status)) this.calls.status();
   }
 
   /** @returns {Status} */

@@ -136,6 +136,16 @@ test('what no node would take is refused at once, in few words that name the fie
   assert.deepEqual(client.queue(), []);
 });
 
+test('a filter that would make nodes refuse all others is rejected', async () => {
+  const client = await open();
+  /** @param {string} prefix */
+  const filter = (prefix) => ({ type: 'job', prefix, where: { 'fields.n': [...Array(600).keys()] } });
+  for (const prefix of 'aa') await client.want(filter(prefix));
+  await assert.rejects(client.want(filter('b')), { code: 'too-large' });
+  await client.leave(filter('a'));
+  await client.want(filter('b'));
+});
+
 test('update rejects while a document is unknown, unless this device has written it', async () => {
   const job = (await open()).document('job', 'a');
   const count = () => job.update((draft) => Object.assign(draft, { n: (draft.n ?? 0) + 1 }));
