@@ -100,7 +100,7 @@ export class EdgeClient {
     this.#tab.mirror.model(type);
     for (const id of ids ?? []) this.entity(type, id);
     demand(!(ids && where), "'where' goes with a prefix, not with ids");
-    demand(!Object.values(where ?? {}).includes(undefined), "'where' has a value that is undefined");
+    for (const path in where) demand(where[path] !== undefined, `'where' has no value for ${path}`);
     const wanted = filter(plain({ type, ids, prefix, where }));
     // Nodes refuse the whole `hello` beyond these limits.
     const all = [

@@ -100,7 +100,10 @@ export class Sealing {
     return result;
   }
 
-  /** Wraps a document: its methods take and give plaintext, and return promises. @param {SharedDocument} stored */
+  /**
+   * Wraps a document: its methods take and give plaintext, and return promises.
+   * @param {Pick<SharedDocument, 'view' | 'watch' | 'read' | 'write' | 'update'>} stored
+   */
   document(stored) {
     /** @param {(view: View) => Promise<Command | undefined>} make */
     const writeFrom = (make) =>

@@ -132,7 +132,7 @@ test('what no node would take is refused at once, in few words that name the fie
     [() => client.list('l').push('x'.repeat(270_000)), 'too-large', /262144/],
   ];
   for (const [write, code, message] of cases) assert.throws(write, { code, message });
-  await assert.rejects(client.want({ type: 'job', where: { a: /** @type {never} */ (undefined) } }), /undefined/);
+  await assert.rejects(client.want({ type: 'job', where: { a: /** @type {never} */ (undefined) } }), /no value for a/);
   assert.deepEqual(client.queue(), []);
 });
 

@@ -117,6 +117,11 @@ for (const seed of [...Array.from({ length: SEEDS }, (_, index) => FIRST + index
       await world.until(Promise.all(devices.map((device) => device.ask())));
       await world.pass(70_000);
     }
+    // Entities that are still watched when they are denied must lose their contents too.
+    for (const { client } of devices) client.entity('tags', 'south/0').watch(Boolean);
+    await world.pass(10_000);
+    if (seed % 2) Object.assign(cluster, { scope: 'north/' }).restart();
+    await world.pass(10_000);
 
     const arrived = IDS.flatMap((id) => cluster.item(id).state.tags);
     assert.deepEqual(arrived, [...new Set(arrived)], 'a write counts twice');

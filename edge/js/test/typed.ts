@@ -1,5 +1,6 @@
 // Is only compiled: each expected error fails the check if it does not occur.
 import { EdgeClient, type SharedDocument, type View } from '../client/exports.js';
+import { Sealing } from '../client/sealed.js';
 
 interface Job {
   title: string;
@@ -15,6 +16,7 @@ await job.update((draft) => draft.lines?.push({ id: 'x' }));
 await job.patch({ lines: job.view().value.fields.lines, place: null });
 await job.edit({ op: 'increment', path: 'place.floor', value: 1 });
 await client.want({ type: 'text', prefix: 'a/' });
+new Sealing(['title'], []).document(job);
 
 // @ts-expect-error a wrong type name
 await EdgeClient.open<{ job: Job }>({ documents: ['jobs'] });
