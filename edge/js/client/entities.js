@@ -1,5 +1,5 @@
 /** @import { Tab } from './tab.js' */
-/** @import { Code, Command, DocumentState, Edit, Json, JsonObject, ListState, Named, Peer, TextState, ValueState, View } from './types.js' */
+/** @import { Code, Command, DocumentState, Edit, Json, JsonObject, ListState, Named, Peer, TextState, ValueState, View, Write } from './types.js' */
 import { editsBy } from './edits.js';
 import { demand, failure, guarded } from './errors.js';
 import { presence } from './frames.js';
@@ -115,7 +115,7 @@ export class SharedDocument extends Entity {
   }
 }
 
-/** Runs a task at once if an entity is known, otherwise after loading it. @template R @param {Tab} tab @param {Named} entity @param {() => R} task */
+/** Runs a task at once if an entity is known, otherwise after loading it. @param {Tab} tab @param {Named} entity @param {() => Promise<Write> | undefined} task */
 async function withKnown(tab, entity, task) {
   if (tab.mirror.isKnown(entity)) return task();
   const release = tab.hold(entity);

@@ -4,7 +4,7 @@ import type { EdgeClient } from './index.js';
 import type { Condition, DocumentState, Edit, Filter, JsonObject, Query, Scalar, View, Write } from './types.js';
 
 /** A value that cannot be changed, as views are frozen. */
-export type Frozen<T> = { readonly [K in keyof T]: Frozen<T[K]> };
+export type Frozen<T> = T extends Scalar | undefined ? T : { readonly [K in keyof T]: Frozen<T[K]> };
 
 /** The paths with dots into an object, to a depth of five. They do not lead into arrays. */
 export type Path<T, Depth extends unknown[] = []> = T extends readonly unknown[] | Scalar | undefined

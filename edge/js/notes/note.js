@@ -38,7 +38,8 @@ const SAMPLES = [
 
 /** Writes the samples if the cluster never had them. Their ids are fixed, so two visitors write one text. @param {EdgeClient} client */
 export function addSamples(client) {
-  for (const [index, { title, text, items }] of SAMPLES.entries()) {
+  // The writing device opens the first that it gets, and the other one the first of its list.
+  for (const [index, { title, text, items }] of [...SAMPLES.entries()].reverse()) {
     const note = noteOf(client, `${PREFIX}${index}-sample`);
     if (note.memo.view().isLoaded || note.memo.view().pending) continue;
     note.memo.patch({ title });
