@@ -216,6 +216,11 @@ export class EdgeClient {
     await this.#tab.call('resume');
   }
 
+  /** Goes on after `wrong-user`, and sends the queue in the new name. For a token that was replaced by one of another name. */
+  async acceptNewUser() {
+    await this.#tab.call('resume', true);
+  }
+
   /**
    * Deletes the database and closes the clients of all tabs. Returns the writes that were not safe, and are lost.
    * With `ifSent`, rejects with `unsent` and deletes nothing if there are any.

@@ -56,7 +56,11 @@ export class Leader {
     /** @param {number} seq @param {boolean} isRetry */
     settle: (seq, isRetry) => this.step((machine) => machine.settle(seq, isRetry)),
     pause: () => this.step((machine) => machine.end('paused', 'paused', 'paused')),
-    resume: () => this.step((machine) => machine.isAtRest && machine.connect()),
+    resume: (acceptsNewUser = false) =>
+      this.step((machine) => {
+        if (acceptsNewUser && machine.failure.code === 'wrong-user') machine.ledger.advance({ user: undefined });
+        if (machine.isAtRest) machine.connect();
+      }),
     sync: () =>
       new Promise((resolve) =>
         this.step((machine) => {

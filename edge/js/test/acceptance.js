@@ -141,6 +141,20 @@ for (const transport of TRANSPORTS) {
       assert.notDeepEqual(await fieldsAtNode(at), { n: 1 });
     });
 
+    check('a token of another name takes the queue over once the application accepts it', async (at, open) => {
+      let token = 'token-of-ada';
+      const client = await open({ token: () => token });
+      await client.sync();
+      await client.pause();
+      await client.document('profile', at).patch({ n: 1 });
+      token = 'token-of-bob';
+      await client.resume();
+      assert.equal((await client.sync()).code, 'wrong-user');
+      await client.acceptNewUser();
+      assert.deepEqual([(await client.sync()).code, client.status.user], [undefined, 'bob']);
+      assert.deepEqual(await fieldsAtNode(at), { n: 1 });
+    });
+
     check('a missing token has a code, and the sync goes on with the next one', async (at, open) => {
       let token = 'expired';
       const client = await open({ token: () => token, settings: { firstBackoff: 60_000, longestBackoff: 60_000 } });
