@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -135,8 +136,12 @@ final class CborStates<S> implements StateCodec<S> {
 
   @Override
   public S decode(byte[] bytes) {
+    return decode(bytes, inOrder.readerFor(type));
+  }
+
+  private S decode(byte[] bytes, ObjectReader reader) {
     try {
-      S state = inOrder.readValue(bytes, type);
+      S state = reader.readValue(bytes);
       if (state == null) {
         throw new WireException("null is no state of type " + name(), null);
       }
@@ -163,7 +168,20 @@ final class CborStates<S> implements StateCodec<S> {
   S decodeWithNewComponents(byte[] bytes, S empty) {
     JsonNode stored = StateTrees.read(bytes);
     StateTrees.addComponents(stored, empty, StateTrees.read(write(inOrder, empty)), inOrder);
-    S state = decode(StateTrees.write(stored));
+    return complete(decode(StateTrees.write(stored)), stored);
+  }
+
+  /** Decodes a state that may have more components than its classes, but lacks none. */
+  S decodeIgnoringUnknown(byte[] bytes) {
+    S state =
+        decode(
+            bytes,
+            inOrder.readerFor(type).without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES));
+    return complete(state, StateTrees.read(bytes));
+  }
+
+  /** Returns a decoded state unless a component is null only because {@code stored} lacks it. */
+  private S complete(S state, JsonNode stored) {
     Set<String> unknown =
         StateTrees.paths(StateTrees.read(write(withoutAbsent, state)), JsonNode::isNull);
     unknown.removeAll(StateTrees.paths(stored));

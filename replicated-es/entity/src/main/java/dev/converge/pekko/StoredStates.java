@@ -6,9 +6,9 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * The two ways in which a node reads the state in a checkpoint: {@linkplain #current as the
- * deployed code wrote it}, or {@linkplain #converting converted} from what other code wrote. For
- * the project's own modules.
+ * The ways to read a stored state: {@linkplain #current as the deployed code wrote it}, {@linkplain
+ * #converting converted} from what older code wrote, or, on devices only, {@linkplain
+ * #ignoringUnknown in part}. For the project's own modules.
  */
 public final class StoredStates {
   private StoredStates() {}
@@ -46,6 +46,20 @@ public final class StoredStates {
               codec instanceof RevisedStates<S> revised ? revised.migrated(bytes, version) : bytes,
               emptyState.get());
         });
+  }
+
+  /**
+   * Returns a codec that reads states of any revision and drops the components that it does not
+   * know. Only devices may use it: they display the result and never store it.
+   */
+  public static <S> StateCodec<S> ignoringUnknown(StateCodec<S> codec) {
+    StateCodec<S> plain = RevisedStates.plain(codec);
+    return reading(
+        codec,
+        (bytes, version) ->
+            plain instanceof CborStates<S> cbor
+                ? cbor.decodeIgnoringUnknown(bytes)
+                : plain.decode(bytes, version));
   }
 
   /** Returns the oldest revision whose states are known to be readable without trying. */
