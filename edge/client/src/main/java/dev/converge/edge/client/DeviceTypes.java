@@ -49,6 +49,10 @@ final class DeviceTypes {
     return sealed.get(type);
   }
 
+  @Nullable EngineView<?, ?, ?> find(String name) {
+    return types.get(name);
+  }
+
   EngineView<?, ?, ?> get(String name) {
     EngineView<?, ?, ?> view = types.get(name);
     if (view == null) {

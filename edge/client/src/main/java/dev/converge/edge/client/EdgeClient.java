@@ -1,27 +1,27 @@
 package dev.converge.edge.client;
 
 import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.NetworkQuality;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Phase;
 import dev.converge.edge.client.core.Self;
-import dev.converge.edge.client.mqtt.Broker;
-import dev.converge.edge.client.mqtt.MqttTransport;
-import dev.converge.edge.client.shell.HttpTransport;
 import dev.converge.edge.client.shell.Transport;
-import dev.converge.edge.client.shell.WebSocketTransport;
 import dev.converge.edge.client.store.Damage;
+import dev.converge.edge.client.store.DeviceFolder;
 import dev.converge.edge.client.store.DeviceStore;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.client.store.SqliteStore;
+import dev.converge.edge.client.store.StoreException;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.WriteName;
 import java.io.File;
 import java.math.BigInteger;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +31,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -60,13 +61,17 @@ public final class EdgeClient implements AutoCloseable {
   private final DeviceTypes types;
   private final Subscriptions subscriptions;
   private final Queries queries;
-  private final Listeners listeners = new Listeners();
+  private final Callbacks callbacks = new Callbacks();
+  private final Listeners listeners = new Listeners(callbacks);
+  private final Syncs syncs = new Syncs(callbacks);
+  private final @Nullable File folder;
   private final AtomicLong ids = new AtomicLong();
   private final @Nullable Damage damage;
   private volatile Frame.@Nullable Problem stopped;
 
   EdgeClient(EdgeConfig config, DeviceStore store, Transport transport, @Nullable Damage damage) {
     this.damage = damage;
+    this.folder = config.folder();
     this.types = new DeviceTypes(config);
     Map<String, Integer> schemas = types.schemas();
     Function<String, Self> self =
@@ -77,11 +82,15 @@ public final class EdgeClient implements AutoCloseable {
                 config.client(),
                 schemas,
                 new TreeSet<>(schemas.keySet()),
-                Set.of(Capabilities.GZIP, Capabilities.PATCH));
-    this.loop = new Loop(config, self, store, transport, this::prepare);
+                Set.of(
+                    Capabilities.GZIP,
+                    Capabilities.HISTORY,
+                    Capabilities.PATCH,
+                    Capabilities.PROBLEMS));
+    this.loop = new Loop(config, types, self, store, transport, this::hear);
     Shown shown = new Shown(loop);
-    this.reads = new Reads(loop, shown, types, config.levels());
-    this.writes = new Writes(loop, types, shown, reads);
+    this.reads = new Reads(loop, shown, types, config.levels(), callbacks);
+    this.writes = new Writes(loop, types, shown, reads, callbacks);
     this.subscriptions = new Subscriptions(loop, types);
     this.queries = new Queries(loop, types, reads, listeners);
   }
@@ -89,21 +98,11 @@ public final class EdgeClient implements AutoCloseable {
   /**
    * Opens the device's data and begins to sync in the background.
    *
-   * @throws dev.converge.edge.client.store.StoreException if the data cannot be read, its key is
-   *     wrong, or another process uses it
+   * @throws StoreException if the data cannot be read, its key is wrong, it belongs to a device of
+   *     another name, or another process uses it
    */
   public static EdgeClient open(EdgeConfig config) {
-    if (config.gateways().stream().anyMatch(Broker::isAddress)) {
-      return open(
-          config, new MqttTransport(config.gateways(), config.credential(), config.authorities()));
-    }
-    HttpTransport http =
-        new HttpTransport(
-            config.gateways(),
-            config.credential(),
-            config.authorities(),
-            config.settings().answer());
-    return open(config, config.triesWebSocket() ? new WebSocketTransport(http) : http);
+    return open(config, config.transport());
   }
 
   /** Works like {@link #open(EdgeConfig)} with a custom transport. */
@@ -112,6 +111,12 @@ public final class EdgeClient implements AutoCloseable {
     try {
       Damage damage = store instanceof SqliteStore sqlite ? sqlite.damage() : null;
       EdgeClient client = new EdgeClient(config, store, transport, damage);
+      if (config.device() != null && !config.device().equals(client.device())) {
+        throw new StoreException(
+            (config.folder() + " belongs to the device '" + client.device() + "', not '")
+                + (config.device() + "'; use another folder, or open it as that one and sign out"),
+            null);
+      }
       client.loop.take(new Input.Wake(true));
       return client;
     } catch (RuntimeException e) {
@@ -131,7 +136,7 @@ public final class EdgeClient implements AutoCloseable {
     }
     return SqliteStore.open(
         new SqliteStore.Options(
-            new File(folder, "edge.db"),
+            new File(folder, DeviceFolder.DATABASE),
             config.survivesPowerLoss(),
             config.storageKeys(),
             config.platform()::openDatabase),
@@ -197,9 +202,9 @@ public final class EdgeClient implements AutoCloseable {
     return self.device() + "." + self.run();
   }
 
-  /** Stops syncing an entity. Its pending writes still reach the cluster. */
+  /** Stops syncing an entity and deletes its state. Its pending writes still reach the cluster. */
   public void leave(String type, String id) {
-    loop.take(new Input.Leave(Set.of(new EntityName(type, id))));
+    loop.subscribe(new Input.Leave(Set.of(new EntityName(type, id))));
   }
 
   /**
@@ -279,41 +284,62 @@ public final class EdgeClient implements AutoCloseable {
     return listeners.add(listener);
   }
 
-  private Runnable prepare(News news) {
+  /** Passes news on, under the lock of the loop. */
+  private void hear(News news) {
     if (news instanceof News.Stopped stop) {
       stopped = stop.problem();
+    } else if (news instanceof News.Moved moved) {
+      writes.moved(moved.write());
+    } else if (news instanceof News.Conflict conflict) {
+      callbacks.run(() -> writes.resolve(conflict.write(), queue()));
+    } else if (news instanceof News.Answered answered) {
+      reads.answered(answered);
+    } else if (news instanceof News.Synced synced) {
+      syncs.ended(synced);
     }
-    Runnable confirmation =
-        news instanceof News.Moved moved ? writes.confirmation(moved.write()) : () -> {};
-    return () -> {
-      confirmation.run();
-      if (news instanceof News.Conflict conflict) {
-        writes.resolve(conflict.write(), queue());
-      } else if (news instanceof News.Answered answered) {
-        reads.answered(answered);
-      }
-      listeners.tell(news);
-    };
+    listeners.tell(news);
   }
 
   /**
-   * Syncs now. Where a sync is under way, this is told of that one. The result says what came of
-   * it, or why it did not get through; it does not fail for that.
+   * Syncs all that was wanted or written before this call. The result says what came of it, or why
+   * it did not get through; it fails only if the client is closed first. What was set aside is in
+   * {@link #status} and {@link EdgeQueue#refused}.
    *
    * @throws IllegalStateException if the device is paused, stopped or closed
    */
   public CompletableFuture<News.Synced> sync() {
-    CompletableFuture<News.Synced> done = new CompletableFuture<>();
     synchronized (loop) {
+      loop.requireOpen();
       Phase phase = loop.state().phase();
       if (phase == Phase.PAUSED || phase == Phase.STOPPED) {
         throw new IllegalStateException("the device is " + phase + ": resume it first");
       }
-      // SUBTLE: news of a sync that has ended may not be out yet; this is not about it.
-      loop.afterNews(() -> listeners.awaitSync(done));
+      CompletableFuture<News.Synced> done = syncs.add(loop.state().isCoveredByNextSync());
       loop.take(new Input.Wake(true));
+      return done;
     }
-    return done;
+  }
+
+  /** Returns the phase of the sync, its last error, and what does not sync. */
+  public SyncStatus status() {
+    DeviceState state = loop.state();
+    return new SyncStatus(state.phase(), state.error(), state.setAside(), state.facts().user());
+  }
+
+  /**
+   * Calls with the status, now and when it has changed, on a thread of the client's, until the
+   * result is run.
+   */
+  public Runnable watchStatus(Consumer<SyncStatus> watcher) {
+    AtomicReference<@Nullable SyncStatus> last = new AtomicReference<>();
+    return listeners.watch(
+        news -> !(news instanceof News.Moved),
+        () -> {
+          SyncStatus status = status();
+          if (!status.equals(last.getAndSet(status))) {
+            watcher.accept(status);
+          }
+        });
   }
 
   /** Has a rule decide conflicts of the device's writes to entities of a type. */
@@ -351,16 +377,49 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Says why the device has stopped, if it has: it was revoked, or its program is too old. Its
-   * writes are kept.
+   * Says why the device has stopped, if it has: it was revoked, its program is too old, or its
+   * token is of another user. Its writes are kept.
    */
   public Optional<Frame.Problem> stopped() {
     return loop.state().phase() == Phase.STOPPED ? Optional.ofNullable(stopped) : Optional.empty();
   }
 
-  /** Ends the sync. What is pending stays on the disk. */
+  /**
+   * Closes the client and deletes its data, including telemetry, so that another user can have the
+   * folder. Call {@link #sync} and {@link EdgeQueue#unsent} first to learn what that would lose.
+   *
+   * @return the writes that no majority of nodes had
+   * @throws IllegalStateException if the client is closed
+   * @throws StoreException if a file cannot be deleted
+   */
+  public List<QueuedWrite> signOut() {
+    loop.requireOpen();
+    List<QueuedWrite> unsent = new ArrayList<>();
+    loop.close(
+        () -> {
+          failFutures();
+          unsent.addAll(queue().unsent());
+        });
+    loop.forget();
+    if (folder != null) {
+      DeviceFolder.wipe(folder);
+    }
+    return unsent;
+  }
+
+  /**
+   * Ends the sync. What is pending stays on the disk. Open futures fail with an {@link
+   * EdgeException} of the code {@code closed}.
+   */
   @Override
   public void close() {
-    loop.close();
+    loop.close(this::failFutures);
+  }
+
+  private void failFutures() {
+    callbacks.close();
+    syncs.close();
+    reads.close();
+    writes.close();
   }
 }

@@ -46,7 +46,7 @@ public final class EdgeDocument extends EdgeEntity {
 
   /** Assigns a value at a path such as {@code address.city}, and leaves all beside it. */
   public Written set(String path, Object value) {
-    return editAt(PathEdit.Op.SET, path, Json.tree(value));
+    return editAt(PathEdit.Op.SET, path, Commands.tree(value));
   }
 
   /** Removes the value at a path. */
@@ -56,7 +56,7 @@ public final class EdgeDocument extends EdgeEntity {
 
   /** Adds to the number at a path. Concurrent increments add up. */
   public Written increment(String path, Number by) {
-    return editAt(PathEdit.Op.INCREMENT, path, Json.tree(by));
+    return editAt(PathEdit.Op.INCREMENT, path, Commands.tree(by));
   }
 
   /**
@@ -64,32 +64,55 @@ public final class EdgeDocument extends EdgeEntity {
    * {@code id}.
    */
   public Written push(String path, Object element) {
-    return editAt(PathEdit.Op.PUSH, path, Json.tree(element));
+    return editAt(PathEdit.Op.PUSH, path, Commands.tree(element));
   }
 
   /** Removes an element from the array at a path, by value or by its {@code id}. */
   public Written pull(String path, Object element) {
-    return editAt(PathEdit.Op.PULL, path, Json.tree(element));
+    return editAt(PathEdit.Op.PULL, path, Commands.tree(element));
   }
 
   /** Makes several edits as one write. */
   public Written edit(List<PathEdit> edits) {
-    return write(Json.object().put("command", "edit").set("edits", Json.tree(edits)));
+    return write(Json.object().put("command", "edit").set("edits", Commands.tree(edits)));
   }
 
   /**
    * Lets {@code change} alter a copy of the fields, and writes the difference as edits by path, if
    * there is one.
+   *
+   * @throws RefusedException with the code {@code not-loaded} if the document is not {@linkplain
+   *     View#isKnown known} yet, unless its id is from {@link EdgeClient#newId}, or the device has
+   *     written to it and the change replaces no array or object
    */
   public Optional<Written> update(Consumer<ObjectNode> change) {
     return client.locked(
         () -> {
-          JsonNode before = view().value().path("fields");
+          View view = view();
+          JsonNode before = view.value().path("fields");
+          boolean isBlind = !view.isKnown() && !name.id().contains(client.author() + ".");
+          if (isBlind && view.pending() == 0) {
+            throw notLoaded();
+          }
           ObjectNode after = Json.object().setAll(fields(before.deepCopy()));
           change.accept(after);
+          Commands.checked(after);
           List<PathEdit> edits = PathEdits.between(fields(before), fields(after));
+          if (isBlind && edits.stream().anyMatch(EdgeDocument::replacesContainer)) {
+            throw notLoaded();
+          }
           return edits.isEmpty() ? Optional.empty() : Optional.of(edit(edits));
         });
+  }
+
+  private static boolean replacesContainer(PathEdit edit) {
+    return edit.op() == PathEdit.Op.SET && edit.value().isContainerNode();
+  }
+
+  private RefusedException notLoaded() {
+    return new RefusedException(
+        RefusedException.NOT_LOADED,
+        name + " is not loaded; wait for read() or sync(), or use patch, set or push");
   }
 
   /**
@@ -133,6 +156,6 @@ public final class EdgeDocument extends EdgeEntity {
   }
 
   private static ObjectNode command(String name, Map<String, ? extends @Nullable Object> fields) {
-    return Json.object().put("command", name).set("fields", Json.tree(fields));
+    return Json.object().put("command", name).set("fields", Commands.tree(fields));
   }
 }

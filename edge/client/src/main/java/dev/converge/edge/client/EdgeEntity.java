@@ -5,11 +5,12 @@ import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Priority;
+import dev.converge.edge.client.core.SyncError;
 import dev.converge.edge.protocol.Frame;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 
 /** An entity on a device. Thread-safe. */
 public class EdgeEntity {
@@ -47,18 +48,11 @@ public class EdgeEntity {
    * Stores a command and shows it at once; it reaches the cluster when that can be reached.
    *
    * @param command as {@code POST /v1/entities/{type}/{id}} takes it
-   * @throws RefusedException if it breaks a rule of the type already here
+   * @throws RefusedException if it breaks a rule of the type, or a limit of size or of values
    * @throws dev.converge.edge.client.store.StoreException if it cannot be stored
    */
   public Written write(JsonNode command) {
     return client.writes.write(name, handling, command);
-  }
-
-  /**
-   * Makes a command from the value that is shown, and writes it before anything else changes that.
-   */
-  final Written writeFrom(UnaryOperator<JsonNode> command) {
-    return client.locked(() -> write(command.apply(view().value())));
   }
 
   /**
@@ -86,6 +80,14 @@ public class EdgeEntity {
   /** Returns the local state, including this device's writes. */
   public View view() {
     return client.reads.view(name);
+  }
+
+  /**
+   * Returns why this entity does not sync: it is denied or erased, its latest state is unreadable,
+   * or the gateway does not know its type.
+   */
+  public Optional<SyncError> error() {
+    return Optional.ofNullable(client.reads.error(name));
   }
 
   /** Reads at the level configured for this type; see {@link EdgeConfig#read}. */

@@ -3,15 +3,11 @@ package dev.converge.edge.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
-import dev.converge.node.entity.ListType;
-import dev.converge.node.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A list of JSON values that several people edit, also offline. */
 public final class EdgeList extends EdgeEntity {
-  private static final ListType TYPE = new ListType();
-
   EdgeList(EdgeClient client, EntityName name, Handling handling) {
     super(client, name, handling);
   }
@@ -25,15 +21,11 @@ public final class EdgeList extends EdgeEntity {
 
   /**
    * Replaces {@code delete} elements from {@code index} on. Throws {@link IllegalArgumentException}
-   * beyond the end.
+   * beyond the end. An insertion beyond the size of a write becomes several writes, of which the
+   * last is returned.
    */
   public Written splice(int index, int delete, List<?> insert) {
-    JsonNode splice =
-        Json.object()
-            .put("index", index)
-            .put("delete", delete)
-            .put("author", client.author())
-            .set("elements", Json.tree(insert));
-    return writeFrom(shown -> TYPE.byIds(shown, splice));
+    JsonNode elements = Commands.checked(Commands.tree(insert));
+    return client.writes.splice(name, handling, new Splice(index, delete, elements));
   }
 }

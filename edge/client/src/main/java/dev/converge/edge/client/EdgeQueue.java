@@ -55,6 +55,11 @@ public final class EdgeQueue {
     return select(write -> write.status().isLeft());
   }
 
+  /** Returns the writes that no majority of nodes has, and that a sign-out would therefore lose. */
+  public List<QueuedWrite> unsent() {
+    return select(write -> write.status() != Status.SAFE);
+  }
+
   /** Those whose conflict waits for a person: see {@link #decide}. */
   public List<QueuedWrite> conflicts() {
     return select(write -> write.conflict() != null);
@@ -63,16 +68,17 @@ public final class EdgeQueue {
   /** Forgets a write that waits for a decision. */
   public void drop(long number) {
     left(number);
-    loop.take(new Input.Drop(number));
+    loop.request(new Input.Drop(number), null);
   }
 
   /**
    * Sends a write that waits for a decision once more. One that was held with the rule {@code
-   * stale-context} then counts as made from the state that the device has now.
+   * stale-context} or {@code not-loaded} then counts as made from the state that the device has
+   * now.
    */
   public void again(long number) {
-    left(number);
-    loop.take(new Input.Again(number));
+    client.writes.requireNotErased(left(number).entity());
+    loop.request(new Input.Again(number), null);
   }
 
   /** Writes something else in place of a write that waits for a decision. */
@@ -121,15 +127,13 @@ public final class EdgeQueue {
    */
   public ArrayNode export() {
     ArrayNode all = JsonNodeFactory.instance.arrayNode();
-    for (QueuedWrite write : all()) {
-      if (write.status() != Status.SAFE) {
-        ObjectNode one = all.addObject();
-        one.put("name", write.name()).put("type", write.type()).put("id", write.id());
-        one.set("command", write.command());
-        one.put("status", write.status().word()).put("at", write.at().toString());
-        if (write.why() != null) {
-          one.put("why", write.why());
-        }
+    for (QueuedWrite write : unsent()) {
+      ObjectNode one = all.addObject();
+      one.put("name", write.name()).put("type", write.type()).put("id", write.id());
+      one.set("command", write.command());
+      one.put("status", write.status().word()).put("at", write.at().toString());
+      if (write.why() != null) {
+        one.put("why", write.why());
       }
     }
     return all;

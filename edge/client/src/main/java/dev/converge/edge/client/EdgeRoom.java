@@ -35,7 +35,19 @@ public final class EdgeRoom implements AutoCloseable {
       throw new IllegalArgumentException(
           "a state in a room has at most " + Frame.Presence.MAX_STATE + " bytes, not " + size);
     }
+    if (depth(json) > Frame.Presence.MAX_DEPTH) {
+      throw new IllegalArgumentException(
+          "a state in a room is nested at most " + Frame.Presence.MAX_DEPTH + " deep");
+    }
     return json;
+  }
+
+  private static int depth(JsonNode value) {
+    int deepest = 0;
+    for (JsonNode inner : value) {
+      deepest = Math.max(deepest, depth(inner));
+    }
+    return value.isContainerNode() ? deepest + 1 : 0;
   }
 
   void announce(@Nullable JsonNode state) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
-import dev.converge.node.json.Json;
 import java.util.Map;
 
 /** A counter, set, register, flag or map that several devices change, also offline. */
@@ -26,7 +25,7 @@ public final class EdgeValue extends EdgeEntity {
    * "ada"))}.
    */
   public Written apply(String operation, Map<String, ?> arguments) {
-    ObjectNode command = (ObjectNode) Json.tree(arguments);
+    ObjectNode command = (ObjectNode) Commands.tree(arguments);
     return write(command.put("command", "do").put("type", kind).put("op", operation));
   }
 }

@@ -6,93 +6,78 @@ import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.DeviceSync;
 import dev.converge.edge.client.core.Effect;
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.Moment;
 import dev.converge.edge.client.core.News;
-import dev.converge.edge.client.core.Patches;
-import dev.converge.edge.client.core.Phase;
-import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Self;
 import dev.converge.edge.client.core.Settings;
+import dev.converge.edge.client.core.SyncError;
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.client.store.DeviceStore;
+import dev.converge.edge.client.store.MemoryStore;
+import dev.converge.edge.client.store.StorageFullException;
 import dev.converge.edge.client.store.StoreException;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * Does what the machine says: one step at a time, each stored before anything is sent or told. News
- * goes out on a thread of its own, so that whoever hears it may do as they like.
- */
-final class Loop implements Transport.Listener, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Loop.class);
-
+/** Does what the machine says: one step at a time, each stored before anything is sent or told. */
+final class Loop implements Transport.Listener {
   private final Settings settings;
 
   /** Makes a new run of a device. Each load needs one, as it numbers writes from 1 again. */
   private final Function<String, Self> self;
 
-  private final DeviceStore store;
   private final Transport transport;
+  private final Arrivals arrivals;
 
-  /**
-   * Called under the lock, while the store still has what the news is about; its result runs
-   * outside.
-   */
-  private final Function<News, Runnable> listener;
+  /** Called under the lock, while the store still has what the news is about. */
+  private final Consumer<News> listener;
 
   private final SyncLog log;
-  private final ScheduledThreadPoolExecutor timer = executor("converge-sync");
-  private final ScheduledThreadPoolExecutor teller = executor("converge-sync-news");
+  private final ScheduledThreadPoolExecutor timer = Threads.single("converge-sync");
   private final Platform platform;
   private final long start;
+
+  /** Changes of what is wanted that could not be stored yet, in order. */
+  private final Deque<Input> unstored = new ArrayDeque<>();
+
+  private DeviceStore store;
   private DeviceState state;
   private @Nullable ScheduledFuture<?> wake;
+  private boolean hasScrubFailed;
   private boolean isClosed;
 
   Loop(
       EdgeConfig config,
+      DeviceTypes types,
       Function<String, Self> self,
       DeviceStore store,
       Transport transport,
-      Function<News, Runnable> listener) {
+      Consumer<News> listener) {
     this.settings = config.settings();
     this.platform = config.platform();
     this.start = platform.steadyMillis();
     this.self = self;
     this.store = store;
     this.transport = transport;
+    this.arrivals = new Arrivals(store, types);
     this.listener = listener;
     this.state = load();
     this.log = new SyncLog(state.self().device());
-  }
-
-  private static ScheduledThreadPoolExecutor executor(String name) {
-    ScheduledThreadPoolExecutor executor =
-        new ScheduledThreadPoolExecutor(
-            1,
-            task -> {
-              Thread thread = new Thread(task, name);
-              thread.setDaemon(true);
-              return thread;
-            });
-    executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    executor.setRemoveOnCancelPolicy(true);
-    return executor;
   }
 
   private DeviceState load() {
@@ -120,80 +105,107 @@ final class Loop implements Transport.Listener, AutoCloseable {
     return store.command(seq);
   }
 
-  /**
-   * Takes a command of the application, and returns the number of the write that holds it.
-   *
-   * @throws StoreException if it could not be stored; then nothing has happened
-   */
-  synchronized long write(
-      EntityName name,
-      int schema,
-      JsonNode command,
-      Handling handling,
-      @Nullable Coalescer coalescer) {
+  synchronized boolean isClosed() {
+    return isClosed;
+  }
+
+  synchronized void requireOpen() {
     if (isClosed) {
       throw new IllegalStateException("the device is closed");
     }
-    Queued last = state.coalescible(name, handling);
-    JsonNode merged =
-        last == null || coalescer == null
-            ? null
-            : coalescer.merge(store.command(last.seq()), command);
-    if (last != null && merged != null) {
-      take(new Input.Coalesced(last, merged.toString().length()), merged);
-      return last.seq();
-    }
-    long seq = state.nextSeq();
-    take(new Input.Command(name, schema, command.toString().length(), handling), command);
-    return seq;
   }
 
-  void take(Input input) {
+  /** Takes an input whose failure to be stored is left to the back-off and the status. */
+  synchronized void take(Input input) {
     try {
-      take(input, null);
+      if (input instanceof Input.Wake) {
+        storeWants();
+      }
+      request(input, null);
     } catch (StoreException e) {
-      LOG.error("the device's data cannot be stored; trying again", e);
+      log.storageFailed(e);
     }
   }
 
-  private synchronized void take(Input input, @Nullable JsonNode command) {
+  /** Changes what is wanted. If that cannot be stored, it is tried again before each sync. */
+  synchronized void subscribe(Input input) {
+    if (!input.equals(unstored.peekLast())) {
+      unstored.add(input);
+    }
+    try {
+      storeWants();
+    } catch (StoreException e) {
+      log.storageFailed(e);
+    }
+  }
+
+  private void storeWants() {
+    while (!unstored.isEmpty()) {
+      request(unstored.getFirst(), null);
+      unstored.removeFirst();
+    }
+  }
+
+  /**
+   * Takes an input of the application.
+   *
+   * @param command of the write that it makes, or null
+   * @throws StoreException if it could not be stored; then nothing has happened
+   */
+  synchronized void request(Input input, @Nullable JsonNode command) {
     if (isClosed) {
       return;
     }
     Deque<Input> inputs = new ArrayDeque<>(List.of(input));
     try {
       while (!inputs.isEmpty()) {
-        DeviceSync.Next next = DeviceSync.step(state, now(), inputs.pop());
-        for (Effect effect : next.effects()) {
-          if (effect instanceof Effect.Save save) {
-            store.save(save, command);
-            inputs.add(new Input.Stored());
-          } else {
-            carryOut(effect);
-          }
-        }
-        state = next.state();
+        apply(DeviceSync.step(state, now(), inputs.pop()), command, inputs);
       }
     } catch (StoreException e) {
-      // What was decided is not stored, so it has not been: as after a start.
-      transport.close(state.link());
-      DeviceState before = state;
-      state = load();
-      before
-          .rooms()
-          .forEach(
-              (room, presence) ->
-                  state = DeviceSync.step(state, now(), new Input.Announce(presence)).state());
-      if (before.phase() == Phase.PAUSED) {
-        state = DeviceSync.step(state, now(), new Input.Pause()).state();
-      }
+      recover(e);
       throw e;
     } finally {
       sleep();
     }
   }
 
-  private void carryOut(Effect effect) {
+  private void apply(DeviceSync.Next next, @Nullable JsonNode command, Deque<Input> inputs) {
+    List<Effect> effects = next.effects();
+    if (!effects.isEmpty() && effects.get(0) instanceof Effect.Save save) {
+      store.save(save, command);
+      inputs.add(new Input.Stored());
+    }
+    state = next.state();
+    if (state.phase().isQuiet() && !hasScrubFailed) {
+      scrub();
+    }
+    effects.forEach(effect -> carryOut(effect, inputs));
+  }
+
+  /** Reads the store again, as a commit that reports a failure may have succeeded. */
+  private void recover(StoreException failure) {
+    DeviceState stored = state;
+    try {
+      stored = load();
+    } catch (StoreException again) {
+      failure.addSuppressed(again);
+    }
+    String code =
+        failure instanceof StorageFullException ? SyncError.STORAGE_FULL : SyncError.STORAGE_FAILED;
+    SyncError error = new SyncError(code, String.valueOf(failure.getMessage()));
+    apply(DeviceSync.recover(state, stored, now(), error), null, new ArrayDeque<>());
+  }
+
+  private void scrub() {
+    try {
+      store.scrub();
+    } catch (StoreException e) {
+      hasScrubFailed = true;
+      log.storageFailed(e);
+    }
+  }
+
+  private void carryOut(Effect effect, Deque<Input> inputs) {
     if (effect instanceof Effect.Open open) {
       transport.open(open.link(), open.gateway(), this);
     } else if (effect instanceof Effect.Close close) {
@@ -201,12 +213,33 @@ final class Loop implements Transport.Listener, AutoCloseable {
     } else if (effect instanceof Effect.Send send) {
       transport.send(send.link(), List.of(send.frame()));
     } else if (effect instanceof Effect.SendWrites writes) {
-      transport.send(writes.link(), List.of(writes.frame(store::command)));
+      send(writes, inputs);
     } else if (effect instanceof Effect.SendPart part) {
       transport.send(part.link(), List.of(part.frame(store::command)));
     } else if (effect instanceof Effect.Tell tell) {
+      hasScrubFailed &= !(tell.news() instanceof News.Synced synced && synced.error() == null);
       log.told(tell.news());
-      teller.execute(listener.apply(tell.news()));
+      listener.accept(tell.news());
+    }
+  }
+
+  private void send(Effect.SendWrites writes, Deque<Input> inputs) {
+    Map<Long, JsonNode> commands = new HashMap<>();
+    Map<Long, String> unsendable = new HashMap<>();
+    for (Effect.Draft draft : writes.writes()) {
+      long seq = draft.write().seq();
+      JsonNode command = store.command(seq);
+      commands.put(seq, command);
+      String why = Commands.unsendable(command);
+      if (why != null) {
+        unsendable.put(seq, why);
+      }
+    }
+    if (unsendable.isEmpty()) {
+      transport.send(
+          writes.link(), List.of(writes.frame(seq -> Objects.requireNonNull(commands.get(seq)))));
+    } else {
+      inputs.add(new Input.Unsendable(unsendable));
     }
   }
 
@@ -221,22 +254,9 @@ final class Loop implements Transport.Listener, AutoCloseable {
     }
   }
 
-  /**
-   * Runs a task where news is told, after all that is known by now.
-   *
-   * @throws IllegalStateException if the device is closed
-   */
-  void afterNews(Runnable task) {
-    try {
-      teller.execute(task);
-    } catch (RejectedExecutionException e) {
-      throw new IllegalStateException("the device is closed", e);
-    }
-  }
-
   @Override
   public void opened(long link) {
-    take(new Input.Opened(link));
+    take(new Input.Opened(link, transport.keepsOrder(link)));
   }
 
   @Override
@@ -244,14 +264,15 @@ final class Loop implements Transport.Listener, AutoCloseable {
     if (isClosed || link != state.link()) {
       return;
     }
-    List<Frame> frames = new ArrayList<>();
-    for (Frame frame : message) {
-      if (frame instanceof Frame.Welcome welcome) {
-        log.welcomed(welcome);
-      }
-      frames.add(
-          frame instanceof Frame.Changes changes ? Patches.applied(changes, store::state) : frame);
+    List<Frame> frames = new ArrayList<>(message);
+    try {
+      frames.replaceAll(arrivals::prepare);
+    } catch (StoreException e) {
+      log.storageFailed(e);
+      refused(link, SyncError.STORAGE_FAILED, String.valueOf(e.getMessage()), 0);
+      return;
     }
+    frames.forEach(log::received);
     take(new Input.Received(link, frames));
   }
 
@@ -266,15 +287,30 @@ final class Loop implements Transport.Listener, AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public void refused(long link, String code, String why, long after) {
+    take(new Input.Lost(link, new SyncError(code, why), after));
+  }
+
+  /** Closes transport and store; {@code last} runs under the lock just before, the first time. */
+  void close(Runnable last) {
     transport.close();
     synchronized (this) {
       if (!isClosed) {
-        isClosed = true;
-        timer.shutdownNow();
-        teller.shutdown();
-        store.close();
+        try {
+          last.run();
+          scrub();
+        } finally {
+          isClosed = true;
+          timer.shutdownNow();
+          store.close();
+        }
       }
     }
+  }
+
+  /** Drops all that a closed device still holds in memory. */
+  synchronized void forget() {
+    store = new MemoryStore(state.self().device());
+    state = load();
   }
 }

@@ -1,10 +1,10 @@
 package dev.converge.edge.client;
 
-/** A failure because the requested data is not on the device and no gateway is reachable. */
-public final class OfflineException extends RuntimeException {
+/** The requested data is not on the device, and no gateway has provided it. */
+public final class OfflineException extends EdgeException {
   private static final long serialVersionUID = 1L;
 
-  OfflineException(String reason) {
-    super(reason);
+  OfflineException(String code, String reason) {
+    super(code, reason);
   }
 }

@@ -5,7 +5,6 @@ import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.News;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /** Queries over the entities on a device, once or live. Thread-safe. */
@@ -39,23 +38,9 @@ final class Queries {
 
   Runnable watchQuery(Query query, Consumer<List<Query.Row>> watcher) {
     types.get(query.area().type());
-    AtomicBoolean isDue = new AtomicBoolean(true);
-    Runnable refresh =
-        () -> {
-          isDue.set(false);
-          watcher.accept(query(query));
-        };
-    // One run for all the changes of a message.
-    Runnable stop =
-        listeners.add(
-            news -> {
-              if (news instanceof News.Changed changed
-                  && query.area().has(changed.entity())
-                  && !isDue.getAndSet(true)) {
-                loop.afterNews(refresh);
-              }
-            });
-    loop.afterNews(refresh);
-    return stop;
+    loop.requireOpen();
+    return listeners.watch(
+        news -> news instanceof News.Changed changed && query.area().has(changed.entity()),
+        () -> watcher.accept(query(query)));
   }
 }

@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 /**
  * A selection among the entities on a device, with its pending writes. Immutable. Paths lead
  * through {@link View#value} with dots, such as {@code fields.price}. Numbers compare by value,
- * texts by UTF-16 units; a value of another kind, or a missing one, meets no condition. Deleted
- * documents and erased entities are never selected.
+ * texts by UTF-16 units unless sorted by a collator; a value of another kind, or a missing one,
+ * meets no condition. Deleted documents and erased entities are never selected.
  *
  * <pre>{@code
  * Query.of("order").prefix("north/").equal("fields.state", "open").orderBy("fields.due").limit(20)
@@ -78,6 +78,10 @@ public final class Query {
   }
 
   private Query beyond(String path, JsonNode bound, int sign) {
+    if (!bound.isNumber() && !bound.isTextual() && !bound.isBoolean()) {
+      throw new IllegalArgumentException(
+          "the bound for '" + path + "' must be a number, a string, a time or a boolean");
+    }
     return where(
         value -> {
           JsonNode found = at(value, path);
@@ -91,18 +95,38 @@ public final class Query {
     return new Query(area, condition.and(test), order, limit);
   }
 
-  /** Sorts by the value at a path, smallest first, where earlier orders leave a tie. */
+  /**
+   * Sorts by the value at a path, smallest first, where earlier orders leave a tie. Missing values
+   * and nulls come last in either direction.
+   */
   public Query orderBy(String path) {
-    return orderBy(path, Query::compare);
+    return sorted(path, Query::compare);
   }
 
-  private Query orderBy(String path, Comparator<JsonNode> values) {
-    return new Query(area, condition, order.thenComparing(value -> at(value, path), values), limit);
+  /**
+   * Sorts as {@link #orderBy(String)} does, but strings in the given order, such as that of a
+   * {@link java.text.Collator} or its reverse.
+   */
+  public Query orderBy(String path, Comparator<? super String> strings) {
+    return sorted(
+        path,
+        (a, b) ->
+            a.isTextual() && b.isTextual()
+                ? strings.compare(a.textValue(), b.textValue())
+                : compare(a, b));
+  }
+
+  private Query sorted(String path, Comparator<JsonNode> values) {
+    Comparator<JsonNode> absentLast =
+        Comparator.comparing((JsonNode value) -> value.isMissingNode() || value.isNull())
+            .thenComparing(values);
+    return new Query(
+        area, condition, order.thenComparing(value -> at(value, path), absentLast), limit);
   }
 
   /** Sorts as {@link #orderBy(String)} does, largest first. */
   public Query orderByDescending(String path) {
-    return orderBy(path, (a, b) -> compare(b, a));
+    return sorted(path, (a, b) -> compare(b, a));
   }
 
   /** Keeps the first {@code rows}, 1 or more. */

@@ -7,28 +7,39 @@ import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.Known;
 import dev.converge.edge.client.core.News;
+import dev.converge.edge.client.core.SyncError;
 import dev.converge.edge.client.crypto.SealedDocument;
 import dev.converge.edge.client.crypto.Sealing;
+import dev.converge.edge.protocol.EntityState;
 import dev.converge.pekko.SessionToken;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Views of entities, and reads that may need a gateway. Thread-safe. */
 final class Reads {
-  private final Map<Long, CompletableFuture<News.Answered>> answers = new ConcurrentHashMap<>();
-  private final AtomicLong asks = new AtomicLong();
+  private final Map<Long, Open> open = new HashMap<>();
+  private final Callbacks callbacks;
   private final Loop loop;
   private final Shown shown;
   private final DeviceTypes types;
   private final Map<String, ReadLevel> levels;
+  private long asks;
 
-  Reads(Loop loop, Shown shown, DeviceTypes types, Map<String, ReadLevel> levels) {
+  private record Open(EntityName name, ReadLevel level, CompletableFuture<View> result) {}
+
+  Reads(
+      Loop loop,
+      Shown shown,
+      DeviceTypes types,
+      Map<String, ReadLevel> levels,
+      Callbacks callbacks) {
+    this.callbacks = callbacks;
     this.loop = loop;
     this.shown = shown;
     this.types = types;
@@ -39,20 +50,32 @@ final class Reads {
     synchronized (loop) {
       Shown.One one = shown.of(name, types.get(name.type()));
       List<String> problems = new ArrayList<>(one.problems);
-      String erased = one.confirmed == null ? null : one.confirmed.erased();
-      if (erased != null) {
-        problems.add("erased: " + erased);
+      SyncError error = error(name);
+      if (error != null) {
+        problems.add(error.toString());
       }
+      boolean isRemoved =
+          error != null
+              && (error.code().equals(SyncError.ERASED)
+                  || error.code().equals(SyncError.NOT_ALLOWED));
       SealedDocument sealed = sealed(name);
       JsonNode value = sealed == null ? one.stack.value() : sealed.value();
       return new View(
-          erased == null ? value : NullNode.instance,
+          isRemoved ? NullNode.instance : value,
           one.writes.size(),
           one.confirmed != null || loop.state().isFetched(name),
           one.writes.isEmpty() && loop.state().isFinal(name),
           age(loop.state()),
           problems,
           sealed == null ? Map.of() : sealed.unreadable());
+    }
+  }
+
+  @Nullable SyncError error(EntityName name) {
+    synchronized (loop) {
+      EntityState confirmed = shown.of(name, types.get(name.type())).confirmed;
+      String erased = confirmed == null ? null : confirmed.erased();
+      return erased == null ? loop.state().error(name) : new SyncError(SyncError.ERASED, erased);
     }
   }
 
@@ -79,40 +102,67 @@ final class Reads {
   }
 
   CompletableFuture<View> read(EntityName name, ReadLevel level) {
-    View here = view(name);
-    String after = level.after();
-    boolean isEnough =
-        switch (level.kind()) {
-          case STRONG -> false;
-          case CAUSAL ->
-              after == null || SessionToken.parse(token(name)).covers(SessionToken.parse(after));
-          case SESSION -> true;
-          case EVENTUAL ->
-              here.age() != null
-                  && level.maxStaleness() != null
-                  && here.age().compareTo(level.maxStaleness()) <= 0;
-        };
-    if (isEnough) {
-      return CompletableFuture.completedFuture(here);
+    CompletableFuture<View> result = new CompletableFuture<>();
+    synchronized (loop) {
+      if (loop.isClosed()) {
+        result.completeExceptionally(EdgeException.closed());
+        return result;
+      }
+      View here = view(name);
+      if (isEnough(name, here, level)) {
+        return CompletableFuture.completedFuture(here);
+      }
+      if (!loop.state().entities().containsKey(name)) {
+        loop.subscribe(new Input.Want(Set.of(name))); // else its state would not be kept
+      }
+      open.put(++asks, new Open(name, level, result));
+      loop.take(new Input.Ask(asks, name, level.kind() == ReadLevel.Kind.STRONG, level.after()));
     }
-    long ask = asks.incrementAndGet();
-    CompletableFuture<News.Answered> answer = new CompletableFuture<>();
-    answers.put(ask, answer);
-    loop.take(new Input.Ask(ask, name, level.kind() == ReadLevel.Kind.STRONG, after));
-    return answer.thenApply(
-        answered -> {
-          if (answered.state() == null && level.kind() != ReadLevel.Kind.EVENTUAL) {
-            throw new OfflineException(
-                "no gateway can say what " + name + " is: " + answered.problem());
-          }
-          return view(name);
-        });
+    return result;
   }
 
+  private boolean isEnough(EntityName name, View here, ReadLevel level) {
+    String after = level.after();
+    return switch (level.kind()) {
+      case STRONG -> false;
+      case CAUSAL ->
+          after == null || SessionToken.parse(token(name)).covers(SessionToken.parse(after));
+      case SESSION -> true;
+      case EVENTUAL ->
+          // The age is that of the last sync, which need not have included this entity.
+          loop.state().isFetched(name)
+              && here.age() != null
+              && level.maxStaleness() != null
+              && here.age().compareTo(level.maxStaleness()) <= 0;
+    };
+  }
+
+  /** Ends a read, under the lock of the loop. */
   void answered(News.Answered answered) {
-    CompletableFuture<News.Answered> answer = answers.remove(answered.ask());
-    if (answer != null) {
-      answer.complete(answered);
+    Open read = open.remove(answered.ask());
+    if (read != null) {
+      callbacks.complete(() -> complete(read, answered));
     }
+  }
+
+  private void complete(Open read, News.Answered answered) {
+    try {
+      if (answered.state() == null && read.level().kind() != ReadLevel.Kind.EVENTUAL) {
+        SyncError error = SyncError.parse(String.valueOf(answered.problem()));
+        throw new OfflineException(
+            error.code(), "no gateway can say what " + read.name() + " is: " + error);
+      }
+      read.result().complete(view(read.name()));
+    } catch (RuntimeException e) {
+      read.result().completeExceptionally(loop.isClosed() ? EdgeException.closed() : e);
+    }
+  }
+
+  /** Fails all open reads, under the lock of the loop. */
+  void close() {
+    for (Open read : open.values()) {
+      callbacks.complete(() -> read.result().completeExceptionally(EdgeException.closed()));
+    }
+    open.clear();
   }
 }

@@ -3,14 +3,18 @@ package dev.converge.edge.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.Known;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.view.EngineView;
 import dev.converge.edge.protocol.EntityState;
+import dev.converge.pekko.wire.WireException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +26,10 @@ final class Shown {
   private static final int KEPT = 100;
 
   private final Loop loop;
+
+  /** Entities that are fetched again once in a run: the nodes may have the older version too. */
+  private final Set<EntityName> refetched = new HashSet<>();
+
   private final Map<EntityName, One> kept =
       new LinkedHashMap<>(KEPT, 0.75f, true) {
         private static final long serialVersionUID = 1L;
@@ -78,22 +86,45 @@ final class Shown {
     if (one != null && one.known == known && one.stamp == stamp) {
       return one;
     }
-    List<Long> writes = new ArrayList<>();
-    for (Queued write : state.queue().of(name)) {
-      if (write.isOnTop()) {
-        writes.add(write.seq());
-      }
-    }
-    if (one == null || one.known != known || !one.writes.equals(writes)) {
-      EntityState confirmed = loop.confirmed(name);
-      one = new One(known, confirmed, type.stack(name.id(), confirmed));
-      for (long seq : writes) {
+    if (one == null || one.known != known || !one.writes.equals(onTop(name))) {
+      one = confirmed(name, type);
+      for (long seq : onTop(name)) {
         one.add(seq, loop.command(seq));
       }
       kept.put(name, one);
     }
-    one.stamp = stamp;
+    one.stamp = loop.state().queue().stamp(name);
     return one;
+  }
+
+  private List<Long> onTop(EntityName name) {
+    List<Long> writes = new ArrayList<>();
+    for (Queued write : loop.state().queue().of(name)) {
+      if (write.isOnTop()) {
+        writes.add(write.seq());
+      }
+    }
+    return writes;
+  }
+
+  /**
+   * Decodes the stored state, and has it fetched again if an older version of the type wrote it.
+   */
+  private One confirmed(EntityName name, EngineView<?, ?, ?> type) {
+    EntityState confirmed = loop.confirmed(name);
+    EngineView<?, ?, ?>.Stack stack;
+    try {
+      stack = type.stack(name.id(), confirmed);
+    } catch (WireException e) {
+      loop.take(new Input.Outdated(name, true));
+      One empty = new One(loop.state().entities().get(name), null, type.stack(name.id(), null));
+      empty.problems.add("the stored state cannot be read and is reloaded: " + e.getMessage());
+      return empty;
+    }
+    if (stack.isOutdated() && refetched.add(name)) {
+      loop.take(new Input.Outdated(name, false));
+    }
+    return new One(loop.state().entities().get(name), confirmed, stack);
   }
 
   /**
@@ -105,7 +136,7 @@ final class Shown {
     One one = of(name, type);
     String refusal = one.stack.add(command);
     if (refusal != null) {
-      throw new RefusedException(refusal);
+      throw new RefusedException(RefusedException.COMMAND, refusal);
     }
     kept.remove(name); // in case it is not stored, or merged into another
     long next = loop.state().nextSeq();

@@ -1,6 +1,7 @@
 package dev.converge.edge.client;
 
 import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.core.EntityIds;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.Known;
@@ -25,18 +26,24 @@ final class Subscriptions {
 
   EntityName wanted(String type, String id) {
     types.get(type);
+    EntityIds.check(id);
     EntityName name = new EntityName(type, id);
     Known known = loop.state().entities().get(name);
     if (known == null || known.isMatch()) {
-      loop.take(new Input.Want(Set.of(name)));
+      loop.subscribe(new Input.Want(Set.of(name)));
     }
     return name;
   }
 
   void want(String type, String prefix, Map<String, ?> where) {
     types.get(type);
+    EntityIds.checkPrefix(prefix);
     where.keySet().forEach(path -> requireReadableByNodes(type, path));
-    Area area = new Area(type, prefix, where.isEmpty() ? "" : CanonicalJson.text(Json.tree(where)));
+    Area area =
+        new Area(
+            type,
+            prefix,
+            where.isEmpty() ? "" : CanonicalJson.text(Commands.checked(Json.tree(where))));
     Set<Area> all = new HashSet<>(Set.of(area));
     loop.state().areas().forEach((other, isLacking) -> all.add(other));
     if (all.stream()
@@ -47,7 +54,7 @@ final class Subscriptions {
       throw new IllegalArgumentException(
           "the conditions of a device have at most " + Filter.MAX_VALUES + " values in all");
     }
-    loop.take(new Input.WantAll(area));
+    loop.subscribe(new Input.WantAll(area));
   }
 
   /** Refuses a condition that would reveal its values to nodes, and match nothing there. */
@@ -66,8 +73,9 @@ final class Subscriptions {
         .forEach(
             (area, isLacking) -> {
               if (area.type().equals(type) && area.prefix().equals(prefix)) {
-                loop.take(new Input.LeaveAll(area));
+                loop.subscribe(new Input.LeaveAll(area));
               }
             });
+    loop.subscribe(new Input.LeaveAll(new Area(type, prefix))); // also those opened one by one
   }
 }

@@ -2,6 +2,7 @@ package dev.converge.edge.client;
 
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Queued;
+import dev.converge.edge.client.store.StoreException;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.node.json.Json;
 import java.time.Instant;
@@ -14,21 +15,38 @@ final class SyncLog {
   private final String device;
   private String session = "-";
   private String node = "-";
+  private boolean isStorageFailing;
 
   SyncLog(String device) {
     this.device = device;
   }
 
-  void welcomed(Frame.Welcome welcome) {
-    session = welcome.sync();
-    node = welcome.node();
-    LOG.debug("{} connected", this);
+  void received(Frame frame) {
+    if (frame instanceof Frame.Welcome welcome) {
+      session = welcome.sync();
+      node = welcome.node();
+      LOG.debug("{} connected", this);
+    } else if (frame instanceof Frame.Reset reset) {
+      LOG.warn(
+          "{} reloads all states: {}",
+          this,
+          reset.kept() == null ? "they differ from the cluster's" : "the cluster has lost history");
+    }
+  }
+
+  /** Logs the first failure of the store since the last successful sync. */
+  void storageFailed(StoreException failure) {
+    if (!isStorageFailing) {
+      LOG.error("{} cannot use its storage and will retry: {}", this, failure.getMessage());
+    }
+    isStorageFailing = true;
   }
 
   void told(News news) {
     if (news instanceof News.Synced synced && synced.error() != null) {
       LOG.debug("{} interrupted: {}", this, Json.text(synced.error()));
     } else if (news instanceof News.Synced synced) {
+      isStorageFailing = false;
       LOG.debug(
           "{} up={} down={} conflicts={} refused={} convergence_timestamp={}",
           this,

@@ -11,13 +11,14 @@ import org.jspecify.annotations.Nullable;
  * An entity as this device sees it: the newest confirmed state that it has, with its own writes on
  * top.
  *
- * @param value as HTTP shows it
+ * @param value as HTTP shows it; a JSON null if the entity is denied or erased
  * @param pending how many of the device's writes are not in the confirmed state
  * @param isKnown whether the cluster has been asked for it
  * @param isFinal whether nothing can change it any more but events to come: own writes are in it,
  *     and no other can turn up that is ordered before what is there
  * @param age how long ago the device was in step with the cluster; null if it never was
- * @param problems why some of the pending writes will probably be refused, or the entity was erased
+ * @param problems why some of the pending writes will probably be refused, or the {@linkplain
+ *     EdgeEntity#error error} of the entity
  * @param unreadable the encrypted fields that are left out of the value, each with the reason
  */
 public record View(

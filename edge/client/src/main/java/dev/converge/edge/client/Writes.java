@@ -1,57 +1,113 @@
 package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.Queued;
+import dev.converge.edge.client.core.Self;
 import dev.converge.edge.client.core.Status;
+import dev.converge.edge.client.core.SyncError;
 import dev.converge.edge.client.crypto.SealedDocument;
 import dev.converge.edge.client.view.EngineView;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The app's writes, from the command to the verdict or the decided conflict. Thread-safe. */
 final class Writes {
-  private final Map<Long, CompletableFuture<QueuedWrite>> verdicts = new ConcurrentHashMap<>();
+  private final Map<Long, CompletableFuture<QueuedWrite>> verdicts = new HashMap<>();
   private final Map<String, ConflictRule> rules = new ConcurrentHashMap<>();
   private final Loop loop;
   private final DeviceTypes types;
   private final Shown shown;
   private final Reads reads;
+  private final Callbacks callbacks;
 
-  Writes(Loop loop, DeviceTypes types, Shown shown, Reads reads) {
+  Writes(Loop loop, DeviceTypes types, Shown shown, Reads reads, Callbacks callbacks) {
     this.loop = loop;
     this.types = types;
     this.shown = shown;
     this.reads = reads;
+    this.callbacks = callbacks;
   }
 
   Written write(EntityName name, Handling handling, JsonNode given) {
     EngineView<?, ?, ?> type = types.get(name.type());
     synchronized (loop) {
+      loop.requireOpen();
       Queued needed = loop.state().queue().get(handling.needs());
       if (needed != null && needed.status() == Status.REFUSED) {
-        throw new RefusedException("it needs write " + needed.seq() + ", which was refused");
+        throw new RefusedException(
+            RefusedException.NEEDS, "it needs write " + needed.seq() + ", which was refused");
       }
-      JsonNode command = encrypted(name, given);
-      long seq =
-          shown.add(
-              name,
-              type,
-              command,
-              () ->
-                  loop.write(
-                      name,
-                      type.schema(),
-                      command,
-                      handling,
-                      types.policy(name.type()).coalescer()));
+      requireNotErased(name);
+      JsonNode command = encrypted(name, Commands.checked(given));
+      int limit = loop.state().facts().commandLimit();
+      if (!Commands.fits(name, command, limit)) {
+        throw new RefusedException(
+            RefusedException.TOO_LARGE,
+            ("a write to " + name + " has at most " + limit + " bytes; split it,")
+                + " or raise converge.edge.max-write at the nodes");
+      }
+      long seq = shown.add(name, type, command, () -> store(name, handling, command));
       return new Written(
           seq,
           reads.view(name),
           verdicts.computeIfAbsent(seq, number -> new CompletableFuture<>()));
+    }
+  }
+
+  void requireNotErased(EntityName name) {
+    SyncError error = reads.error(name);
+    if (error != null && error.code().equals(SyncError.ERASED)) {
+      throw new RefusedException(SyncError.ERASED, name + " was erased and accepts no writes");
+    }
+  }
+
+  /** Stores a command, and returns the number of the write that holds it. */
+  private long store(EntityName name, Handling handling, JsonNode command) {
+    DeviceState state = loop.state();
+    Coalescer coalescer = types.policy(name.type()).coalescer();
+    Queued last = state.coalescible(name, handling);
+    JsonNode merged =
+        last == null || coalescer == null
+            ? null
+            : coalescer.merge(loop.command(last.seq()), command);
+    if (last != null && merged != null && Commands.fits(name, merged, splitLimit())) {
+      loop.request(new Input.Coalesced(last, merged.toString().length()), merged);
+      return last.seq();
+    }
+    int schema = types.get(name.type()).schema();
+    loop.request(new Input.Command(name, schema, command.toString().length(), handling), command);
+    return state.nextSeq();
+  }
+
+  /** Returns the size beyond which the device does not let a write grow where it has the choice. */
+  private int splitLimit() {
+    int limit = loop.state().facts().commandLimit();
+    return limit == 0 ? Commands.USUAL_LIMIT : Math.min(limit, Commands.USUAL_LIMIT);
+  }
+
+  /**
+   * Edits a text or a list by position. An edit that is too large for one write becomes several,
+   * and the last one is returned.
+   */
+  Written splice(EntityName name, Handling handling, Splice splice) {
+    synchronized (loop) {
+      loop.requireOpen();
+      Self self = loop.state().self();
+      EngineView<?, ?, ?>.Stack stack = shown.of(name, types.get(name.type())).stack;
+      JsonNode merge = splice.byIds(stack, self.device() + "." + self.run());
+      List<Splice> halves = Commands.fits(name, merge, splitLimit()) ? List.of() : splice.halves();
+      if (halves.isEmpty()) {
+        return write(name, handling, merge);
+      }
+      splice(name, handling, halves.get(0));
+      return splice(name, handling, halves.get(1));
     }
   }
 
@@ -60,22 +116,26 @@ final class Writes {
     try {
       return document == null ? command : document.seal(command);
     } catch (IllegalArgumentException e) {
-      throw new RefusedException(String.valueOf(e.getMessage()));
+      throw new RefusedException(RefusedException.COMMAND, String.valueOf(e.getMessage()));
     }
   }
 
-  /**
-   * Returns a task that completes the write's verdict if that is due. Call it while the store has
-   * the write.
-   */
-  Runnable confirmation(Queued moved) {
-    CompletableFuture<QueuedWrite> verdict =
-        isConfirmed(moved) ? verdicts.remove(moved.seq()) : null;
-    if (verdict == null) {
-      return () -> {};
+  /** Completes the write's verdict if that is due. Call it while the store has the write. */
+  void moved(Queued moved) {
+    if (isConfirmed(moved) && verdicts.containsKey(moved.seq())) {
+      QueuedWrite write = QueuedWrite.of(moved, loop.command(moved.seq()));
+      CompletableFuture<QueuedWrite> verdict = verdicts.remove(moved.seq());
+      callbacks.complete(() -> verdict.complete(write));
     }
-    QueuedWrite write = QueuedWrite.of(moved, loop.command(moved.seq()));
-    return () -> verdict.complete(write);
+  }
+
+  /** Fails all open verdicts, under the lock of the loop. Their writes stay in the queue. */
+  void close() {
+    EdgeException closed = EdgeException.closed();
+    verdicts
+        .values()
+        .forEach(verdict -> callbacks.complete(() -> verdict.completeExceptionally(closed)));
+    verdicts.clear();
   }
 
   private boolean isConfirmed(Queued write) {

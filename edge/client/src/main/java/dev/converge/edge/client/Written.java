@@ -8,6 +8,6 @@ import java.util.concurrent.CompletableFuture;
  * @param number its number in the queue
  * @param view the entity with it
  * @param verdict completes once a gateway has taken it, or it was refused: see {@link
- *     QueuedWrite#status}. Not over a restart
+ *     QueuedWrite#status}. Fails with an {@link EdgeException} if the client is closed first
  */
 public record Written(long number, View view, CompletableFuture<QueuedWrite> verdict) {}

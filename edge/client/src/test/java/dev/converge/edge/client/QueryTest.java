@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.edge.protocol.Verdict;
 import java.nio.file.Path;
+import java.text.Collator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -67,6 +69,24 @@ class QueryTest {
     assertThat(ids(priced.orderBy("fields.price"))).containsExactly("north/2", "north/1");
     assertThat(ids(priced.orderByDescending("fields.price"))).containsExactly("south/1", "north/1");
     assertThatThrownBy(() -> ORDERS.limit(0)).hasMessageContaining("1 or more");
+  }
+
+  @Test
+  void missing_values_come_last_and_strings_can_be_collated() {
+    order("x/1", "Zebra", 1).unset("price");
+    order("x/2", "apple", 1);
+    order("x/3", "Ärzte", 2);
+    Query some = ORDERS.prefix("x/");
+    assertThat(ids(some.orderBy("fields.price"))).containsExactly("x/2", "x/3", "x/1");
+    assertThat(ids(some.orderByDescending("fields.price"))).containsExactly("x/3", "x/2", "x/1");
+    assertThat(ids(some.orderBy("fields.state", Collator.getInstance(Locale.GERMAN))))
+        .containsExactly("x/2", "x/3", "x/1");
+  }
+
+  @Test
+  void a_bound_that_cannot_be_compared_is_an_error() {
+    assertThatThrownBy(() -> ORDERS.greaterThan("fields.price", Map.of("gte", 2)))
+        .hasMessageContaining("fields.price");
   }
 
   @Test

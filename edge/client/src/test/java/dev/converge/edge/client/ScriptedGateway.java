@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,12 @@ final class ScriptedGateway implements Transport {
   volatile boolean isThere = true;
   volatile List<WriteName> safe = List.of();
   volatile @Nullable EntityState answer;
+  volatile boolean isSilent;
+  volatile List<EntityState> states = List.of();
+  volatile Map<String, Frame.Versions> types = Map.of();
+  volatile Limits limits = Limits.DEFAULT;
+  volatile @Nullable String refusal;
+  final AtomicInteger connections = new AtomicInteger();
   private volatile @Nullable Listener listener;
   final List<WriteItem> taken = new ArrayList<>();
 
@@ -29,12 +36,22 @@ final class ScriptedGateway implements Transport {
     this.verdicts = verdicts;
   }
 
+  static ScriptedGateway unreachable() {
+    ScriptedGateway gateway = new ScriptedGateway(item -> Verdict.none(item.name()));
+    gateway.isThere = false;
+    return gateway;
+  }
+
   @Override
   public void open(long link, long gateway, Listener whom) {
     listener = whom;
+    connections.incrementAndGet();
     thread.execute(
         () -> {
-          if (isThere) {
+          String code = refusal;
+          if (code != null) {
+            whom.refused(link, code, "the token has expired", 0);
+          } else if (isThere) {
             whom.opened(link);
           } else {
             whom.lost(link, "no route", 0);
@@ -48,7 +65,7 @@ final class ScriptedGateway implements Transport {
         () -> {
           List<Frame> answers = new ArrayList<>();
           message.forEach(frame -> answer(frame, answers));
-          if (listener != null && !answers.isEmpty()) {
+          if (listener != null && !isSilent && !answers.isEmpty()) {
             listener.received(link, answers);
           }
         });
@@ -57,15 +74,14 @@ final class ScriptedGateway implements Transport {
   private void answer(Frame frame, List<Frame> answers) {
     if (frame instanceof Frame.Hello hello) {
       answers.add(
-          new Frame.Welcome(
-              1, "node-1", "s", 1_000_000, Map.of(), hello.want(), Limits.DEFAULT, 1L << 40));
+          new Frame.Welcome(1, "node-1", "s", 1_000_000, types, hello.want(), limits, 1L << 40));
     } else if (frame instanceof Frame.Write write) {
       taken.addAll(write.items());
       List<Verdict> items = write.items().stream().map(verdicts).toList();
       answers.add(new Frame.Verdicts(write.batch(), items, List.of()));
     } else if (frame instanceof Frame.Got got && got.delay() == 0) {
       answers.add(new Frame.Verdicts(0, List.of(), safe));
-      answers.add(new Frame.Changes(got.ask(), List.of(), "AQA", 0, false));
+      answers.add(new Frame.Changes(got.ask(), states, "AQA", 0, false));
     } else if (frame instanceof Frame.Read read) {
       EntityState state = answer;
       answers.add(

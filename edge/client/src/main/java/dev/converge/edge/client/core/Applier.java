@@ -1,11 +1,13 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.pekko.SessionToken;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Takes in what a gateway says of writes and states. In any order, and as often as it likes. */
 final class Applier {
@@ -27,7 +29,9 @@ final class Applier {
         0,
         verdict.is() == Verdict.Is.CONFLICT ? 1 : 0,
         verdict.is() == Verdict.Is.REFUSED ? 1 : 0);
-    long later = turn.now.steady() + verdict.after();
+    if (write.isScrubbed()) {
+      return; // its entity was erased meanwhile
+    }
     switch (verdict.is()) {
       case APPLIED, CONFLICT -> {
         SessionToken place = turn.tokens.parse(verdict.place());
@@ -35,19 +39,35 @@ final class Applier {
             write
                 .applied(place, seen(turn, write).covers(place), verdict.rule(), verdict.why())
                 .withConflict(verdict.conflict()));
-        if (verdict.conflict() != null && write.conflict() == null && turn.session != null) {
+        if (verdict.conflict() != null
+            && write.conflict() == null
+            && turn.session != null
+            && turn.entities.containsKey(write.entity())) {
           turn.session = turn.session.open(turn.session.open().add(write.seq()));
         }
       }
-      case NONE -> turn.put(write.ledToNothing());
+      case NONE -> turn.put(write.ledToNothing(verdict.rule(), verdict.why()));
       case REFUSED -> turn.put(write.left(Status.REFUSED, verdict.rule(), verdict.why()));
       case RENAMED -> renamed(turn, write);
       case WAIT -> {
         Queued waiting = Verdict.UNDECIDED.equals(verdict.rule()) ? write : write.notTaken(tried);
-        turn.put(waiting.later(later, write.tries(), verdict.why()));
+        turn.put(postponed(turn, waiting, verdict.after(), verdict.why()));
       }
-      case AGAIN -> again(turn, write.notTaken(tried), verdict, later);
+      case AGAIN -> again(turn, session, write.notTaken(tried), verdict);
     }
+  }
+
+  /**
+   * Delays a write for as long as the gateway asks. If that asks for no delay, the first retry is
+   * immediate and later ones back off.
+   */
+  static Queued postponed(Turn turn, Queued write, long after, @Nullable String why) {
+    long now = turn.now.steady();
+    if (after > 0) {
+      return write.later(now + after, write.tries(), why);
+    }
+    long pause = write.tries() == 0 ? 0 : turn.settings.backoff(write.tries(), turn.now.chance());
+    return write.later(now + pause, write.tries() + 1, why);
   }
 
   private static void renamed(Turn turn, Queued write) {
@@ -56,37 +76,44 @@ final class Applier {
         write.handling().coalesces() && !write.name().run().equals(turn.self.run());
     turn.put(
         isContained
-            ? write.ledToNothing()
-            : write.renamed(new WriteName(turn.self.run(), turn.nextNumber++)));
+            ? write.ledToNothing(null, null)
+            : postponed(
+                turn, write.renamed(new WriteName(turn.self.run(), turn.nextNumber++)), 0, null));
   }
 
-  private static void again(Turn turn, Queued write, Verdict verdict, long later) {
-    if ("own".equals(verdict.rule())) {
-      for (Queued other : turn.queue.of(write.entity())) {
-        if (other.seq() < write.seq() && other.isBeyond(write.seen())) {
-          turn.put(other.notSafe());
-          turn.session = turn.session == null ? null : turn.session.lacking(other.seq());
-        }
-      }
-      turn.put(write.later(later, write.tries(), verdict.why()));
-    } else if (Frame.Problem.LATE_BATCH.equals(verdict.rule())) {
-      turn.put(write.later(later, write.tries(), verdict.why()));
+  static boolean lacksOwn(Verdict verdict) {
+    return verdict.is() == Verdict.Is.AGAIN && "own".equals(verdict.rule());
+  }
+
+  private static void again(Turn turn, Session session, Queued write, Verdict verdict) {
+    boolean isLate = Frame.Problem.LATE_BATCH.equals(verdict.rule());
+    if (isLate || lacksOwn(verdict)) {
+      // An older gateway tells the time only in its welcome.
+      turn.isStale |= isLate && write.tries() > 0 && !session.can(Capabilities.HISTORY);
+      turn.put(postponed(turn, write, verdict.after(), verdict.why()));
     } else if (write.tries() + 1 >= turn.settings.maxTries()) {
       turn.put(write.left(Status.ASKED, verdict.rule(), verdict.why()));
     } else {
       long pause = turn.settings.backoff(write.tries() + 1, turn.now.chance());
-      turn.put(
-          write.later(
-              Math.max(later, turn.now.steady() + pause), write.tries() + 1, verdict.why()));
+      long next = turn.now.steady() + Math.max(verdict.after(), pause);
+      turn.put(write.later(next, write.tries() + 1, verdict.why()));
     }
   }
 
   static void safe(Turn turn, List<WriteName> names) {
     for (WriteName name : names) {
       Queued write = turn.queue.find(name);
-      if (write != null && write.status() == Status.APPLIED) {
-        turn.put(write.safe());
+      if (write != null) {
+        safe(turn, write);
       }
+    }
+  }
+
+  /** Records that a write is safe. It is done at once if no state will come that could show it. */
+  static void safe(Turn turn, Queued write) {
+    if (write.status() == Status.APPLIED) {
+      EntityName name = write.entity();
+      turn.put(write.safe().in(write.isIn() || !turn.isWanted(name) || turn.health.isDenied(name)));
     }
   }
 
@@ -96,14 +123,21 @@ final class Applier {
    */
   static void state(Turn turn, EntityState state, long finalTo) {
     EntityName name = new EntityName(state.type(), state.id());
+    if (state.erased() != null) {
+      Removals.erased(turn, name);
+    }
     Known known = turn.entities.get(name);
     if (known == null && turn.isInArea(name)) {
       known = Known.ABSENT;
     } else if (known == null && !state.gone() && turn.mayMatch(name)) {
       known = Known.ABSENT.match(true);
     }
-    if (known == null) {
+    if (known == null || turn.health.isDenied(name)) {
       return; // not wanted any more
+    }
+    if (state.problem() != null) {
+      failed(turn, name, known, SyncError.of(state.problem()));
+      return;
     }
     SessionToken seen = turn.tokens.parse(state.seen());
     boolean isMore = seen.covers(known.seen());
@@ -118,16 +152,21 @@ final class Applier {
     }
     if (state.patch() != null) { // the shell did not have its base
       if (!known.seen().equals(seen)) {
+        turn.health = turn.health.without(name);
         turn.behind(name, known);
       }
       return;
     }
-    if (isUnsure(turn, name, seen) || !(isMore || isAllThereIs)) {
-      turn.behind(name, known);
-      return;
-    }
-    if (isMore && known.seen().covers(seen) && !known.isBehind()) {
-      return; // it is here
+    if (state.erased() == null) {
+      if ((turn.schedule.isInterim() && Downloads.hasBacklog(turn, name))
+          || isUnsure(turn, name, seen)
+          || !(isMore || isAllThereIs)) {
+        turn.behind(name, known);
+        return;
+      }
+      if (isMore && known.seen().covers(seen) && !known.isBehind()) {
+        return; // it is here
+      }
     }
     Known taken = new Known(seen, state.time(), false, known.isMatch());
     turn.take(name, state, taken);
@@ -141,6 +180,19 @@ final class Applier {
         turn.put(write.in((isMore && write.isIn()) || place == null || seen.covers(place)));
       }
     }
+  }
+
+  /** Sets an entity aside. It keeps the state that it has, unless it is denied. */
+  private static void failed(Turn turn, EntityName name, Known known, SyncError error) {
+    // The gateway would send the same bytes again; other causes may have passed by the next sync.
+    boolean isLasting = error.code().equals(SyncError.UNREADABLE);
+    turn.behind(name, known);
+    if (error.code().equals(SyncError.NOT_ALLOWED)) {
+      Removals.denied(turn, name);
+    }
+    turn.health = turn.health.with(name, error, isLasting ? turn.link : 0);
+    turn.transfers = turn.transfers.skip(name);
+    turn.tell(new News.Changed(name));
   }
 
   /**

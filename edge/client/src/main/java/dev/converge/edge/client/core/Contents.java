@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param checkpoint what its states cover, or null
  * @param finalTo see {@link DeviceState#finalTo}
  * @param lastSync when a sync was last through; 0 for never
+ * @param facts what it has learned about the cluster
  */
 public record Contents(
     String device,
@@ -23,9 +24,10 @@ public record Contents(
     Map<Area, Boolean> areas,
     @Nullable String checkpoint,
     long finalTo,
-    long lastSync) {
+    long lastSync,
+    ClusterFacts facts) {
   /** Returns the contents of a device that was never used. */
   public static Contents none(String device) {
-    return new Contents(device, List.of(), Map.of(), Map.of(), null, 0, 0);
+    return new Contents(device, List.of(), Map.of(), Map.of(), null, 0, 0, ClusterFacts.NONE);
   }
 }

@@ -4,6 +4,8 @@ import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Parts;
 import dev.converge.pekko.SessionToken;
+import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,10 @@ import org.jspecify.annotations.Nullable;
  * @param pacing the sizes of messages
  * @param transfers the progress of the sync under way
  * @param rooms the rooms that it has joined, with its state there
+ * @param facts what it has learned about the cluster
+ * @param connection the properties of the current link
+ * @param schedule the turns of uploads and downloads
+ * @param health its problems
  */
 public record DeviceState(
     Settings settings,
@@ -59,10 +65,14 @@ public record DeviceState(
     boolean isStale,
     long startUntil,
     News.@Nullable Synced round,
-    PersistentMap<Long, Input.Ask> asks,
+    PersistentMap<Long, Asks.Open> asks,
     Pacing pacing,
     Transfers transfers,
-    PersistentMap<EntityName, Frame.Presence> rooms) {
+    PersistentMap<EntityName, Frame.Presence> rooms,
+    ClusterFacts facts,
+    Link connection,
+    Schedule schedule,
+    Health health) {
   /** The value of {@link #wakeAt} when no wake-up is due. */
   public static final long NEVER = Long.MAX_VALUE;
 
@@ -79,13 +89,12 @@ public record DeviceState(
     PersistentMap<EntityName, Known> entities = PersistentMap.copyOf(contents.entities());
     PersistentMap<Area, Boolean> areas = PersistentMap.copyOf(contents.areas());
     for (Queued write : contents.writes()) {
-      queue = queue.put(write.old());
-      last = Math.max(last, write.seq());
-      if (!write.isDone() || isIn(areas, write.entity())) {
-        entities =
-            entities.putIfAbsent(
-                write.entity(), isIn(areas, write.entity()) ? Known.ABSENT : Known.NOTHING);
+      if (isIn(areas, write.entity())) {
+        entities = entities.putIfAbsent(write.entity(), Known.ABSENT);
       }
+      boolean needsNoState = write.status() == Status.SAFE && !entities.containsKey(write.entity());
+      queue = queue.put(needsNoState ? write.in(true) : write.old());
+      last = Math.max(last, write.seq());
     }
     return new DeviceState(
         settings,
@@ -111,12 +120,57 @@ public record DeviceState(
         PersistentMap.empty(),
         Pacing.on(NetworkQuality.GOOD),
         Transfers.NONE,
-        PersistentMap.empty());
+        PersistentMap.empty(),
+        contents.facts(),
+        Link.NONE,
+        Schedule.NONE,
+        Health.NONE);
   }
 
   /** Returns when to give {@link Input.Wake}, by the steady clock, or {@link #NEVER}. */
   public long wakeAt() {
-    return phase.isAtRest() ? NEVER : due;
+    long at = phase.isAtRest() ? NEVER : due;
+    for (Map.Entry<Long, Asks.Open> ask : asks) {
+      at = Math.min(at, ask.getValue().deadline());
+    }
+    return at;
+  }
+
+  /**
+   * Returns whether the next sync to end covers all that is wanted or written now, with states that
+   * are requested from now on. If not, {@link Input.Wake} makes another one follow, which does.
+   */
+  public boolean isCoveredByNextSync() {
+    return switch (phase) {
+      case HANDSHAKE, RESOLVING -> !isStale;
+      case SYNCING ->
+          !isStale
+              && schedule.horizon() == nextSeq
+              && session != null
+              && session.asked() == 0
+              && !session.isThrough();
+      case FINALIZING -> false;
+      default -> true;
+    };
+  }
+
+  /** Returns the last failure; null once a sync has succeeded. */
+  public @Nullable SyncError error() {
+    return health.error();
+  }
+
+  /** Returns why an entity does not sync, or null. */
+  public @Nullable SyncError error(EntityName name) {
+    return health.of(name, self);
+  }
+
+  /** Lists what does not sync. */
+  public List<SetAside> setAside() {
+    return health.setAside(
+        self,
+        type ->
+            areas.findKey((area, isLacking) -> area.type().equals(type)) != null
+                || entities.findKey((name, known) -> name.type().equals(type)) != null);
   }
 
   /** Returns whether an entity lies in a wanted area. */
@@ -134,14 +188,15 @@ public record DeviceState(
    */
   public boolean isFinal(EntityName name) {
     Known known = entities.get(name);
-    return known != null && isFetched(name) && known.time() <= finalTo;
+    return isFetched(name) && (known == null || known.time() <= finalTo);
   }
 
   /** Tells whether the checkpoint holds for an entity: its state is here, or there was none. */
   public boolean isFetched(EntityName name) {
-    Known known = entities.get(name);
+    Known known = entities.containsKey(name) || !isInArea(name) ? entities.get(name) : Known.ABSENT;
     return known != null
         && !known.isBehind()
+        && !health.isDenied(name)
         && (!known.equals(Known.ABSENT)
             || areas.findKey((area, isLacking) -> isLacking && area.has(name)) == null);
   }

@@ -2,7 +2,6 @@ package dev.converge.edge.client.core;
 
 import dev.converge.edge.protocol.Frame;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The machine that keeps a device in step with a cluster: what to send, to store, to tell, and when
@@ -50,10 +49,30 @@ public final class DeviceSync {
       } catch (IllegalArgumentException e) {
         // Nothing of a message counts if a part of it cannot be read.
         turn = new Turn(state, now);
-        fail(turn, "the gateway says what nobody understands: " + e.getMessage(), 0);
+        String why = "the gateway's response is invalid: " + e.getMessage();
+        fail(turn, new SyncError(Frame.Problem.BAD_FRAME, why), 0);
       }
     } else {
       take(turn, input);
+    }
+    return turn.end();
+  }
+
+  /**
+   * Continues after a step that could not be stored, with the back-off of any other failure.
+   *
+   * @param before the state before that step
+   * @param stored the state that the store holds
+   */
+  public static Next recover(DeviceState before, DeviceState stored, Moment now, SyncError error) {
+    Turn turn = new Turn(stored, now);
+    turn.continueFrom(before);
+    // Failed writes of the application must not postpone the next attempt forever.
+    if (turn.phase == Phase.PAUSED || (turn.phase == Phase.OFFLINE && now.steady() < turn.due)) {
+      turn.health = turn.health.failed(error);
+      Rounds.over(turn, error);
+    } else if (turn.phase != Phase.STOPPED) {
+      fail(turn, error, 0);
     }
     return turn.end();
   }
@@ -64,22 +83,29 @@ public final class DeviceSync {
     } else if (input instanceof Input.Stored) {
       stored(turn);
     } else if (input instanceof Input.Wake wake) {
+      Asks.expire(turn);
+      if (wake.isWanted() && !turn.phase.isAtRest()) {
+        turn.schedule = turn.schedule.requested(turn.before.isCoveredByNextSync());
+      }
       wake(turn, wake.isWanted());
     } else if (input instanceof Input.Opened opened) {
       if (opened.link() == turn.link && turn.phase == Phase.CONNECTING) {
+        turn.connection = new Link(opened.keepsOrder(), 0, false);
         Messages.hello(turn);
       }
     } else if (input instanceof Input.Lost lost) {
       if (lost.link() == turn.link && !turn.phase.isAtRest() && turn.phase != Phase.OFFLINE) {
-        fail(turn, lost.why(), lost.after());
+        fail(turn, lost.error(), lost.after());
       }
+    } else if (input instanceof Input.Unsendable unsendable) {
+      Uploads.unsendable(turn, unsendable.reasons());
     } else if (input instanceof Input.Progress progress) {
       if (progress.link() == turn.link
           && (turn.phase == Phase.SYNCING || turn.phase == Phase.HANDSHAKE)) {
         turn.expect();
       }
     } else if (input instanceof Input.Pause) {
-      end(turn, "paused");
+      end(turn, new SyncError(SyncError.PAUSED, ""));
       turn.go(Phase.PAUSED);
     } else if (input instanceof Input.Resume) {
       if (turn.phase.isAtRest()) {
@@ -105,8 +131,10 @@ public final class DeviceSync {
     }
     switch (turn.phase) {
       case IDLE -> {
-        if (turn.session == null || turn.isStale) {
+        if (turn.session == null) {
           begin(turn);
+        } else if (turn.isStale || turn.session.hasDrifted(turn.now)) {
+          Messages.helloAgain(turn, turn.session);
         } else {
           Rounds.start(turn, turn.session);
         }
@@ -119,7 +147,8 @@ public final class DeviceSync {
       }
       default -> {
         if (turn.now.steady() >= turn.due) {
-          fail(turn, "no answer within " + turn.settings.answer() + " ms", 0);
+          String why = "no answer within " + turn.settings.answer() + " ms";
+          fail(turn, new SyncError(SyncError.TIMEOUT, why), 0);
         }
       }
     }
@@ -132,47 +161,56 @@ public final class DeviceSync {
       turn.session = null;
     }
     turn.link++;
+    turn.connection = Link.NONE;
     turn.go(Phase.CONNECTING);
     turn.expect();
     turn.send(new Effect.Open(turn.link, turn.gateway));
   }
 
   /** Abandons the current gateway, and tries the next after a back-off. */
-  static void fail(Turn turn, String why, long after) {
+  static void fail(Turn turn, SyncError error, long after) {
     Session session = turn.session;
     if (session != null && (!session.flying().isEmpty() || turn.transfers.awaitsPiece())) {
       turn.pacing = turn.pacing.up(turn.pacing.up().halved());
+      turn.schedule = turn.schedule.cuts(turn.schedule.cuts() + 1);
     } else if (session != null && session.asked() != 0) {
       turn.pacing = turn.pacing.down(turn.pacing.down().halved());
     }
     // The pieces of a large command are at this gateway alone.
     Transfers.Large large = turn.transfers.large();
     boolean staysHere = large != null && large.upTo() > 0 && turn.failures < STAYS && after == 0;
-    end(turn, why);
+    end(turn, error);
+    turn.health = turn.health.failed(error);
     turn.failures++;
     turn.gateway += staysHere ? 0 : 1;
     turn.due =
         turn.now.steady()
             + Math.max(after, turn.settings.backoff(turn.failures, turn.now.chance()));
     turn.go(Phase.OFFLINE);
+    if (session != null
+        && !session.flying().isEmpty()
+        && (error.code().equals(Frame.Problem.BAD_FRAME)
+            || error.code().equals(Frame.Problem.TOO_LARGE))) {
+      Uploads.rejected(turn, session.flying(), error, turn.due);
+    }
   }
 
   /** Stops syncing, because no gateway will accept this device. */
   static void stop(Turn turn, Frame.Problem problem) {
-    end(turn, problem.detail());
+    end(turn, SyncError.of(problem));
+    turn.health = turn.health.failed(SyncError.of(problem));
     turn.go(Phase.STOPPED);
     turn.tell(new News.Stopped(problem));
   }
 
   /** Ends the connection and what depends on it. What is under way has no verdict then. */
-  private static void end(Turn turn, @Nullable String why) {
+  private static void end(Turn turn, SyncError error) {
     Rooms.disconnected(turn);
     turn.send(new Effect.Close(turn.link));
     turn.link++;
     turn.session = null;
-    turn.asks.forEach((ask, question) -> turn.tell(new News.Answered(ask, null, why)));
-    turn.asks = dev.converge.crdt.persistent.PersistentMap.empty();
-    Rounds.over(turn, why);
+    Asks.failAll(turn, error);
+    Rounds.over(turn, error);
   }
 
   /** Returns the deadline by which a batch sent now must become events. */

@@ -2,6 +2,7 @@ package dev.converge.edge.client.core;
 
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.pekko.SessionToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -14,10 +15,18 @@ final class Downloads {
    */
   private static final int STATE = 128;
 
+  /** The most unsent writes to an entity that are folded again for a state in mid-upload. */
+  private static final int BACKLOG = 1_000;
+
   private Downloads() {}
 
-  /** Asks for what is new, and for what is lacking whatever the checkpoint says. */
-  static void ask(Turn turn, Session session) {
+  /**
+   * Asks for what is new, and for what is lacking whatever the checkpoint says.
+   *
+   * @param isInterim whether more writes are to be sent afterwards
+   */
+  static void ask(Turn turn, boolean isInterim) {
+    Session session = Objects.requireNonNull(turn.session);
     int most = turn.pacing.down().size() / STATE;
     TreeSet<EntityName> names = new TreeSet<>();
     turn.entities.forEach(
@@ -25,6 +34,8 @@ final class Downloads {
           if (known.isBehind()
               && (names.size() < most || name.compareTo(names.last()) < 0)
               && !turn.transfers.skipped().contains(name)
+              && turn.health.isWorthAsking(name, turn.link)
+              && !(isInterim && awaitsUpload(turn, name, known))
               && turn.queue.of(name).stream().noneMatch(Queued::isUnsure)) {
             names.add(name);
             if (names.size() > most) {
@@ -34,7 +45,9 @@ final class Downloads {
         });
     long ask = ++turn.counter;
     turn.session = session.asking(ask, false);
-    turn.transfers = turn.transfers.requested(names.size() < most ? List.of() : List.copyOf(names));
+    turn.schedule = turn.schedule.fetching(isInterim);
+    turn.transfers =
+        turn.transfers.uploaded(0).requested(names.size() < most ? List.of() : List.copyOf(names));
     turn.pacing = turn.pacing.down(turn.pacing.down().sent(turn.now));
     turn.expect();
     turn.send(
@@ -45,18 +58,44 @@ final class Downloads {
                 turn.checkpoint,
                 Filters.of(names, turn.areas, true),
                 0,
-                room(turn, session))));
+                room(turn, session),
+                Divergence.digest(turn, session))));
+  }
+
+  /** Returns whether an entity would have to be fetched again after writes that are about to go. */
+  private static boolean awaitsUpload(Turn turn, EntityName name, Known known) {
+    Queued last = turn.queue.last(name);
+    return last != null
+        && last.status() == Status.PENDING
+        && (known.seen().equals(SessionToken.EMPTY) || hasBacklog(turn, name));
+  }
+
+  /** Returns whether taking each state during an upload would make its cost quadratic. */
+  static boolean hasBacklog(Turn turn, EntityName name) {
+    List<Queued> writes = turn.queue.of(name);
+    return writes.size() > BACKLOG
+        && writes.get(writes.size() - BACKLOG).status() == Status.PENDING;
+  }
+
+  /** Returns whether anything is wanted that the checkpoint would not bring. */
+  static boolean lacksAny(Turn turn) {
+    return turn.areas.findKey((area, isLacking) -> isLacking) != null
+        || turn.entities.findKey(
+                (name, known) -> known.isBehind() && turn.health.isWorthAsking(name, turn.link))
+            != null;
+  }
+
+  static boolean isPolling(Turn turn, Session session) {
+    return session.poll() != 0
+        && turn.now.steady() < session.pollAt() + turn.settings.poll() + turn.settings.answer();
   }
 
   /** Lets the gateway tell what is new as soon as it is. */
   static void poll(Turn turn, Session session) {
-    long now = turn.now.steady();
     long most = turn.settings.poll();
-    boolean isWaiting =
-        session.poll() != 0 && now < session.pollAt() + most + turn.settings.answer();
-    if (most > 0 && !isWaiting) {
+    if (most > 0 && !isPolling(turn, session)) {
       long ask = ++turn.counter;
-      turn.session = session.polling(ask, now);
+      turn.session = session.polling(ask, turn.now.steady());
       turn.send(
           new Effect.Send(
               turn.link,
@@ -75,6 +114,9 @@ final class Downloads {
    * @param isNews whether the message has told anything
    */
   static void changes(Turn turn, Frame.Changes changes, boolean isNews) {
+    if (changes.ask() < turn.connection.firstAsk()) {
+      return;
+    }
     boolean lacksBase = false;
     for (EntityState state : changes.items()) {
       Applier.state(turn, state, changes.finalTo());
@@ -83,6 +125,7 @@ final class Downloads {
     }
     Session session = Objects.requireNonNull(turn.session);
     turn.checkpoint = changes.from();
+    turn.connection = turn.connection.caughtUp(!changes.more());
     if (!changes.more()) {
       whole(turn, changes);
     }
@@ -112,7 +155,11 @@ final class Downloads {
     boolean isFull = changes.more() || !requested.isEmpty();
     Window down = turn.pacing.down();
     turn.pacing = turn.pacing.down(down.answered(turn.now, isFull ? down.size() : 0));
-    turn.session = session.asking(0, !isFull && !lacksBase);
+    turn.session = session.asking(0, !isFull && !lacksBase && !turn.schedule.isInterim());
+    if (isFull && !turn.schedule.isInterim()) {
+      turn.schedule = turn.schedule.horizon(turn.nextSeq); // writes go between the pages
+    }
+    turn.schedule = turn.schedule.fetching(false).fetched(turn.now);
     if (isFull) {
       // Those that could not be taken must not keep the others from being asked for.
       List<EntityName> served = new ArrayList<>(changes.more() ? List.of() : requested);
@@ -146,7 +193,7 @@ final class Downloads {
     if (turn.session != null && changes.ask() == turn.session.asked() && !turn.isStale) {
       turn.areas.forEach(
           (area, isLacking) -> {
-            if (isLacking) {
+            if (isLacking && !turn.health.isUnknown(area.type())) {
               turn.areas = turn.areas.put(area, false);
             }
           });

@@ -26,13 +26,17 @@ public sealed interface Effect {
    * @param forgotten writes that are not needed any more
    * @param states states of entities
    * @param behind entities that are wanted and whose newest state is not here
-   * @param left entities that are not wanted any more
+   * @param left entities to delete, before any are stored
    * @param areas all that are wanted now, if they have changed, else null; see {@link
    *     DeviceState#areas}
-   * @param checkpoint the new one, or null
+   * @param checkpoint the new one; empty for none, null if it is unchanged
    * @param finalTo see {@link DeviceState#finalTo}
    * @param lastSync when a sync was last through, by the device's clock; 0: as before
    * @param matches the {@link Known#isMatch} of entities, stored after their states
+   * @param facts the new ones, or null
+   * @param scrubbed the writes whose commands are to be replaced by an empty object
+   * @param mustScrub whether the bytes of what is deleted must not remain in the files. That holds
+   *     for erased states in any case
    */
   record Save(
       @Nullable Queued made,
@@ -45,7 +49,10 @@ public sealed interface Effect {
       @Nullable String checkpoint,
       long finalTo,
       long lastSync,
-      Map<EntityName, Boolean> matches)
+      Map<EntityName, Boolean> matches,
+      @Nullable ClusterFacts facts,
+      List<Long> scrubbed,
+      boolean mustScrub)
       implements Effect {}
 
   /**

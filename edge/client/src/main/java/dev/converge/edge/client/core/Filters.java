@@ -21,7 +21,12 @@ final class Filters {
       SortedSet<EntityName> names, PersistentMap<Area, Boolean> areas, boolean isLackingOnly) {
     Map<String, List<String>> byType = new TreeMap<>();
     names.forEach(
-        name -> byType.computeIfAbsent(name.type(), type -> new ArrayList<>()).add(name.id()));
+        name -> {
+          // An earlier release stored any id, and a gateway rejects the whole frame for a bad one.
+          if (EntityIds.isValid(name.id())) {
+            byType.computeIfAbsent(name.type(), type -> new ArrayList<>()).add(name.id());
+          }
+        });
     List<Filter> filters = new ArrayList<>();
     byType.forEach(
         (type, ids) ->
@@ -32,7 +37,7 @@ final class Filters {
     SortedSet<Area> all = new TreeSet<>();
     areas.forEach(
         (area, isLacking) -> {
-          if (isLacking || !isLackingOnly) {
+          if ((isLacking || !isLackingOnly) && EntityIds.isValidPrefix(area.prefix())) {
             all.add(area);
           }
         });

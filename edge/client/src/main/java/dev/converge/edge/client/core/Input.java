@@ -2,6 +2,7 @@ package dev.converge.edge.client.core;
 
 import dev.converge.edge.protocol.Frame;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +34,31 @@ public sealed interface Input {
   /** The time that {@link DeviceState#wakeAt} names has come, or somebody wants a sync. */
   record Wake(boolean isWanted) implements Input {}
 
-  /** A newly opened connection. */
-  record Opened(long link) implements Input {}
+  /**
+   * A newly opened connection.
+   *
+   * @param keepsOrder whether its messages reach one gateway once and in the order sent
+   */
+  record Opened(long link, boolean keepsOrder) implements Input {
+    /** Reports a connection that may repeat and reorder messages. */
+    public Opened(long link) {
+      this(link, false);
+    }
+  }
+
+  /**
+   * The shell has not sent the last batch, because no gateway could read some of its commands.
+   *
+   * @param reasons by {@link Queued#seq}
+   */
+  record Unsendable(Map<Long, String> reasons) implements Input {}
+
+  /**
+   * The stored state of an entity was written by another version of its type.
+   *
+   * @param isUnreadable whether it is of no use until it is replaced
+   */
+  record Outdated(EntityName entity, boolean isUnreadable) implements Input {}
 
   /** A message has come. */
   record Received(long link, List<Frame> frames) implements Input {}
@@ -44,18 +68,23 @@ public sealed interface Input {
    *
    * @param after how long the gateway wants to be left alone, in milliseconds
    */
-  record Lost(long link, String why, long after) implements Input {}
+  record Lost(long link, SyncError error, long after) implements Input {
+    /** Reports a failure of the network. */
+    public Lost(long link, String why, long after) {
+      this(link, new SyncError(SyncError.OFFLINE, why), after);
+    }
+  }
 
   /** The application wants to have these entities from now on. */
   record Want(Set<EntityName> entities) implements Input {}
 
-  /** The application does not need them any more. Those with writes under way stay. */
+  /** The application does not need them any more. Their writes are still sent. */
   record Leave(Set<EntityName> entities) implements Input {}
 
   /** The application wants to have all entities there, also those that it does not know. */
   record WantAll(Area area) implements Input {}
 
-  /** The application does not need them any more. Those with writes under way stay. */
+  /** The application does not need them any more. Their writes are still sent. */
   record LeaveAll(Area area) implements Input {}
 
   /**

@@ -1,7 +1,9 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -46,7 +48,22 @@ final class Messages {
                 turn.lastSync,
                 pending[0],
                 turn.now.wall() - oldest[0],
-                self.can())));
+                self.can(),
+                turn.facts.history())));
+  }
+
+  /**
+   * Tells the gateway what the device wants now. That needs a new session where an earlier hello
+   * could overtake this one, or where the gateway would keep earlier long polls open.
+   */
+  static void helloAgain(Turn turn, Session session) {
+    if (turn.connection.keepsOrder() && session.can(Capabilities.HISTORY)) {
+      turn.connection = new Link(true, turn.counter + 1, false);
+      turn.session = session.polling(0, 0);
+      hello(turn);
+    } else {
+      DeviceSync.begin(turn);
+    }
   }
 
   static void take(Turn turn, List<Frame> frames) {
@@ -59,22 +76,51 @@ final class Messages {
         if (problem(turn, problem)) {
           return;
         }
+      } else if (frame instanceof Frame.Reset reset) {
+        Divergence.reset(turn, reset);
+        return;
       } else if (frame instanceof Frame.Welcome welcome) {
         if (turn.phase == Phase.HANDSHAKE) {
-          Session session = Session.of(welcome, turn.now);
-          Rounds.leaveOld(turn, session);
-          if (turn.startUntil == 0) {
-            turn.startUntil = DeviceSync.until(session, turn.now);
-          }
-          Rooms.rejoin(turn, session);
-          turn.asks.forEach((number, ask) -> Requests.send(turn, ask));
-          Rounds.start(turn, session);
+          welcome(turn, welcome);
         }
       } else if (turn.session != null) {
         take(turn, turn.session, frame, isNews);
       }
     }
     Rounds.go(turn);
+  }
+
+  private static void welcome(Turn turn, Frame.Welcome welcome) {
+    String owner = turn.facts.user();
+    if (owner != null && welcome.user() != null && !owner.equals(welcome.user())) {
+      DeviceSync.stop(
+          turn,
+          Frame.Problem.of(
+              SyncError.WRONG_USER,
+              ("the data on this device belongs to '" + owner + "', but the token to '")
+                  + (welcome.user() + "'; sign out first, or use a folder for each user")));
+      return;
+    }
+    Session before = turn.session;
+    boolean goesOn = before != null && before.welcome().sync().equals(welcome.sync());
+    Session session =
+        before != null && goesOn
+            ? before.welcomed(welcome, turn.now)
+            : Session.of(welcome, turn.now);
+    turn.session = session;
+    turn.facts = turn.facts.welcomed(welcome);
+    Health earlier = turn.health;
+    turn.health = earlier.welcomed(welcome);
+    Removals.denied(turn, welcome);
+    Removals.granted(turn, earlier);
+    if (turn.startUntil == 0) {
+      turn.startUntil = DeviceSync.until(session, turn.now);
+    }
+    if (!goesOn) {
+      Rooms.rejoin(turn, session);
+    }
+    Asks.resend(turn, false);
+    Rounds.start(turn, Objects.requireNonNull(turn.session));
   }
 
   private static boolean isNews(Frame frame) {
@@ -99,27 +145,13 @@ final class Messages {
     } else if (frame instanceof Frame.Peers peers) {
       turn.tell(new News.Peers(new EntityName(peers.type(), peers.id()), peers.peers()));
     } else if (frame instanceof Frame.Answer answer) {
-      answer(turn, answer);
-    }
-  }
-
-  private static void answer(Turn turn, Frame.Answer answer) {
-    Input.Ask ask = turn.asks.get(answer.ask());
-    if (ask == null) {
-      return;
-    }
-    turn.asks = turn.asks.remove(answer.ask());
-    if (answer.item() != null) {
-      Known before = turn.entities.get(ask.entity());
-      Applier.state(turn, answer.item(), 0);
-      Known now = turn.entities.get(ask.entity());
-      if (before != null && before.isBehind() && now != null) {
-        // Others may have something that this gateway lacks, and that the checkpoint covers.
-        turn.behind(ask.entity(), now);
+      Asks.answer(turn, answer);
+    } else if (frame instanceof Frame.Mark mark) {
+      turn.facts = turn.facts.history(mark.history());
+      if (mark.now() != 0 && !session.flying().isEmpty()) {
+        turn.session = session.timed(mark.now(), turn.now);
       }
     }
-    String problem = answer.problem() == null ? null : answer.problem().detail();
-    turn.tell(new News.Answered(answer.ask(), answer.item(), problem));
   }
 
   /** Returns whether that ends the session. */
@@ -133,7 +165,7 @@ final class Messages {
       turn.failures = 1; // once: a gateway that forgets at once is no gateway
       DeviceSync.begin(turn);
     } else {
-      DeviceSync.fail(turn, problem.code() + ": " + problem.detail(), problem.after());
+      DeviceSync.fail(turn, SyncError.of(problem), problem.after());
     }
     return true;
   }

@@ -26,10 +26,25 @@ public sealed interface News {
    * @param downloaded states that have come
    * @param conflicts writes on which a person has to decide
    * @param refused writes that were refused
-   * @param error why it did not get through; null if it did
+   * @param error why it did not get through, as {@code code: message}; null if it did
    */
   record Synced(int uploaded, int downloaded, int conflicts, int refused, @Nullable String error)
-      implements News {}
+      implements News {
+    /** Returns the {@linkplain SyncError#code code} of the error; null if there is none. */
+    public @Nullable String code() {
+      return error == null ? null : SyncError.parse(error).code();
+    }
+
+    /** Returns the counts of this and a later sync together, with the error of the later one. */
+    public Synced plus(Synced later) {
+      return new Synced(
+          uploaded + later.uploaded,
+          downloaded + later.downloaded,
+          conflicts + later.conflicts,
+          refused + later.refused,
+          later.error);
+    }
+  }
 
   /** No gateway will have this device as it is. */
   record Stopped(Frame.Problem problem) implements News {}

@@ -1,5 +1,6 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.crdt.persistent.PersistentSet;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Limits;
 import java.util.ArrayList;
@@ -20,6 +21,10 @@ final class Planner {
   private final Turn turn;
   private final Session session;
   private final Predicate<Queued> isToGo;
+
+  /** Selects the writes that wait, and with them the later ones to their entities. */
+  private final Predicate<Queued> isHeld;
+
   private final int most;
   private final int room;
   private final Map<Long, Queued> batch = new LinkedHashMap<>();
@@ -30,7 +35,8 @@ final class Planner {
   private int size;
   private boolean isFull;
 
-  private Planner(Turn turn, Session session, Predicate<Queued> which) {
+  private Planner(Turn turn, Session session, Predicate<Queued> which, Predicate<Queued> isHeld) {
+    this.isHeld = isHeld;
     this.turn = turn;
     this.session = session;
     this.isToGo =
@@ -43,23 +49,61 @@ final class Planner {
   }
 
   /**
-   * Returns the next writes to send; none if the gateway has all that can be sent now. Those
-   * without a verdict go first, and what is known to stand somewhere is not sent just because the
-   * gateway is another one: so a queue gets through that is longer than any connection lasts.
-   * O(open writes).
+   * Returns the next writes to send; none once the gateway has all that this sync covers and that
+   * can be sent now. Later writes go along, but do not keep the sync from ending. O(open writes).
    */
-  static List<Queued> next(Turn turn, Session session, Priority lowest) {
+  static List<Queued> next(Turn turn, Session session) {
+    long horizon = turn.schedule.horizon();
+    List<Queued> batch = next(turn, session, Priority.LOW, write -> false);
+    if (batch.isEmpty()
+        || (batch.stream().allMatch(write -> write.seq() >= horizon)
+            && next(turn, session, Priority.LOW, write -> write.seq() >= horizon).isEmpty())) {
+      return List.of();
+    }
+    Queued first = batch.get(0);
+    Transfers.Large large = turn.transfers.large();
+    if (large == null || large.seq() != first.seq() || !large.yields()) {
+      return batch;
+    }
+    List<Queued> others =
+        next(
+            turn,
+            session,
+            first.handling().priority(),
+            write -> Uploads.isLarge(turn, session, write));
+    return others.isEmpty() ? batch : others;
+  }
+
+  /**
+   * Returns the critical writes that may pass a request for states. A write in flight keeps the
+   * state of its entity from being taken, so it waits if that has happened before.
+   */
+  static List<Queued> urgent(Turn turn, Session session) {
+    return next(
+        turn,
+        session,
+        Priority.CRITICAL,
+        write -> {
+          Known known = turn.entities.get(write.entity());
+          return known != null && known.isBehind();
+        });
+  }
+
+  /**
+   * Those without a verdict go first, and what is known to stand somewhere is not sent just because
+   * the gateway is another one: so a queue gets through that is longer than any connection lasts.
+   */
+  private static List<Queued> next(
+      Turn turn, Session session, Priority lowest, Predicate<Queued> isHeld) {
     if (turn.now.steady() < turn.pacing.notBefore() || turn.queue.isQuiet()) {
       return List.of();
     }
-    List<Queued> first =
-        new Planner(
-                turn,
-                session,
-                write -> write.place() == null || session.lacking().contains(write.seq()))
-            .plan(lowest);
+    PersistentSet<Long> lacking = session.lacking();
+    Predicate<Queued> isMissing =
+        write -> write.place() == null || (!lacking.isEmpty() && lacking.contains(write.seq()));
+    List<Queued> first = new Planner(turn, session, isMissing, isHeld).plan(lowest);
     return first.isEmpty()
-        ? new Planner(turn, session, write -> write.status() != Status.SAFE).plan(lowest)
+        ? new Planner(turn, session, write -> write.status() != Status.SAFE, isHeld).plan(lowest)
         : first;
   }
 
@@ -69,8 +113,8 @@ final class Planner {
           (seq, write) -> {
             if (!isFull
                 && write.handling().priority() == priority
-                && isNew(write)
-                && isToGo.test(write)) {
+                && isToGo.test(write)
+                && isNew(write)) {
               Queued next = lastLike(write);
               while (next != null && isNew(next)) {
                 next = takeUpTo(next);
@@ -108,10 +152,13 @@ final class Planner {
         continue;
       }
       Queued needed = Dependencies.awaited(turn, write);
-      if (needed != null || write.notBefore() > turn.now.steady() || !isRead(write, session)) {
+      if (needed != null
+          || write.notBefore() > turn.now.steady()
+          || !isRead(write, session)
+          || isHeld.test(write)) {
         return needed;
       }
-      boolean goesAlone = Uploads.isLarge(write, session);
+      boolean goesAlone = Uploads.isLarge(turn, session, write);
       isFull |= !batch.isEmpty() && (goesAlone || size + write.size() > room);
       if (isFull) {
         return null;

@@ -48,6 +48,8 @@ public record Queued(
     @Nullable String why,
     @Nullable String conflict,
     Handling handling) {
+  /** The size of {@code {}}, which no command has. */
+  private static final int SCRUBBED = 2;
 
   /** Returns a write that was just made. */
   static Queued made(
@@ -144,8 +146,25 @@ public record Queued(
   }
 
   /** Marks the write as having had no effect, so there is nothing to show. */
-  Queued ledToNothing() {
-    return copy(name, Status.SAFE, true, null, tried, lastTry, 0, 0, null, null);
+  Queued ledToNothing(@Nullable String byRule, @Nullable String because) {
+    return copy(name, Status.SAFE, true, null, tried, lastTry, 0, 0, byRule, because);
+  }
+
+  /** Records that the cluster has lost the write's event, so that it needs a verdict again. */
+  Queued lost() {
+    return copy(name, Status.SENDING, false, null, tried, lastTry, 0, 0, null, null)
+        .withConflict(null);
+  }
+
+  /** Returns this write with an empty object in place of its command. */
+  Queued scrubbed() {
+    return new Queued(
+        seq, name, entity, seen, schema, SCRUBBED, at, steady, status, isIn, place, tried, lastTry,
+        tries, notBefore, rule, why, null, handling);
+  }
+
+  boolean isScrubbed() {
+    return size == SCRUBBED;
   }
 
   Queued safe() {

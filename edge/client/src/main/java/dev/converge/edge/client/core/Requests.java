@@ -1,6 +1,5 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
 import java.util.Objects;
@@ -66,20 +65,23 @@ final class Requests {
       turn.pacing =
           Pacing.on(network.quality()).slowed(turn.pacing.notBefore(), turn.pacing.items());
     } else if (input instanceof Input.Ask ask) {
-      ask(turn, ask);
+      Asks.begin(turn, ask);
+    } else if (input instanceof Input.Outdated outdated) {
+      outdated(turn, outdated);
     } else if (input instanceof Input.Resolved resolved) {
       Rounds.resolved(turn, resolved);
     } else if (input instanceof Input.Drop drop) {
       Queued write = turn.queue.get(drop.seq());
       if (write != null && write.status().isLeft()) {
         turn.forget(write);
+        turn.mustScrub |= SyncError.NOT_ALLOWED.equals(write.rule());
         if (write.status() == Status.ASKED) {
           Dependencies.refuseWith(turn, Set.of(write.seq()));
         }
       }
     } else if (input instanceof Input.Again again) {
       Queued write = turn.queue.get(again.seq());
-      if (write != null && write.status().isLeft()) {
+      if (write != null && write.status().isLeft() && !write.isScrubbed()) {
         want(turn, write.entity());
         turn.put(write.status() == Status.REFUSED ? retried(turn, write) : write.again());
         // The present session has given it a verdict, and would not send it a second time.
@@ -91,11 +93,10 @@ final class Requests {
 
   private static Queued retried(Turn turn, Queued refused) {
     Known known = turn.entities.get(refused.entity());
-    // With its old context a write from beyond the offline horizon would be held again.
-    Queued write =
-        known != null && Verdict.STALE_CONTEXT.equals(refused.rule())
-            ? refused.madeFrom(known.seen())
-            : refused;
+    // With its old context it would be refused again.
+    boolean needsContext =
+        Verdict.STALE_CONTEXT.equals(refused.rule()) || Verdict.NOT_LOADED.equals(refused.rule());
+    Queued write = known != null && needsContext ? refused.madeFrom(known.seen()) : refused;
     return write.renamed(new WriteName(turn.self.run(), turn.nextNumber++));
   }
 
@@ -108,20 +109,18 @@ final class Requests {
       turn.isStale |= !turn.isInArea(name);
       soon(turn);
     }
+    if (known == null) {
+      turn.showOwnWrites(name);
+    }
   }
 
   private static void leave(Turn turn, EntityName name) {
-    boolean isUsed = turn.queue.of(name).stream().anyMatch(write -> !write.isDone());
     Known known = turn.entities.get(name);
     if (known == null || turn.isInArea(name)) {
       return;
     }
-    if (isUsed) {
-      turn.behind(name, known); // its area may not have come whole
-      return;
-    }
     turn.isStale = true;
-    if (turn.mayMatch(name)) {
+    if (turn.mayMatch(name) && !turn.health.isDenied(name)) {
       turn.behind(name, known.match(true)); // the gateway says whether it stays
       soon(turn);
     } else {
@@ -133,34 +132,29 @@ final class Requests {
     if (turn.areas.get(area) != null) {
       turn.areas = turn.areas.remove(area);
       turn.isStale = true;
-      turn.entities.forEach(
-          (name, known) -> {
-            if (area.has(name)) {
-              leave(turn, name);
-            }
-          });
     }
+    turn.entities.forEach(
+        (name, known) -> {
+          if (area.has(name)) {
+            leave(turn, name);
+          }
+        });
   }
 
-  private static void ask(Turn turn, Input.Ask ask) {
-    if (turn.phase.isAtRest()) {
-      turn.tell(new News.Answered(ask.ask(), null, "the device is " + turn.phase));
+  /** Fetches a state again, which a node may have folded differently since. */
+  private static void outdated(Turn turn, Input.Outdated outdated) {
+    EntityName name = outdated.entity();
+    Known known = turn.entities.get(name);
+    if (known == null) {
       return;
     }
-    turn.asks = turn.asks.put(ask.ask(), ask);
-    if (turn.session != null && turn.phase != Phase.HANDSHAKE) {
-      send(turn, ask);
-    } else if (turn.phase.isQuiet()) {
-      DeviceSync.begin(turn);
+    if (outdated.isUnreadable()) {
+      turn.discard(name);
+      turn.behind(name, Known.NOTHING.match(known.isMatch()));
+    } else {
+      turn.behind(name, known);
     }
-  }
-
-  static void send(Turn turn, Input.Ask ask) {
-    EntityName name = ask.entity();
-    turn.send(
-        new Effect.Send(
-            turn.link,
-            new Frame.Read(ask.ask(), name.type(), name.id(), ask.strong(), ask.after())));
+    soon(turn);
   }
 
   /** Schedules a sync after a short delay, so that a burst of writes travels together. */

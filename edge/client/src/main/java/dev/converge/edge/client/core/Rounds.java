@@ -1,10 +1,9 @@
 package dev.converge.edge.client.core;
 
 import dev.converge.crdt.persistent.PersistentSet;
-import java.util.HashMap;
+import dev.converge.edge.protocol.Capabilities;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -16,14 +15,8 @@ final class Rounds {
   /** The time that an application has to decide conflicts before they are left to a person. */
   private static final long DECISION = 5_000;
 
-  /**
-   * After so many writes states are fetched, so that a long queue neither hides news nor piles up
-   * in memory.
-   */
+  /** After so many writes states are fetched, so that a long queue does not pile up in memory. */
   private static final int STRETCH = 10_000;
-
-  /** The most writes that are remembered when they are done. */
-  private static final int KEPT = 5_000;
 
   private static final News.Synced NOTHING = new News.Synced(0, 0, 0, 0, null);
 
@@ -38,24 +31,23 @@ final class Rounds {
       }
     }
     turn.session = next;
-    turn.round = NOTHING;
+    Retention.leaveOld(turn, next);
+    turn.round = turn.round == null ? NOTHING : turn.round;
     turn.transfers = Transfers.NONE;
+    turn.schedule = turn.schedule.started(turn.nextSeq, turn.now);
     turn.go(Phase.SYNCING);
     go(turn);
   }
 
   static void count(Turn turn, int uploaded, int downloaded, int conflicts, int refused) {
     News.Synced round = turn.round == null ? NOTHING : turn.round;
-    turn.round =
-        new News.Synced(
-            round.uploaded() + uploaded,
-            round.downloaded() + downloaded,
-            round.conflicts() + conflicts,
-            round.refused() + refused,
-            null);
+    turn.round = round.plus(new News.Synced(uploaded, downloaded, conflicts, refused, null));
   }
 
-  /** Does what comes next: writes, then states, then the end. */
+  /**
+   * Does what comes next: the writes that the sync covers, then states, then the end. A long upload
+   * and a long download take turns.
+   */
   static void go(Turn turn) {
     Session session = turn.session;
     if (turn.phase != Phase.SYNCING
@@ -64,26 +56,47 @@ final class Rounds {
         || turn.transfers.awaitsPiece()) {
       return;
     }
-    leaveOld(turn, session);
-    if (session.isThrough() && turn.transfers.uploaded() >= STRETCH) {
-      turn.transfers = turn.transfers.uploaded(0);
-      turn.session = session.asking(0, false);
-      forgetOld(turn);
+    boolean isFetching = session.asked() != 0;
+    List<Queued> batch = isFetching ? Planner.urgent(turn, session) : Planner.next(turn, session);
+    if (batch.stream().anyMatch(write -> Retention.isTooOld(turn, session, write))) {
+      Retention.leaveOld(turn, session);
       go(turn);
-      return;
-    }
-    List<Queued> batch =
-        Planner.next(
-            turn, session, turn.transfers.uploaded() < STRETCH ? Priority.LOW : Priority.CRITICAL);
-    if (!batch.isEmpty()) {
+    } else if (isFetching) {
+      if (!batch.isEmpty()) {
+        Uploads.send(turn, session, batch);
+      }
+    } else if (batch.isEmpty()) {
+      afterUploads(turn, session);
+    } else if (turn.now.steady() >= turn.schedule.fetchAt()
+        || turn.transfers.uploaded() >= STRETCH) {
+      Retention.forgetOld(turn);
+      Downloads.ask(turn, true);
+      go(turn);
+    } else {
       Uploads.send(turn, session, batch);
-    } else if (session.asked() == 0 && !session.isThrough()) {
-      Downloads.ask(turn, session);
-    } else if (session.isThrough() && session.open().isEmpty()) {
+    }
+  }
+
+  private static void afterUploads(Turn turn, Session session) {
+    if (!session.isThrough() && !isLeftToPoll(turn, session)) {
+      Downloads.ask(turn, false);
+      go(turn);
+    } else if (session.open().isEmpty()) {
       finish(turn);
-    } else if (session.isThrough()) {
+    } else {
       resolve(turn, session);
     }
+  }
+
+  /** Returns whether the open long poll will bring all that a request for states would. */
+  private static boolean isLeftToPoll(Turn turn, Session session) {
+    return session.can(Capabilities.HISTORY)
+        && !turn.schedule.isRequested()
+        && turn.transfers.uploaded() > 0
+        && session.open().isEmpty()
+        && turn.connection.isCaughtUp()
+        && Downloads.isPolling(turn, session)
+        && !Downloads.lacksAny(turn);
   }
 
   /** Asks the application, which sees now what the others have written. */
@@ -115,47 +128,18 @@ final class Rounds {
   /** Sends what was decided. */
   static void goOn(Turn turn, Session session) {
     turn.session = session.open(PersistentSet.empty()).asking(0, false);
+    turn.schedule = turn.schedule.horizon(turn.nextSeq).fetched(turn.now);
     turn.go(Phase.SYNCING);
     go(turn);
   }
 
-  /**
-   * Stops resending writes that are older than the cluster's deduplication window, since they could
-   * count twice.
-   */
-  static void leaveOld(Turn turn, Session session) {
-    long oldest = session.time(turn.now) - session.welcome().remember();
-    for (Queued write : turn.queue.open()) {
-      if (write.tried() > 0 && write.tried() < oldest) {
-        turn.put(
-            write.status() == Status.APPLIED
-                ? write.safe() // or lost long ago, with all who had it
-                : write.left(Status.ASKED, "forgotten", "sent too long ago to be sent again"));
-      }
-    }
-  }
-
   private static void finish(Turn turn) {
     turn.failures = 0;
+    turn.health = turn.health.synced();
     turn.lastSync = turn.now.wall();
-    forgetOld(turn);
+    Removals.scrubDenied(turn);
+    Retention.forgetOld(turn);
     turn.go(Phase.FINALIZING);
-  }
-
-  private static void forgetOld(Turn turn) {
-    List<Queued> done = turn.queue.done();
-    Map<EntityName, Boolean> isQuiet = new HashMap<>();
-    for (int i = 0; i < done.size(); i++) {
-      Queued write = done.get(i);
-      boolean isSurplus = i < done.size() - KEPT && write.conflict() == null;
-      if (write.status() == Status.SAFE
-          && (isSurplus || Math.abs(turn.now.wall() - write.lastTry()) > turn.settings.keepSynced())
-          && !turn.hasChanged(write) // its news is not out yet
-          && isQuiet.computeIfAbsent(
-              write.entity(), name -> turn.queue.of(name).stream().allMatch(Queued::isDone))) {
-        turn.forget(write);
-      }
-    }
   }
 
   /** Goes idle after the sync is finished and stored. */
@@ -172,30 +156,38 @@ final class Rounds {
           if (notBefore > now) {
             turn.due = Math.min(turn.due, notBefore);
             waiting.add(write.entity());
-          } else if (Dependencies.awaited(turn, write) != null) {
+          } else if (Dependencies.awaited(turn, write) != null
+              || (write.place() == null && session != null && !Planner.isRead(write, session))) {
             waiting.add(write.entity());
-          } else if (write.place() == null
-              && !waiting.contains(write.entity())
-              && (session == null || Planner.isRead(write, session))) {
-            turn.due = Math.min(turn.due, now + turn.settings.debounce());
+          } else if (write.place() == null && !waiting.contains(write.entity())) {
+            turn.due = Math.min(turn.due, Math.max(now, dueOf(turn, write)));
           }
         });
-    if (turn.isStale) {
+    Asks.resend(turn, true);
+    if (turn.isStale || turn.schedule.isRequested()) {
       turn.due = now;
     } else if (session != null) {
       Downloads.poll(turn, session);
     }
   }
 
+  /** Returns when to send a write. One that was made during the sync has waited since then. */
+  private static long dueOf(Turn turn, Queued write) {
+    if (write.seq() < turn.schedule.horizon()) {
+      return turn.now.steady() + turn.settings.debounce();
+    }
+    boolean isUrgent = write.handling().priority() == Priority.CRITICAL;
+    return write.steady() + (isUrgent ? 0 : turn.settings.debounce());
+  }
+
   /** Tells how the sync went, if there was one. */
-  static void over(Turn turn, @Nullable String error) {
+  static void over(Turn turn, @Nullable SyncError error) {
     News.Synced round = turn.round;
     if (round != null || error != null) {
-      News.Synced told = round == null ? NOTHING : round;
-      turn.tell(
-          new News.Synced(
-              told.uploaded(), told.downloaded(), told.conflicts(), told.refused(), error));
+      News.Synced end = new News.Synced(0, 0, 0, 0, error == null ? null : error.toString());
+      turn.tell(round == null ? end : round.plus(end));
       turn.round = null;
     }
+    turn.schedule = turn.schedule.ended();
   }
 }

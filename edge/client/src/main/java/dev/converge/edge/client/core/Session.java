@@ -8,7 +8,7 @@ import dev.converge.edge.protocol.Frame;
  * A device's session with its current gateway.
  *
  * @param welcome what the gateway has said of itself
- * @param lead by how much the cluster's time is ahead of the steady clock
+ * @param lead by how much other clocks were ahead of the steady one when the gateway told the time
  * @param verified writes that have got a verdict in this session: the gateway has them
  * @param lacking writes that the gateway does not have, or may have in another place than the one
  *     that is known: to be sent whatever others have said of them
@@ -22,7 +22,7 @@ import dev.converge.edge.protocol.Frame;
  */
 record Session(
     Frame.Welcome welcome,
-    long lead,
+    Lead lead,
     PersistentSet<Long> verified,
     PersistentSet<Long> lacking,
     PersistentSet<Long> open,
@@ -32,8 +32,17 @@ record Session(
     long poll,
     long pollAt,
     boolean isThrough) {
+  /** A change between the wall and the steady clock beyond this is a suspend or a clock step. */
+  private static final long DRIFT = 2_000;
+
+  record Lead(long cluster, long wall) {
+    Lead(long clusterTime, Moment now) {
+      this(clusterTime - now.steady(), now.wall() - now.steady());
+    }
+  }
+
   static Session of(Frame.Welcome welcome, Moment now) {
-    long lead = welcome.now() - now.steady();
+    Lead lead = new Lead(welcome.now(), now);
     return new Session(
         welcome,
         lead,
@@ -54,7 +63,25 @@ record Session(
 
   /** Returns the cluster's time. */
   long time(Moment now) {
-    return now.steady() + lead;
+    return now.steady() + lead.cluster();
+  }
+
+  /** Returns whether the steady clock may have stood still since the gateway told the time. */
+  boolean hasDrifted(Moment now) {
+    return Math.abs(now.wall() - now.steady() - lead.wall()) > DRIFT;
+  }
+
+  /** Takes the cluster's time from the gateway. */
+  Session timed(long clusterTime, Moment now) {
+    Lead next = new Lead(clusterTime, now);
+    return new Session(
+        welcome, next, verified, lacking, open, batch, flying, asked, poll, pollAt, isThrough);
+  }
+
+  /** Continues the session after a repeated hello. */
+  Session welcomed(Frame.Welcome again, Moment now) {
+    Lead next = new Lead(again.now(), now);
+    return new Session(again, next, verified, lacking, open, batch, flying, 0, 0, 0, false);
   }
 
   Session sent(long number, PersistentMap<Long, Long> writes) {

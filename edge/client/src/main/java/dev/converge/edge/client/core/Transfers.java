@@ -23,9 +23,10 @@ record Transfers(
    * A command in pieces.
    *
    * @param ask the number of the piece without an answer; 0 for none
-   * @param upTo the bytes that the gateway has
+   * @param upTo the bytes that the gateway has; -1 until it has said so
+   * @param yields whether other writes go before the next piece
    */
-  record Large(long seq, long ask, int upTo, boolean isWhole) {}
+  record Large(long seq, long ask, int upTo, boolean isWhole, boolean yields) {}
 
   boolean awaitsPiece() {
     return large != null && large.ask() != 0;

@@ -4,12 +4,16 @@ import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,15 +44,24 @@ final class Turn {
   boolean isStale;
   long startUntil;
   News.@Nullable Synced round;
-  PersistentMap<Long, Input.Ask> asks;
+  PersistentMap<Long, Asks.Open> asks;
   Pacing pacing;
   Transfers transfers;
   PersistentMap<EntityName, Frame.Presence> rooms;
+  ClusterFacts facts;
+  Link connection;
+  Schedule schedule;
+  Health health;
 
-  private final DeviceState before;
+  /** See {@link Effect.Save#mustScrub}. */
+  boolean mustScrub;
+
+  final DeviceState before;
+  private final List<Long> scrubbed = new ArrayList<>();
+  private final Set<EntityName> announced = new HashSet<>();
   private final Map<Long, Queued> changed = new LinkedHashMap<>();
   private final List<Queued> forgotten = new ArrayList<>();
-  private final List<EntityState> states = new ArrayList<>();
+  private final Map<EntityName, EntityState> states = new LinkedHashMap<>();
   private final SortedSet<EntityName> behind = new TreeSet<>();
   private final SortedSet<EntityName> left = new TreeSet<>();
   private final Map<EntityName, Boolean> matches = new TreeMap<>();
@@ -83,6 +96,28 @@ final class Turn {
     rooms = before.rooms();
     round = before.round();
     asks = before.asks();
+    facts = before.facts();
+    connection = before.connection();
+    schedule = before.schedule();
+    health = before.health();
+  }
+
+  /** Takes over what is not stored from the state before the store was read again. */
+  void continueFrom(DeviceState earlier) {
+    nextSeq = Math.max(nextSeq, earlier.nextSeq());
+    phase = earlier.phase();
+    due = earlier.due();
+    failures = earlier.failures();
+    gateway = earlier.gateway();
+    link = earlier.link();
+    counter = earlier.counter();
+    session = earlier.session();
+    pacing = earlier.pacing();
+    rooms = earlier.rooms();
+    round = earlier.round();
+    asks = earlier.asks();
+    schedule = earlier.schedule();
+    health = earlier.health();
   }
 
   void go(Phase next) {
@@ -107,6 +142,9 @@ final class Turn {
   /** Records a changed write, which may change the displayed state. */
   void put(Queued write) {
     Queued old = queue.get(write.seq());
+    if (write.equals(old)) {
+      return;
+    }
     queue = queue.put(write);
     changed.put(write.seq(), write);
     if (old == null || old.status() != write.status()) {
@@ -114,6 +152,15 @@ final class Turn {
     }
     if (old != null && old.isOnTop() != write.isOnTop()) {
       tell(new News.Changed(write.entity()));
+    }
+  }
+
+  /** Records a finished write, and removes its command from the store. */
+  void scrub(Queued write) {
+    if (!write.isScrubbed()) {
+      put(write.scrubbed());
+      scrubbed.add(write.seq());
+      mustScrub = true;
     }
   }
 
@@ -127,7 +174,8 @@ final class Turn {
   void take(EntityName name, EntityState state, Known known) {
     entities = entities.put(name, known);
     behind.remove(name);
-    states.add(state);
+    states.put(name, state);
+    health = health.without(name);
     if (known.isMatch()) {
       matches.put(name, true);
     }
@@ -149,6 +197,20 @@ final class Turn {
     return DeviceState.isIn(areas, name);
   }
 
+  boolean isWanted(EntityName name) {
+    return entities.containsKey(name) || isInArea(name);
+  }
+
+  /** Has these areas listed again, whatever the checkpoint says. */
+  void reloadAreas(Predicate<Area> which) {
+    areas.forEach(
+        (area, isLacking) -> {
+          if (!isLacking && which.test(area)) {
+            areas = areas.put(area, true);
+          }
+        });
+  }
+
   /** Tells whether an entity is wanted if its state meets some conditions. */
   boolean mayMatch(EntityName name) {
     return areas.findKey((area, isLacking) -> !area.where().isEmpty() && area.has(name)) != null;
@@ -163,8 +225,47 @@ final class Turn {
     due = now.steady() + settings.answer();
   }
 
+  /** Forgets an entity. Its safe writes no longer wait for a state. */
   void leave(EntityName name) {
+    delete(name);
+    for (Queued write : queue.of(name)) {
+      if (write.status() == Status.SAFE) {
+        put(write.in(true));
+      }
+    }
+  }
+
+  /** Deletes the state of an entity. One that was opened stays wanted; others return with areas. */
+  void discard(EntityName name) {
+    Known known = entities.get(name);
+    if (known == null || (known.isMatch() && !isInArea(name))) {
+      leave(name);
+      return;
+    }
+    delete(name);
+    if (!isInArea(name)) {
+      behind(name, Known.NOTHING);
+    } else if (queue.last(name) != null) {
+      entities = entities.put(name, Known.ABSENT);
+    }
+    showOwnWrites(name);
+  }
+
+  /** Puts the writes to an entity without a state on top again. */
+  void showOwnWrites(EntityName name) {
+    for (Queued write : queue.of(name)) {
+      if (write.place() != null) {
+        put(write.in(false));
+      }
+    }
+  }
+
+  private void delete(EntityName name) {
     entities = entities.remove(name);
+    health = health.without(name);
+    states.remove(name);
+    behind.remove(name);
+    matches.remove(name);
     left.add(name);
     tell(new News.Changed(name));
   }
@@ -174,12 +275,15 @@ final class Turn {
   }
 
   void tell(News what) {
-    news.add(new Effect.Tell(what));
+    if (!(what instanceof News.Changed change) || announced.add(change.entity())) {
+      news.add(new Effect.Tell(what));
+    }
   }
 
   DeviceSync.Next end() {
     List<Effect> effects = new ArrayList<>();
-    boolean isPlaceNew = checkpoint != null && !checkpoint.equals(before.checkpoint());
+    boolean isPlaceNew = !Objects.equals(checkpoint, before.checkpoint());
+    boolean areFactsNew = !facts.equals(before.facts());
     if (made != null
         || !changed.isEmpty()
         || !forgotten.isEmpty()
@@ -188,6 +292,7 @@ final class Turn {
         || !left.isEmpty()
         || areas != before.areas()
         || isPlaceNew
+        || areFactsNew
         || lastSync != before.lastSync()
         || phase == Phase.FINALIZING) {
       effects.add(
@@ -195,14 +300,17 @@ final class Turn {
               made,
               new ArrayList<>(changed.values()),
               forgotten,
-              states,
+              new ArrayList<>(states.values()),
               behind,
               left,
               areas == before.areas() ? null : map(areas),
-              isPlaceNew ? checkpoint : null,
+              isPlaceNew ? Objects.toString(checkpoint, "") : null,
               finalTo,
               lastSync,
-              matches));
+              matches,
+              areFactsNew ? facts : null,
+              scrubbed,
+              mustScrub));
     }
     effects.addAll(sends);
     effects.addAll(news);
@@ -231,7 +339,11 @@ final class Turn {
             asks,
             pacing,
             transfers,
-            rooms),
+            rooms,
+            facts,
+            connection,
+            schedule,
+            health),
         effects);
   }
 

@@ -27,6 +27,11 @@ record Window(int size, long sentAt) {
     return took < QUICK && used > size / 2 ? new Window(Math.min(LARGEST, size * 2), sentAt) : this;
   }
 
+  /** Returns whether the link has proved too slow for a command of this size in one message. */
+  boolean isTooSlowFor(int characters) {
+    return size == SMALLEST && characters > SMALLEST;
+  }
+
   Window halved() {
     return new Window(Math.max(SMALLEST, size / 2), sentAt);
   }

@@ -28,6 +28,12 @@ public interface DeviceStore extends AutoCloseable {
   /** Returns the confirmed state, or null if none has come. */
   @Nullable EntityState state(EntityName name);
 
+  /**
+   * Removes the bytes of denied and erased data from the files, if any was deleted since the last
+   * call. That takes time in proportion to all that is stored.
+   */
+  default void scrub() {}
+
   @Override
   void close();
 }

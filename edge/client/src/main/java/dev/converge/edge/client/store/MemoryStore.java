@@ -2,12 +2,14 @@ package dev.converge.edge.client.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.core.ClusterFacts;
 import dev.converge.edge.client.core.Contents;
 import dev.converge.edge.client.core.Effect;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Known;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.protocol.EntityState;
+import dev.converge.node.json.Json;
 import dev.converge.pekko.SessionToken;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +28,7 @@ public final class MemoryStore implements DeviceStore {
   private @Nullable String checkpoint;
   private long finalTo;
   private long lastSync;
+  private ClusterFacts facts = ClusterFacts.NONE;
 
   public MemoryStore(String device) {
     this.device = device;
@@ -42,6 +45,7 @@ public final class MemoryStore implements DeviceStore {
     copy.checkpoint = checkpoint;
     copy.finalTo = finalTo;
     copy.lastSync = lastSync;
+    copy.facts = facts;
     return copy;
   }
 
@@ -54,7 +58,8 @@ public final class MemoryStore implements DeviceStore {
         areas,
         checkpoint,
         finalTo,
-        lastSync);
+        lastSync,
+        facts);
   }
 
   @Override
@@ -64,6 +69,11 @@ public final class MemoryStore implements DeviceStore {
       commands.put(what.made().seq(), command);
     }
     what.writes().forEach(write -> writes.put(write.seq(), write));
+    what.scrubbed().forEach(seq -> commands.put(seq, Json.object()));
+    for (EntityName name : what.left()) {
+      entities.remove(name);
+      states.remove(name);
+    }
     for (Queued write : what.forgotten()) {
       writes.remove(write.seq());
       commands.remove(write.seq());
@@ -79,12 +89,11 @@ public final class MemoryStore implements DeviceStore {
     }
     what.matches()
         .forEach((name, is) -> entities.computeIfPresent(name, (same, known) -> known.match(is)));
-    for (EntityName name : what.left()) {
-      entities.remove(name);
-      states.remove(name);
-    }
     areas = what.areas() == null ? areas : what.areas();
-    checkpoint = what.checkpoint() == null ? checkpoint : what.checkpoint();
+    if (what.checkpoint() != null) {
+      checkpoint = what.checkpoint().isEmpty() ? null : what.checkpoint();
+    }
+    facts = what.facts() == null ? facts : what.facts();
     finalTo = what.finalTo();
     lastSync = what.lastSync();
   }

@@ -2,9 +2,7 @@ package dev.converge.edge.client.store;
 
 import dev.converge.edge.client.core.Area;
 import dev.converge.edge.client.core.Status;
-import dev.converge.edge.protocol.FrameCodec;
 import java.io.File;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -73,6 +71,7 @@ final class Rescue implements AutoCloseable {
         () -> {
           copyWrites(store);
           copyWants(store);
+          read(Tables::readFacts).ifPresent(facts -> Tables.writeFacts(store.database, facts));
         });
     return new Damage(aside, writes, isWhole);
   }
@@ -126,7 +125,7 @@ final class Rescue implements AutoCloseable {
     if (command == null) {
       return null;
     }
-    FrameCodec.json(command.getBytes(StandardCharsets.UTF_8));
+    StoredJson.parse(command);
     Map<String, @Nullable String> row = new LinkedHashMap<>();
     from.query(
         selectWrites.get() + " WHERE seq = ?",

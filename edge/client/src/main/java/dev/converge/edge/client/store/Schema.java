@@ -46,11 +46,16 @@ final class Schema {
       }
     }
     if (database.value(Tables.READ_META, NEEDS_VACUUM) != null) {
-      database.execute("VACUUM");
-      database.value("PRAGMA wal_checkpoint(TRUNCATE)");
-      database.execute(Tables.DELETE_META, NEEDS_VACUUM);
+      vacuum(database, NEEDS_VACUUM);
     }
     return cipher;
+  }
+
+  /** Removes all deleted bytes from the files, and then the mark that asked for it. */
+  static void vacuum(SqlDatabase database, String mark) {
+    database.execute("VACUUM");
+    database.value("PRAGMA wal_checkpoint(TRUNCATE)");
+    database.execute(Tables.DELETE_META, mark);
   }
 
   private static void upgrade(SqlDatabase database, int format, String device) {

@@ -7,9 +7,7 @@ import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Known;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.protocol.EntityState;
-import dev.converge.edge.protocol.FrameCodec;
 import java.io.File;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -30,9 +28,13 @@ public final class SqliteStore implements DeviceStore {
   private static final String FINAL_TO = "finalTo";
   private static final String LAST_SYNC = "lastSync";
 
+  /** A mark that the files may still hold bytes of denied or erased data. */
+  private static final String NEEDS_SCRUB = "needsScrub";
+
   final SqlDatabase database;
   final StorageCipher cipher;
   private @Nullable Damage damage;
+  private boolean needsScrub;
 
   /**
    * The place and protection of a database.
@@ -57,6 +59,7 @@ public final class SqliteStore implements DeviceStore {
     this.database = options.driver().apply(options.file());
     try {
       this.cipher = Schema.prepare(database, options, device);
+      this.needsScrub = meta(NEEDS_SCRUB) != null;
     } catch (RuntimeException e) {
       database.close();
       throw e;
@@ -124,7 +127,8 @@ public final class SqliteStore implements DeviceStore {
         Tables.readAreas(database, cipher),
         meta(CHECKPOINT),
         number(FINAL_TO),
-        number(LAST_SYNC));
+        number(LAST_SYNC),
+        Tables.readFacts(database));
   }
 
   @Override
@@ -138,11 +142,21 @@ public final class SqliteStore implements DeviceStore {
       List<@Nullable Object> values = new ArrayList<>();
       Collections.addAll(values, Tables.changing(made, cipher));
       Collections.addAll(values, Tables.lasting(made));
-      values.add(ContentColumn.COMMAND.encrypt(cipher, text(command), made.seq()));
+      values.add(ContentColumn.COMMAND.encrypt(cipher, StoredJson.text(command), made.seq()));
       database.execute(Tables.INSERT_PENDING, values.toArray());
     }
     for (Queued write : what.writes()) {
       database.execute(Tables.UPDATE_PENDING, Tables.changing(write, cipher));
+    }
+    if (what.mustScrub() || what.states().stream().anyMatch(this::isNewlyErased)) {
+      database.execute(Tables.WRITE_META, NEEDS_SCRUB, "1");
+      needsScrub = true;
+    }
+    for (long seq : what.scrubbed()) {
+      database.execute(Tables.WRITE_COMMAND, ContentColumn.COMMAND.encrypt(cipher, "{}", seq), seq);
+    }
+    for (EntityName name : what.left()) {
+      database.execute(Tables.DELETE_ENTITY, name.type(), name.id());
     }
     for (Queued write : what.forgotten()) {
       database.execute(Tables.DELETE_PENDING, write.seq());
@@ -156,7 +170,8 @@ public final class SqliteStore implements DeviceStore {
           state.time(),
           state.state() == null
               ? null
-              : ContentColumn.STATE.encrypt(cipher, text(state.state()), state.type(), state.id()),
+              : ContentColumn.STATE.encrypt(
+                  cipher, StoredJson.text(state.state()), state.type(), state.id()),
           state.form(),
           state.version(),
           state.erased());
@@ -169,11 +184,14 @@ public final class SqliteStore implements DeviceStore {
       database.execute(
           Tables.WRITE_MATCH, match.getValue() ? 1 : 0, match.getKey().type(), match.getKey().id());
     }
-    for (EntityName name : what.left()) {
-      database.execute(Tables.DELETE_ENTITY, name.type(), name.id());
-    }
-    if (what.checkpoint() != null) {
+    if ("".equals(what.checkpoint())) {
+      database.execute(Tables.DELETE_META, CHECKPOINT);
+      database.execute(Tables.DELETE_META, FINAL_TO);
+    } else if (what.checkpoint() != null) {
       database.execute(Tables.WRITE_META, CHECKPOINT, what.checkpoint());
+    }
+    if (what.facts() != null) {
+      Tables.writeFacts(database, what.facts());
     }
     if (what.areas() != null) {
       Tables.writeAreas(database, cipher, what.areas());
@@ -183,6 +201,20 @@ public final class SqliteStore implements DeviceStore {
     }
     if (what.lastSync() != 0) {
       database.execute(Tables.WRITE_META, LAST_SYNC, String.valueOf(what.lastSync()));
+    }
+  }
+
+  private boolean isNewlyErased(EntityState state) {
+    return state.erased() != null
+        && database.value(Tables.READ_ERASED, state.type(), state.id()) == null;
+  }
+
+  /** Rebuilds the database, since SQLite leaves copies of rows in free pages and in its log. */
+  @Override
+  public void scrub() {
+    if (needsScrub) {
+      Schema.vacuum(database, NEEDS_SCRUB);
+      needsScrub = false;
     }
   }
 
@@ -229,12 +261,8 @@ public final class SqliteStore implements DeviceStore {
     return text == null ? 0 : Long.parseLong(text);
   }
 
-  private static String text(JsonNode json) {
-    return new String(FrameCodec.bytes(json), StandardCharsets.UTF_8);
-  }
-
   private static @Nullable JsonNode json(@Nullable String text) {
-    return text == null ? null : FrameCodec.json(text.getBytes(StandardCharsets.UTF_8));
+    return text == null ? null : StoredJson.parseOrKeep(text);
   }
 
   @Override

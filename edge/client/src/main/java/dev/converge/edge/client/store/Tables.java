@@ -1,6 +1,7 @@
 package dev.converge.edge.client.store;
 
 import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.core.ClusterFacts;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.Known;
@@ -67,6 +68,7 @@ final class Tables {
   static final String WRITE_MATCH = "UPDATE entity SET matched = ? WHERE type = ? AND id = ?";
   static final String READ_STATE =
       "SELECT seen, time, form, version, erased FROM entity WHERE type = ? AND id = ?";
+  static final String READ_ERASED = "SELECT erased FROM entity WHERE type = ? AND id = ?";
   static final String WRITE_STATE =
       "INSERT OR REPLACE INTO entity (type, id, behind, seen, time, state, form, version, erased)"
           + " VALUES (?, ?, 0, ?, ?, ?, ?, ?, ?)";
@@ -89,9 +91,24 @@ final class Tables {
   static final String UPDATE_PENDING =
       "UPDATE pending SET run = ?, n = ?, status = ?, inside = ?, place = ?, tried = ?, last = ?,"
           + " tries = ?, rule = ?, why = ?, conflict = ?, seen = ? WHERE seq = ?";
+  static final String WRITE_COMMAND = "UPDATE pending SET command = ? WHERE seq = ?";
   static final String DELETE_PENDING = "DELETE FROM pending WHERE seq = ?";
 
   private Tables() {}
+
+  static ClusterFacts readFacts(SqlDatabase database) {
+    String limit = database.value(READ_META, "commandLimit");
+    return new ClusterFacts(
+        database.value(READ_META, "history"),
+        database.value(READ_META, "user"),
+        limit == null ? 0 : Integer.parseInt(limit));
+  }
+
+  static void writeFacts(SqlDatabase database, ClusterFacts facts) {
+    database.execute(WRITE_META, "history", facts.history());
+    database.execute(WRITE_META, "user", facts.user());
+    database.execute(WRITE_META, "commandLimit", String.valueOf(facts.commandLimit()));
+  }
 
   static Map<Area, Boolean> readAreas(SqlDatabase database, StorageCipher cipher) {
     Map<Area, Boolean> areas = new HashMap<>();

@@ -16,15 +16,20 @@ import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.engine.sync.SyncLimits;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.entity.SequenceType;
 import dev.converge.node.json.Fields;
+import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EventCodec;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.StateCodec;
+import dev.converge.pekko.StoredStates;
+import dev.converge.pekko.wire.WireException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 public final class EngineView<C, E, S> {
   /** No node has this incarnation, whatever its name. */
   private static final ReplicaId SELF = new ReplicaId("device", (1L << 40) + 1);
+
+  /** The most events that a stack keeps; its memory does not grow with the queue. */
+  private static final int MOST_EVENTS = 256;
 
   private final HostedType<C, E, S> type;
 
@@ -73,7 +81,11 @@ public final class EngineView<C, E, S> {
     return new Look(stack.value(), refusals);
   }
 
-  /** Returns a state to put commands on, one by one. */
+  /**
+   * Returns a state to put commands on, one by one.
+   *
+   * @throws WireException if the confirmed state is {@linkplain #unreadable unreadable}
+   */
   public Stack stack(String id, @Nullable EntityState confirmed) {
     return UserCode.call(code("creating an entity"), () -> new Stack(id, confirmed));
   }
@@ -81,22 +93,59 @@ public final class EngineView<C, E, S> {
   /** A state with commands on top. Not thread-safe. */
   public final class Stack {
     private final ReplicatedEntity<C, E, S> entity;
-    private final @Nullable EntityState confirmed;
+    private final boolean isOutdated;
 
-    /** The events on top of the confirmed state, to rebuild the fold after a failure. */
+    /** The events on top of {@link #start}, to rebuild the fold after a failure. */
     private final List<ReplicatedEvent<E>> events = new ArrayList<>();
 
+    private FoldCheckpoint<S, E> start;
     private EntityReplica<S, E> replica;
 
     private Stack(String id, @Nullable EntityState confirmed) {
       this.entity = type.type().factory().apply(id);
-      this.confirmed = confirmed;
-      this.replica = replica(entity.model(), confirmed);
+      if (confirmed == null || confirmed.state() == null) {
+        this.start = FoldCheckpoint.empty(entity.model());
+        this.isOutdated = false;
+      } else {
+        Decoded<S> decoded = decode(confirmed, entity::emptyState);
+        HybridTimestamp time = new HybridTimestamp(confirmed.time(), HybridTimestamp.MAX_COUNTER);
+        this.start = checkpoint(decoded.state(), time, decoded.vector());
+        this.isOutdated = decoded.isOutdated();
+      }
+      this.replica = replica(entity.model(), start);
+    }
+
+    /** Returns whether an older version of the type wrote the confirmed state. */
+    public boolean isOutdated() {
+      return isOutdated;
     }
 
     /** Returns the state as HTTP shows it. */
     public JsonNode value() {
-      return UserCode.call(code("rendering a state"), () -> type.state(replica.state()));
+      S state = replica.state();
+      if (type instanceof SequenceType) {
+        // Each keystroke returns a view, and must not cost the length of the text.
+        return LazyFields.of(() -> type.state(state));
+      }
+      return UserCode.call(code("rendering a state"), () -> type.state(state));
+    }
+
+    /**
+     * Returns the events that a command would lead to, as HTTP shows them.
+     *
+     * @throws CommandRefusedException if the type refuses it
+     */
+    public List<JsonNode> preview(JsonNode json) {
+      S state = replica.state();
+      Effect<E> effect = entity.onCommand(state, command(json), () -> state);
+      if (effect instanceof Effect.Refuse<E> refuse) {
+        throw new CommandRefusedException(refuse.reason());
+      }
+      List<JsonNode> shown = new ArrayList<>();
+      if (effect instanceof Effect.Persist<E> persist) {
+        persist.events().forEach(event -> shown.add(type.event(event)));
+      }
+      return shown;
     }
 
     /**
@@ -117,10 +166,15 @@ public final class EngineView<C, E, S> {
           events.addAll(fold(persist.events()));
         } catch (Throwable e) {
           UserCode.rethrowIfFatal(e);
-          replica = replica(entity.model(), confirmed);
+          replica = replica(entity.model(), start);
           replica.load(events);
           Throwable cause = e instanceof FoldException ? e.getCause() : null;
           throw UserCode.failure(code("folding an event"), cause == null ? e : cause);
+        }
+        if (events.size() >= MOST_EVENTS) {
+          start = checkpoint(replica.state(), replica.latestTime(), replica.vector());
+          replica = replica(entity.model(), start);
+          events.clear();
         }
       }
       return effect instanceof Effect.Refuse<E> refuse ? refuse.reason() : null;
@@ -171,28 +225,58 @@ public final class EngineView<C, E, S> {
     return command;
   }
 
-  private EntityReplica<S, E> replica(EntityModel<S, E> model, @Nullable EntityState confirmed) {
-    StateCodec<S> codec = type.type().states();
-    FoldCheckpoint<S, E> start = FoldCheckpoint.empty(model);
-    if (confirmed != null && confirmed.state() != null) {
-      if (codec == null || confirmed.form() == 0 || confirmed.version() == null) {
-        throw new IllegalStateException(
-            "the state of " + confirmed.type() + "/" + confirmed.id() + " came without its codec");
+  /** Returns why this code cannot decode a state, or null if it can. */
+  public @Nullable String unreadable(EntityState state) {
+    try {
+      if (state.state() != null) {
+        decode(state, () -> type.type().factory().apply(state.id()).emptyState());
       }
-      byte[] bytes = Base64.getDecoder().decode(confirmed.state().asText());
-      VersionVector vector = SessionToken.parse(confirmed.version()).positions();
-      start =
-          new FoldCheckpoint<>(
-              codec.decode(bytes, confirmed.form()),
-              0,
-              new HybridTimestamp(confirmed.time(), HybridTimestamp.MAX_COUNTER),
-              null,
-              vector,
-              vector,
-              List.of(),
-              List.of(),
-              List.of());
+      return null;
+    } catch (WireException e) {
+      return String.valueOf(e.getMessage());
     }
+  }
+
+  private record Decoded<S>(S state, VersionVector vector, boolean isOutdated) {}
+
+  /** Decodes a state that this, an older or a newer version of the type has written. */
+  private Decoded<S> decode(EntityState confirmed, Supplier<S> empty) {
+    StateCodec<S> codec = type.type().states();
+    JsonNode state = confirmed.state();
+    int form = confirmed.form();
+    if (codec == null || state == null || form == 0 || confirmed.version() == null) {
+      throw new WireException(
+          "the state of " + confirmed.type() + "/" + confirmed.id() + " came without its codec",
+          null);
+    }
+    byte[] bytes;
+    VersionVector vector;
+    try {
+      bytes = Base64.getDecoder().decode(state.asText());
+      vector = SessionToken.parse(confirmed.version()).positions();
+    } catch (IllegalArgumentException e) {
+      throw new WireException("the state is damaged: " + e.getMessage(), e);
+    }
+    try {
+      return new Decoded<>(StoredStates.current(codec).decode(bytes, form), vector, false);
+    } catch (WireException otherVersion) {
+      try {
+        S converted = StoredStates.converting(codec, empty).decode(bytes, form);
+        return new Decoded<>(converted, vector, true);
+      } catch (WireException notOlder) {
+        S known = StoredStates.ignoringUnknown(codec).decode(bytes, form);
+        return new Decoded<>(known, vector, form < codec.version());
+      }
+    }
+  }
+
+  private static <S, E> FoldCheckpoint<S, E> checkpoint(
+      S state, HybridTimestamp time, VersionVector vector) {
+    return new FoldCheckpoint<>(
+        state, 0, time, null, vector, vector, List.of(), List.of(), List.of());
+  }
+
+  private EntityReplica<S, E> replica(EntityModel<S, E> model, FoldCheckpoint<S, E> start) {
     return new EntityReplica<>(
         SELF, model, 1, SyncLimits.events(1), new FoldOptions(type.type().name(), false), start);
   }

@@ -11,8 +11,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Random histories of devices and gateways: loss, doubling, reordering, cuts, kills between any two
- * effects, disks that are put back, clocks anywhere. {@code -Dconverge.seed=N} plays one again, and
- * {@code -Dconverge.histories=N} as many.
+ * effects, disks that are put back or full, clocks anywhere, suspends, unacceptable writes,
+ * narrowed scopes, restores of the cluster, upgrades of a type, and round-robin balancers. {@code
+ * -Dconverge.seed=N} plays one again, and {@code -Dconverge.histories=N} as many.
  */
 class DeviceHistoriesTest {
   private static final int HISTORIES =

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Limits;
 import dev.converge.edge.protocol.Verdict;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** A device's machine that a test drives step by step, in the place of clock and gateway. */
 abstract class DrivenDevice {
@@ -31,7 +33,7 @@ abstract class DrivenDevice {
   DeviceState start(String run) {
     return DeviceState.of(
         Settings.DEFAULT,
-        new Self("phone", run, "test", Map.of(), new TreeSet<>()),
+        new Self("phone", run, "test", Map.of(), new TreeSet<>(), Set.of(Capabilities.HISTORY)),
         store.load(),
         0,
         new Moment(time + clockError, time, 0.5));
@@ -47,6 +49,8 @@ abstract class DrivenDevice {
         sent.add(send.frame());
       } else if (effect instanceof Effect.SendWrites writes) {
         sent.add(writes.frame(store::command));
+      } else if (effect instanceof Effect.SendPart part) {
+        sent.add(part.frame(store::command));
       } else if (effect instanceof Effect.Tell tell && tell.news() instanceof News.Now now) {
         phases.add(now.phase());
       }
@@ -91,6 +95,30 @@ abstract class DrivenDevice {
             Limits.DEFAULT,
             1L << 40,
             Set.of(Capabilities.PATCH)));
+  }
+
+  /** Answers a hello as a gateway with these capabilities, denials and user. */
+  void welcome(Set<String> can, List<Filter> denied, @Nullable String user) {
+    List<Filter> granted = new ArrayList<>(last(Frame.Hello.class).want());
+    granted.removeAll(denied);
+    hear(
+        new Frame.Welcome(
+            1,
+            "node-1",
+            "s",
+            time,
+            Map.of(),
+            granted,
+            Limits.DEFAULT,
+            1L << 40,
+            can,
+            denied,
+            user));
+  }
+
+  void wakeWhenDue() {
+    time = Math.max(time, state.wakeAt());
+    take(new Input.Wake(false));
   }
 
   void connect() {

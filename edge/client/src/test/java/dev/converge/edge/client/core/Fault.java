@@ -8,6 +8,10 @@ enum Fault {
   GATEWAY_DECIDES_TWICE,
   /** Makes events of batches whose time is over. */
   GATEWAY_TAKES_LATE_BATCHES,
+  /** Does not tell devices of a restore. */
+  GATEWAY_HIDES_RESTORES,
+  /** Does not compare digests. */
+  GATEWAY_IGNORES_DIGESTS,
   /** Takes for unsent what its disk has as unsent, although the disk may be a copy. */
   DEVICE_TRUSTS_ITS_DISK,
   /** Goes on with the run of before. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.client.store.MemoryStore;
+import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import java.util.ArrayDeque;
@@ -35,6 +36,26 @@ final class ModelDevice {
   final Set<String> lost = new TreeSet<>();
   final Set<String> refused = new TreeSet<>();
 
+  /** The writes whose commands it no longer has, and so cannot send again. */
+  final Set<String> forgotten = new TreeSet<>();
+
+  /**
+   * The writes that were offered back after a rollback, until they have a verdict again. Each may
+   * have a second event in the state, whose verdict was lost.
+   */
+  final Set<String> offered = new TreeSet<>();
+
+  /** The entities whose states it has had to delete at some time. */
+  final Set<EntityName> reloaded = new TreeSet<>();
+
+  /** The version of the entity type in its application; it cannot read states of a higher one. */
+  int typeVersion = 1;
+
+  boolean isDiskFull;
+
+  /** What happens while the process is suspended; null while it runs. */
+  private @Nullable List<Input> frozen;
+
   private long bootedAt;
   private int boots;
 
@@ -56,9 +77,13 @@ final class ModelDevice {
 
   /** The process starts with what is on the disk. */
   private DeviceState boot() {
-    boots++;
     bootedAt = world.now - world.random.nextInt(1_000);
     killAfter = -1;
+    return load();
+  }
+
+  private DeviceState load() {
+    boots++;
     Contents contents = store.load();
     String run = faults.contains(Fault.DEVICE_KEEPS_ITS_RUN) ? "r" : "r" + boots;
     List<Queued> writes = new ArrayList<>();
@@ -71,7 +96,13 @@ final class ModelDevice {
     DeviceState started =
         DeviceState.of(
             Settings.DEFAULT,
-            new Self(name, run, "model", Map.of(), new TreeSet<>()),
+            new Self(
+                name,
+                run,
+                "model",
+                Map.of("note", typeVersion),
+                new TreeSet<>(),
+                Set.of(Capabilities.HISTORY)),
             new Contents(
                 name,
                 writes,
@@ -79,7 +110,8 @@ final class ModelDevice {
                 contents.areas(),
                 contents.checkpoint(),
                 contents.finalTo(),
-                contents.lastSync()),
+                contents.lastSync(),
+                contents.facts()),
             world.random.nextInt(10),
             now());
     return faults.contains(Fault.DEVICE_TRUSTS_ITS_DISK) ? trusting(started, writes) : started;
@@ -100,11 +132,25 @@ final class ModelDevice {
     world.wake(this);
   }
 
+  /** The process and its steady clock stand still, while its connection survives. */
+  void suspend(long millis) {
+    List<Input> missed = new ArrayList<>();
+    frozen = missed;
+    world.later(
+        millis,
+        () -> {
+          frozen = null;
+          bootedAt += millis;
+          String run = state.self().run();
+          missed.stream().filter(input -> state.self().run().equals(run)).forEach(this::take);
+        });
+  }
+
   /** The disk as it was some time ago is put back. */
   void putBack(MemoryStore older) {
     Set<String> there = new TreeSet<>();
     for (Queued write : older.load().writes()) {
-      there.add(older.command(write.seq()).get("tag").asText());
+      there.add(older.command(write.seq()).path("tag").asText());
     }
     for (Made write : List.copyOf(made)) {
       if (!there.contains(write.tag())) {
@@ -114,12 +160,34 @@ final class ModelDevice {
     }
     store = older.copy();
     refused.clear();
-    for (Queued write : older.load().writes()) {
-      if (write.status() == Status.REFUSED) {
-        refused.add(store.command(write.seq()).get("tag").asText());
-      }
-    }
+    forgotten.clear();
+    older.load().writes().forEach(this::noteStatus);
     restart();
+  }
+
+  private void noteStatus(Queued write) {
+    if (SyncError.ROLLED_BACK.equals(write.rule())) {
+      offered.add(tag(write.seq()));
+    } else if (write.place() != null) {
+      offered.remove(tag(write.seq()));
+    }
+    if (write.status().isLeft()) {
+      refused.add(tag(write.seq()));
+    } else {
+      refused.remove(tag(write.seq()));
+    }
+  }
+
+  private String tag(long seq) {
+    return store.command(seq).path("tag").asText();
+  }
+
+  /** The user sends again what an operator has rolled back. Returns whether there was any. */
+  boolean retryRolledBack() {
+    List<Queued> writes = state.queue().done();
+    writes.removeIf(write -> !SyncError.ROLLED_BACK.equals(write.rule()));
+    writes.forEach(write -> take(new Input.Again(write.seq())));
+    return !writes.isEmpty();
   }
 
   void write(EntityName entity, String tag, String command) {
@@ -130,7 +198,7 @@ final class ModelDevice {
     take(
         new Input.Command(
             entity,
-            1,
+            typeVersion,
             json.toString().length(),
             new Handling(
                 List.of(Priority.values()).get(Math.floorMod(tag.hashCode(), 4)), false, 0)));
@@ -141,10 +209,17 @@ final class ModelDevice {
   private @Nullable Made pendingTag;
 
   void take(Input input) {
-    Deque<Input> inputs = new ArrayDeque<>(List.of(input));
+    if (frozen != null) {
+      frozen.add(input);
+      return;
+    }
+    Deque<Input> inputs = new ArrayDeque<>(List.of(decoded(input)));
     while (!inputs.isEmpty()) {
       Input next = inputs.pop();
       DeviceSync.Next step = DeviceSync.step(spoilt(state), now(), next);
+      if (isDiskFull && step.effects().stream().anyMatch(Effect.Save.class::isInstance)) {
+        step = DeviceSync.recover(state, load(), now(), new SyncError(SyncError.STORAGE_FULL, ""));
+      }
       state = step.state();
       List<Effect> effects = new ArrayList<>(step.effects());
       for (Effect effect : effects) {
@@ -158,6 +233,28 @@ final class ModelDevice {
     }
     world.check(this);
     world.wake(this);
+  }
+
+  /** Puts a problem in place of each state that the application cannot read, as the shell does. */
+  private Input decoded(Input input) {
+    if (!(input instanceof Input.Received received)) {
+      return input;
+    }
+    List<Frame> frames = new ArrayList<>(received.frames());
+    frames.replaceAll(frame -> frame instanceof Frame.Changes changes ? decoded(changes) : frame);
+    return new Input.Received(received.link(), frames);
+  }
+
+  private Frame decoded(Frame.Changes changes) {
+    Frame.Problem unreadable = Frame.Problem.of(SyncError.UNREADABLE, "a newer version");
+    List<EntityState> items = new ArrayList<>(changes.items());
+    items.replaceAll(
+        item ->
+            item.form() > typeVersion
+                ? EntityState.failed(item.type(), item.id(), unreadable)
+                : item);
+    return new Frame.Changes(
+        changes.ask(), items, changes.from(), changes.finalTo(), changes.more());
   }
 
   /** The machine's state with a mistake in it, where one is planted. */
@@ -189,15 +286,14 @@ final class ModelDevice {
 
   private void carryOut(Effect effect, Deque<Input> inputs) {
     if (effect instanceof Effect.Save save) {
+      save.forgotten().forEach(write -> forgotten.add(tag(write.seq())));
+      save.scrubbed().forEach(seq -> forgotten.add(tag(seq)));
+      reloaded.addAll(save.left());
       store.save(save, pending);
       if (save.made() != null && pendingTag != null) {
         made.add(pendingTag);
       }
-      for (Queued write : save.writes()) {
-        if (write.status() == Status.REFUSED) {
-          refused.add(store.command(write.seq()).get("tag").asText());
-        }
-      }
+      save.writes().forEach(this::noteStatus);
       inputs.add(new Input.Stored());
     } else if (effect instanceof Effect.Open open) {
       world.open(this, open.link(), open.gateway());

@@ -105,6 +105,21 @@ final class ModelNode {
     rows.computeIfAbsent(row.entity(), e -> new HashMap<>()).put(row.event().dot(), row);
   }
 
+  /** Goes back to a backup, and so gives out its log positions again. */
+  void restore(List<Row> backup) {
+    journal.clear();
+    replicas.clear();
+    rows.clear();
+    requests.clear();
+    promises.clear();
+    vector = VersionVector.empty();
+    for (Row row : backup) {
+      replica(row.entity()).load(List.of(row.event()));
+      store(row);
+      clock = clock.observe(row.event().time());
+    }
+  }
+
   /** Takes what another node has and this lacks, or the first rows of it. */
   void pull(ModelNode other, int most, long now) {
     int taken = 0;

@@ -1,10 +1,13 @@
 package dev.converge.edge.client.core;
 
 import dev.converge.edge.client.store.MemoryStore;
+import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.engine.event.ReplicatedEvent;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +34,17 @@ final class World {
 
   final Random random;
   final List<ModelDevice> devices = new ArrayList<>();
-  final List<ModelNode> nodes = new ArrayList<>();
+  private final ModelCluster cluster;
+  private final List<ModelNode> nodes;
+  private final Map<ModelDevice, Deque<Long>> attempts = new HashMap<>();
+
+  /** The entities that each device has been denied at some time. */
+  private final Map<ModelDevice, Set<EntityName>> everDenied = new HashMap<>();
+
+  /** Whether a load balancer gives each request to the next node. */
+  private final boolean isRoundRobin;
+
+  private int requests;
   private final List<ModelGateway> gateways = new ArrayList<>();
   private final PriorityQueue<Event> events = new PriorityQueue<>();
   private final Map<ModelDevice, MemoryStore> backups = new HashMap<>();
@@ -52,11 +65,14 @@ final class World {
   World(long seed, Set<Fault> faults) {
     random = new Random(seed);
     trouble = random.nextDouble() * 0.4;
+    cluster = new ModelCluster(random.nextInt(4) == 0);
+    nodes = cluster.nodes;
+    isRoundRobin = !cluster.isOld && random.nextInt(3) == 0;
     int size = 1 + random.nextInt(3);
     for (int i = 1; i <= size; i++) {
       nodes.add(new ModelNode("node-" + i, random.nextInt(100)));
     }
-    nodes.forEach(node -> gateways.add(new ModelGateway(node, nodes, faults)));
+    nodes.forEach(node -> gateways.add(new ModelGateway(node, cluster, faults)));
     for (int i = 1; i <= 1 + random.nextInt(3); i++) {
       ModelDevice device = new ModelDevice("phone-" + i, this, faults);
       device.wallLead = random.nextInt(3) == 0 ? random.nextLong(-now, 40_000_000_000L) : 0;
@@ -105,12 +121,21 @@ final class World {
 
   void open(ModelDevice device, long link, long gateway) {
     String session = device.name + "/" + device.state.self().run() + "/" + link;
+    count(device);
     links.put(session, gateways.get((int) (gateway % gateways.size())));
     if (!happens(trouble / 2)) {
       later(random.nextInt(100), () -> to(device, session, new Input.Opened(link)));
     } else if (random.nextBoolean()) {
       later(random.nextInt(5_000), () -> to(device, session, new Input.Lost(link, "no route", 0)));
     }
+  }
+
+  /** Fails if a device retries without a pause. */
+  private void count(ModelDevice device) {
+    Deque<Long> recent = attempts.computeIfAbsent(device, same -> new ArrayDeque<>());
+    recent.add(now);
+    recent.removeIf(at -> at < now - 10_000);
+    require(recent.size() <= 100, device, "has made 100 attempts in ten seconds");
   }
 
   private final Map<String, ModelGateway> links = new HashMap<>();
@@ -138,11 +163,19 @@ final class World {
       later(1, () -> to(device, session, new Input.Lost(link, "worn out", 0)));
       return;
     }
+    count(device);
+    // Another node forwards the request to the session's, unless it cannot reach that one.
+    ModelGateway entry = isRoundRobin ? gateways.get(requests++ % gateways.size()) : gateway;
+    boolean isHello = message.get(0) instanceof Frame.Hello;
+    if (isHello) {
+      links.put(session, entry);
+    }
+    ModelGateway server = isHello || happens(trouble) ? entry : gateway;
     travel(
-        wait,
+        wait + (server == entry ? 0 : random.nextInt(100)),
         () -> {
-          List<Frame> answer = gateway.take(session, message, now);
-          trace(() -> session + " " + gateway.node.id + " " + message + " -> " + answer);
+          List<Frame> answer = server.take(session, message, now);
+          trace(() -> session + " " + server.node.id + " " + message + " -> " + answer);
           travel(0, () -> to(device, session, new Input.Received(link, answer)));
         });
     if (happens(trouble / 4)) {
@@ -169,7 +202,7 @@ final class World {
     for (int i = 0; i < steps; i++) {
       run(now + (random.nextBoolean() ? random.nextInt(200) : random.nextInt(20_000)));
       ModelDevice device = devices.get(random.nextInt(devices.size()));
-      switch (random.nextInt(16)) {
+      switch (random.nextInt(20)) {
         case 0 -> device.killAfter = random.nextInt(6);
         case 1 -> device.restart();
         case 2 -> later(random.nextInt(3_000), () -> backups.put(device, device.store.copy()));
@@ -186,6 +219,8 @@ final class World {
           ModelNode from = nodes.get(random.nextInt(nodes.size()));
           to.pull(from, random.nextInt(4) == 0 ? 1 : Integer.MAX_VALUE, now);
         }
+        case 9, 10 -> troubleDevice(device);
+        case 11, 12 -> operate(device);
         default -> {
           int kind = random.nextInt(8);
           String tag = device.name + ":" + ++tags;
@@ -195,15 +230,88 @@ final class World {
           device.write(
               ENTITIES.get(random.nextInt(ENTITIES.size())),
               tag,
-              kind == 0 ? "nothing" : kind == 1 ? "picky" : "add");
+              kind == 0 ? "nothing" : kind == 1 ? "picky" : happens(0.02) ? "poison" : "add");
         }
       }
     }
     trouble = 0;
     for (ModelDevice device : devices) {
       device.killAfter = -1;
+      device.isDiskFull = false;
+    }
+    cluster.omitsNextState = false;
+    if (cluster.typeVersion > 1 || devices.stream().anyMatch(device -> device.typeVersion > 1)) {
+      upgradeNodes();
+      devices.forEach(this::upgrade);
     }
     settle();
+    if (cluster.hasOmitted) {
+      devices.forEach(ModelDevice::restart); // which sends a digest sooner than after an hour
+      settle();
+    }
+    if (devices.stream().filter(ModelDevice::retryRolledBack).count() > 0) {
+      settle();
+    }
+  }
+
+  private void troubleDevice(ModelDevice device) {
+    switch (random.nextInt(4)) {
+      case 0, 1 -> {
+        long millis = 1L + random.nextInt(60_000);
+        device.suspend(millis);
+        device.wallLead -= random.nextBoolean() ? millis : 0; // then only a gateway can tell
+        run(now + millis);
+      }
+      case 2 -> device.isDiskFull = !device.isDiskFull;
+      default -> upgrade(device);
+    }
+  }
+
+  private void upgrade(ModelDevice device) {
+    if (device.typeVersion == 1) {
+      device.typeVersion = 2;
+      device.restart();
+    }
+  }
+
+  private void upgradeNodes() {
+    if (cluster.typeVersion == 1) {
+      cluster.typeVersion = 2;
+      endSessions();
+    }
+  }
+
+  private void endSessions() {
+    cluster.endedSessions.addAll(links.keySet());
+    gateways.forEach(ModelGateway::restart);
+  }
+
+  /** An operator changes something at the cluster. */
+  private void operate(ModelDevice device) {
+    int what = random.nextInt(8);
+    if (what == 0) {
+      upgradeNodes();
+    } else if (cluster.isOld) {
+      return;
+    } else if (what <= 2) {
+      EntityName entity = ENTITIES.get(random.nextInt(ENTITIES.size()));
+      if (cluster.denied.remove(device.name) == null) {
+        cluster.denied.put(device.name, entity);
+        everDenied.computeIfAbsent(device, same -> new HashSet<>()).add(entity);
+      }
+      endSessions();
+    } else if (what <= 4) {
+      cluster.backUp(nodes.get(random.nextInt(nodes.size())));
+    } else if (what <= 6) {
+      cluster.restore(random.nextInt(3) == 0);
+      endSessions();
+    } else {
+      cluster.omitsNextState = true;
+    }
+  }
+
+  private boolean wasDenied(ModelDevice device, EntityName entity) {
+    return everDenied.getOrDefault(device, Set.of()).contains(entity);
   }
 
   /** A device writes a lot, and each of its connections carries a few messages. */
@@ -218,8 +326,8 @@ final class World {
 
   private void settle() {
     for (int round = 0; round < 400 && !isQuiet(); round++) {
+      later(1_000, this::gossip);
       run(now + 1_000);
-      gossip();
     }
     // Late messages come in, and what is in the states then comes down to everybody.
     for (int round = 0; round < 4; round++) {
@@ -251,8 +359,14 @@ final class World {
       for (ModelDevice.Made write : device.made) {
         if (write.entity().equals(entity)) {
           int times = Collections.frequency(view, write.tag());
+          boolean isOut = write.isNothing() || device.refused.contains(write.tag());
+          boolean mayLack =
+              wasDenied(device, entity)
+                  || (device.reloaded.contains(entity) && device.forgotten.contains(write.tag()));
           require(
-              times == (write.isNothing() || device.refused.contains(write.tag()) ? 0 : 1),
+              times == (isOut ? 0 : 1)
+                  || (times == 0 && mayLack)
+                  || (times == (isOut ? 1 : 2) && device.offered.contains(write.tag())),
               device,
               "shows " + write.tag() + " " + times + " times: " + view);
         }
@@ -277,8 +391,13 @@ final class World {
           if (write.entity().equals(entity)) {
             boolean isOut = write.isNothing() || device.refused.contains(write.tag());
             int times = Collections.frequency(all, write.tag());
-            require(times == (isOut ? 0 : 1), device, write.tag() + " counts " + times + " times");
-            if (!isOut) {
+            boolean isRolledBack = cluster.rolledBack.contains(write.tag());
+            boolean hasNoCopy = isRolledBack && device.forgotten.contains(write.tag());
+            require(
+                times == (isOut ? 0 : 1) || (times == 0 && hasNoCopy),
+                device,
+                write.tag() + " counts " + times + " times");
+            if (!isOut && !isRolledBack) {
               checkPlace(device, write, all);
             }
           }
@@ -286,7 +405,16 @@ final class World {
         for (String tag : device.lost) {
           require(Collections.frequency(all, tag) <= 1, device, tag + " counts twice");
         }
-        if (device.state.entities().get(entity) != null) {
+        if (entity.equals(cluster.denied.get(device.name))) {
+          EntityState kept = device.store.state(entity);
+          require(kept == null || kept.time() == 0, device, "keeps the denied " + entity);
+          for (Queued write : device.state.queue().of(entity)) {
+            require(
+                write.status() != Status.SAFE || device.store.command(write.seq()).isEmpty(),
+                device,
+                "keeps a command to the denied " + entity);
+          }
+        } else if (device.state.entities().get(entity) != null) {
           List<String> view = device.view(entity);
           require(view.equals(all), device, "shows " + view + ", the cluster has " + all);
         }
@@ -300,6 +428,7 @@ final class World {
       require(
           !all.contains(seen)
               || picky.contains(seen)
+              || cluster.rolledBack.contains(seen)
               || all.indexOf(seen) < all.indexOf(write.tag()),
           device,
           write.tag() + " was made from " + seen + " and stands before it: " + all);
@@ -311,6 +440,7 @@ final class World {
           require(
               !all.contains(seen)
                   || picky.contains(seen)
+                  || cluster.rolledBack.contains(seen)
                   || nodes.get(0).journal().stream()
                       .anyMatch(
                           other ->
@@ -323,7 +453,10 @@ final class World {
           require(
               !other.entity().equals(row.entity())
                   || !event.context().contains(other.event().dot())
-                  || write.seen().contains(other.event().payload()),
+                  || write.seen().contains(other.event().payload())
+                  || (other.event().payload().startsWith(device.name + ":")
+                      && (wasDenied(device, row.entity())
+                          || device.reloaded.contains(row.entity()))),
               device,
               write.tag() + " counts as made with " + other.event().payload() + " known");
         }

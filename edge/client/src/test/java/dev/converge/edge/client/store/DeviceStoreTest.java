@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.core.ClusterFacts;
 import dev.converge.edge.client.core.Contents;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.DeviceSync;
@@ -146,6 +147,20 @@ class DeviceStoreTest {
       store.database.value("PRAGMA max_page_count = 1000");
       live(command, store);
       assertThat(store.load().writes()).hasSize(3);
+    }
+  }
+
+  @Test
+  void the_facts_about_the_cluster_are_read_from_their_rows() throws Exception {
+    try (var connection = DriverManager.getConnection("jdbc:sqlite:" + file());
+        var statement = connection.createStatement()) {
+      statement.executeUpdate(Files.readString(Path.of("src/test/resources/format-2.sql")));
+      statement.executeUpdate(Files.readString(Path.of("src/test/resources/meta-rows.sql")));
+    }
+    try (SqliteStore store = SqliteStore.open(file(), "phone", false)) {
+      assertThat(store.load().facts()).isEqualTo(new ClusterFacts("AQA~x", "ada", 262_144));
+      store.scrub();
+      assertThat(store.database.value(Tables.READ_META, "needsScrub")).isNull();
     }
   }
 

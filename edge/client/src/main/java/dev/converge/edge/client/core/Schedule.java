@@ -1,0 +1,64 @@
+package dev.converge.edge.client.core;
+
+/**
+ * The sharing of a link between uploads and downloads, so that neither starves the other.
+ *
+ * @param horizon the sync under way ends once the writes below this number are sent
+ * @param fetchAt when an upload next yields to a download, by the steady clock
+ * @param isInterim whether the last request for states interrupted an upload
+ * @param isRequested whether the application has asked for the sync under way
+ * @param isRepeated whether it has asked too late for that one, so that another has to follow
+ * @param cuts how many uploads in a row have lost their connection
+ */
+record Schedule(
+    long horizon,
+    long fetchAt,
+    boolean isInterim,
+    boolean isRequested,
+    boolean isRepeated,
+    int cuts) {
+  static final Schedule NONE = new Schedule(0, 0, false, false, false, 0);
+
+  /** The longest that an upload keeps states waiting, in milliseconds, plus one round trip. */
+  private static final long UPLOAD_SLICE = 2_000;
+
+  /** After so many failed uploads a session fetches states first. */
+  private static final int MOST_CUTS = 4;
+
+  Schedule started(long nextSeq, Moment now) {
+    boolean fetchesFirst = cuts >= MOST_CUTS;
+    return new Schedule(
+        nextSeq,
+        now.steady() + (fetchesFirst ? 0 : UPLOAD_SLICE),
+        false,
+        isRequested,
+        isRepeated,
+        fetchesFirst ? 0 : cuts);
+  }
+
+  Schedule horizon(long nextSeq) {
+    return new Schedule(nextSeq, fetchAt, isInterim, isRequested, isRepeated, cuts);
+  }
+
+  Schedule fetching(boolean interim) {
+    return new Schedule(horizon, fetchAt, interim, isRequested, isRepeated, cuts);
+  }
+
+  Schedule fetched(Moment now) {
+    return new Schedule(
+        horizon, now.steady() + UPLOAD_SLICE, isInterim, isRequested, isRepeated, cuts);
+  }
+
+  Schedule requested(boolean isInTime) {
+    return new Schedule(
+        horizon, fetchAt, isInterim, isRequested || isInTime, isRepeated || !isInTime, cuts);
+  }
+
+  Schedule ended() {
+    return new Schedule(horizon, fetchAt, false, isRepeated, false, cuts);
+  }
+
+  Schedule cuts(int count) {
+    return new Schedule(horizon, fetchAt, isInterim, isRequested, isRepeated, count);
+  }
+}
