@@ -1,0 +1,410 @@
+package dev.converge.node.device;
+
+import static dev.converge.node.device.OneGateway.await;
+import static dev.converge.node.device.OneGateway.offline;
+import static dev.converge.node.device.OneGateway.settle;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.EdgeClient;
+import dev.converge.edge.client.EdgeConfig;
+import dev.converge.edge.client.EdgeDocument;
+import dev.converge.edge.client.EdgeEntity;
+import dev.converge.edge.client.Query;
+import dev.converge.edge.client.QueuedWrite;
+import dev.converge.edge.client.RefusedException;
+import dev.converge.edge.client.Written;
+import dev.converge.edge.client.core.Phase;
+import dev.converge.edge.client.core.SetAside;
+import dev.converge.edge.client.core.Status;
+import dev.converge.edge.client.core.SyncError;
+import dev.converge.edge.client.store.StoreException;
+import dev.converge.engine.fold.EventContext;
+import dev.converge.node.ConvergeNode;
+import dev.converge.node.OfflineRestore;
+import dev.converge.node.backup.BackupContents;
+import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.ConfigLoader;
+import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.json.Json;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.Role;
+import dev.converge.node.security.access.Scopes;
+import dev.converge.node.security.access.Token;
+import dev.converge.pekko.Effect;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ReplicatedEntity;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Java devices at a real node whose scopes, users, types and history change. */
+@Timeout(300)
+class DeviceRecoveryTest {
+  private static final JsonNode ADD = Json.object().put("command", "add").put("items", 1);
+  private static final HttpClient HTTP = HttpClient.newHttpClient();
+  private static final int PORT = FreePorts.row(2, new Random());
+  private static final String URL = "http://127.0.0.1:" + PORT;
+  private static final EntityType<Add, Add, Plain> PLAIN =
+      EntityType.of("shelf", PlainShelf::new).withStates();
+  private static final EntityType<Add, Add, Labelled> LABELLED =
+      EntityType.of("shelf", LabelledShelf::new).withStates();
+
+  @TempDir static Path folder;
+  private static ConvergeNode node;
+  private static String data = "first";
+
+  record Add(int items) {}
+
+  record Plain(int count) {}
+
+  record Labelled(int count, Optional<String> label) {}
+
+  private static final class PlainShelf extends ReplicatedEntity<Add, Add, Plain> {
+    @Override
+    public Plain emptyState() {
+      return new Plain(0);
+    }
+
+    @Override
+    public Effect<Add> onCommand(Plain state, Add command) {
+      return Effect.persist(command);
+    }
+
+    @Override
+    public Plain onEvent(Plain state, Add event, EventContext context) {
+      return new Plain(state.count() + event.items());
+    }
+  }
+
+  private static final class LabelledShelf extends ReplicatedEntity<Add, Add, Labelled> {
+    @Override
+    public Labelled emptyState() {
+      return new Labelled(0, Optional.empty());
+    }
+
+    @Override
+    public Effect<Add> onCommand(Labelled state, Add command) {
+      return Effect.persist(command);
+    }
+
+    @Override
+    public Labelled onEvent(Labelled state, Add event, EventContext context) {
+      return new Labelled(state.count() + event.items(), Optional.of("stocked"));
+    }
+  }
+
+  private static LoadedConfig config(String dataFolder) throws Exception {
+    String settings =
+        """
+        converge {
+          node { name = node-1, data-dir = "%s" }
+          http.port = %d
+          remote.port = %d
+          documents.job.resolver = field-merge
+          security.tokens-file = "%s"
+        }
+        """
+            .formatted(folder.resolve(dataFolder), PORT, PORT + 1, folder.resolve("tokens"));
+    return ConfigLoader.load(Files.writeString(folder.resolve("node.conf"), settings));
+  }
+
+  private static void start(String dataFolder) throws Exception {
+    data = dataFolder;
+    node = ConvergeNode.builder(config(data)).serve(LABELLED).start();
+  }
+
+  @BeforeAll
+  static void startFirst() throws Exception {
+    Files.write(
+        folder.resolve("tokens"),
+        Stream.of("operator", "ada", "bob")
+            .map(name -> new Principal(name, Role.OPERATE, Scopes.ALL, Optional.empty()))
+            .map(who -> Token.of(who, "token-of-" + who.name()).line())
+            .toList());
+    start(data);
+  }
+
+  @AfterAll
+  static void stop() {
+    node.stop();
+  }
+
+  private static byte[] call(String method, String path, String body) throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(URL + path))
+            .header("Authorization", "Bearer token-of-operator")
+            .header("Content-Type", "application/json")
+            .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
+            .build();
+    HttpResponse<byte[]> answer = HTTP.send(request, HttpResponse.BodyHandlers.ofByteArray());
+    assertThat(answer.statusCode()).as(path).isBetween(200, 204);
+    return answer.body();
+  }
+
+  private static void patch(String id, String title) throws Exception {
+    call("POST", path(id), "{'command':'patch','fields':{'title':'" + title + "'}}");
+  }
+
+  private static String path(String id) {
+    return "/v1/entities/job/" + id.replace("/", "%2F");
+  }
+
+  private static JsonNode atNode(String id) throws Exception {
+    return Json.read(call("GET", path(id), "")).get("state");
+  }
+
+  private static EdgeConfig device(String name) {
+    return EdgeConfig.in(folder.resolve(name).toFile())
+        .device(name)
+        .documents("job")
+        .credential("token-of-ada")
+        .gateway(URL);
+  }
+
+  private static EdgeConfig enrol(String name, String scopes) throws Exception {
+    String body = "{'device':'" + name + "','types':[" + scopes + "]}";
+    return device(name)
+        .credential(Json.read(call("POST", "/v1/devices", body)).get("token").asText());
+  }
+
+  private static List<String> jobs(EdgeClient device) {
+    return device.query(Query.of("job")).stream().map(Query.Row::id).toList();
+  }
+
+  private static void settleSafely(EdgeClient device) {
+    settle(device);
+    await(() -> device.queue().unsent().isEmpty() && device.sync().join().error() == null);
+  }
+
+  /** Returns whether a device's files hold a text, as it is or within the Base64 of a state. */
+  private static boolean filesHold(String device, String text) throws Exception {
+    StringBuilder all = new StringBuilder();
+    try (Stream<Path> files = Files.list(folder.resolve(device))) {
+      for (Path file : files.toList()) {
+        all.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+      }
+    }
+    return all.indexOf(text) >= 0
+        || IntStream.range(0, 3)
+            .mapToObj(shift -> text.substring(shift, shift + 12).getBytes(StandardCharsets.UTF_8))
+            .anyMatch(part -> all.indexOf(Base64.getEncoder().encodeToString(part)) >= 0);
+  }
+
+  @Test
+  void what_is_outside_a_narrowed_scope_is_refused_and_removed_while_the_rest_syncs()
+      throws Exception {
+    String secret = "the plans of the south";
+    try (EdgeClient van = EdgeClient.open(enrol("van", "'job:north/','job:south/'"))) {
+      van.want("job", "north/");
+      van.want("job", "south/");
+      van.document("job", "south/1").patch(Map.of("title", secret));
+      settleSafely(van);
+    }
+    assertThat(filesHold("van", secret)).isTrue();
+    try (EdgeClient van = offline(enrol("van", "'job:north/'"))) {
+      van.document("job", "south/2").patch(Map.of("title", "too late"));
+      van.document("job", "north/1").patch(Map.of("title", "in time"));
+      EdgeDocument foreign = van.document("job", "west/1");
+      foreign.join("me", peers -> {});
+      van.resume();
+      assertThat(van.sync().join().error()).isNull();
+      assertThat(atNode("north/1").at("/fields/title").asText()).isEqualTo("in time");
+      assertThat(jobs(van)).containsExactly("north/1");
+      assertThat(foreign.error().orElseThrow().code()).isEqualTo("not-allowed");
+      assertThat(van.status().setAside())
+          .extracting(SetAside::id)
+          .containsExactly("south/", "west/1");
+      assertThat(van.queue().refused())
+          .extracting(QueuedWrite::id, QueuedWrite::rule)
+          .containsExactly(tuple("south/2", "not-allowed"));
+      assertThat(filesHold("van", secret)).isFalse();
+    }
+    try (EdgeClient van = EdgeClient.open(enrol("van", "'job:north/','job:south/'"))) {
+      van.queue().again(van.queue().refused().get(0).number());
+      settle(van);
+      assertThat(jobs(van)).containsExactly("north/1", "south/1", "south/2");
+    }
+  }
+
+  @Test
+  void an_application_without_a_new_field_of_the_node_reads_and_writes() {
+    try (EdgeClient till = EdgeClient.open(device("till").type(HostedType.of(PLAIN)))) {
+      EdgeEntity shelf = till.entity("shelf", "s");
+      shelf.write(ADD);
+      settleSafely(till);
+      shelf.write(ADD);
+      settleSafely(till);
+      assertThat(shelf.view().pending()).isZero();
+      assertThat(shelf.view().value()).hasToString("{\"count\":2}");
+    }
+  }
+
+  @Test
+  void a_write_to_a_document_that_is_not_loaded_has_its_effect_or_is_refused() throws Exception {
+    patch("unloaded/live", "here");
+    patch("unloaded/deleted", "gone");
+    call("POST", path("unloaded/deleted"), "{'command':'delete'}");
+    try (EdgeClient phone = offline(device("blind"))) {
+      phone.document("job", "unloaded/live").delete();
+      Written late = phone.document("job", "unloaded/deleted").patch(Map.of("title", "again"));
+      settle(phone);
+      assertThat(atNode("unloaded/live").get("deleted").asBoolean()).isTrue();
+      if (late.verdict().join().status() == Status.REFUSED) {
+        assertThat(late.verdict().join().rule()).isEqualTo("not-loaded");
+        phone.queue().again(late.number());
+        settle(phone);
+      }
+      assertThat(atNode("unloaded/deleted").at("/fields/title").asText()).isEqualTo("again");
+    }
+  }
+
+  @Test
+  void a_sync_covers_a_want_that_came_after_the_running_one_began() throws Exception {
+    patch("wanted/1", "here");
+    for (int i = 0; i < 6; i++) {
+      try (EdgeClient phone = EdgeClient.open(device("eager-" + i))) {
+        Phase moment = i % 2 == 0 ? Phase.HANDSHAKE : Phase.SYNCING;
+        while (phone.status().phase() != moment && !phone.status().phase().isQuiet()) {
+          Thread.onSpinWait();
+        }
+        phone.want("job", "wanted/");
+        assertThat(phone.sync().join().error()).isNull();
+        assertThat(jobs(phone)).containsExactly("wanted/1");
+      }
+    }
+  }
+
+  @Test
+  void a_folder_belongs_to_one_user_until_that_signs_out() throws Exception {
+    EdgeConfig ada = device("shared");
+    EdgeConfig bob = ada.credential("token-of-bob");
+    try (EdgeClient phone = EdgeClient.open(ada)) {
+      settle(phone);
+      phone.pause();
+      phone.document("job", "of-ada").patch(Map.of("title", "a private note of Ada"));
+    }
+    assertThatThrownBy(() -> EdgeClient.open(bob.device("of-bob")))
+        .isInstanceOf(StoreException.class)
+        .hasMessageContaining("belongs to the device 'shared'");
+    try (EdgeClient phone = EdgeClient.open(bob)) {
+      await(() -> phone.stopped().isPresent());
+      assertThat(phone.status().error()).extracting(SyncError::code).isEqualTo("wrong-user");
+      assertThat(phone.signOut()).extracting(QueuedWrite::id).containsExactly("of-ada");
+      assertThat(phone.queue().all()).isEmpty();
+    }
+    assertThat(folder.resolve("shared")).isEmptyDirectory();
+    try (EdgeClient phone = EdgeClient.open(bob.device("of-bob"))) {
+      phone.want("job", "of-");
+      settle(phone);
+      assertThat(phone.status().user()).isEqualTo("bob");
+      assertThat(jobs(phone)).isEmpty();
+    }
+  }
+
+  @Test
+  void erased_contents_leave_the_queue_and_the_files() throws Exception {
+    String name = "Augusta Ada Lovelace";
+    try (EdgeClient phone = EdgeClient.open(device("clinic"))) {
+      EdgeDocument patient = phone.document("job", "patient");
+      patient.patch(Map.of("name", name));
+      settleSafely(phone);
+      phone.pause();
+      Written unsent = patient.patch(Map.of("alias", name));
+      assertThat(filesHold("clinic", name)).isTrue();
+      call("POST", path("patient") + "/erase", "{'reason':'on request'}");
+      settle(phone);
+      assertThat(patient.error().orElseThrow().code()).isEqualTo("erased");
+      assertThat(unsent.verdict().join().status()).isEqualTo(Status.REFUSED);
+      assertThat(phone.queue().all().toString()).doesNotContain(name);
+      assertThat(filesHold("clinic", name)).isFalse();
+      assertThatThrownBy(() -> patient.set("name", name)).isInstanceOf(RefusedException.class);
+    }
+  }
+
+  @Test
+  void after_each_kind_of_restore_a_device_reloads_and_its_lost_writes_count_once()
+      throws Exception {
+    try (EdgeClient phone = EdgeClient.open(device("witness"))) {
+      phone.want("job", "restored/");
+      EdgeDocument tally = phone.document("job", "restored/tally");
+      tally.increment("n", 1);
+      settleSafely(phone);
+      Instant afterFirst = Instant.now();
+      Path backup = Files.write(folder.resolve("backup"), call("GET", "/v1/backup", ""));
+      node.stop();
+      copy(folder.resolve(data), folder.resolve("copy"));
+      start(data);
+      for (int i = 0; i < 20; i++) {
+        tally.increment("n", 1);
+      }
+      patch("restored/of-another", "lost for good");
+      settleSafely(phone);
+
+      phone.pause();
+      node.stop();
+      start("copy");
+      for (int i = 0; i < 30; i++) {
+        patch("restored/" + i, "at a position that was used before");
+      }
+      settleSafely(phone);
+      assertThat(jobs(phone)).hasSize(31).doesNotContain("restored/of-another");
+      assertTally(tally, 21);
+
+      restore(phone, backup, "from-backup", null);
+      assertThat(jobs(phone)).containsExactly("restored/tally");
+      assertTally(tally, 21);
+
+      restore(phone, backup, "rolled-back", afterFirst);
+      assertTally(tally, 1);
+      assertThat(phone.queue().refused()).hasSize(20).allMatch(w -> "rolled-back".equals(w.rule()));
+      phone.queue().again(phone.queue().refused().get(0).number());
+      settle(phone);
+      assertTally(tally, 2);
+    }
+  }
+
+  private static void restore(EdgeClient phone, Path backup, String into, @Nullable Instant until)
+      throws Exception {
+    phone.pause();
+    node.stop();
+    OfflineRestore.run(config(into).node(), backup, BackupContents.check(backup), until);
+    start(into);
+    settle(phone);
+  }
+
+  private static void assertTally(EdgeDocument tally, int expected) throws Exception {
+    assertThat(atNode(tally.id()).at("/fields/n").asInt()).isEqualTo(expected);
+    assertThat(tally.view().value().at("/fields/n").asInt()).isEqualTo(expected);
+    assertThat(tally.view().pending()).isZero();
+  }
+
+  private static void copy(Path from, Path to) throws Exception {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)));
+      }
+    }
+  }
+}
