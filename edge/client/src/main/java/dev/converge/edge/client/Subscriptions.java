@@ -16,6 +16,9 @@ import java.util.Set;
 
 /** The choice of entities that a device syncs. Thread-safe. */
 final class Subscriptions {
+  /** A gateway rejects a hello with more than 2,000 prefixes, and each type's ids may add one. */
+  private static final int MAX_AREAS = 1_900;
+
   private final Loop loop;
   private final DeviceTypes types;
 
@@ -46,6 +49,10 @@ final class Subscriptions {
             where.isEmpty() ? "" : CanonicalJson.text(Commands.checked(Json.tree(where))));
     Set<Area> all = new HashSet<>(Set.of(area));
     loop.state().areas().forEach((other, isLacking) -> all.add(other));
+    if (all.size() > MAX_AREAS) {
+      throw new IllegalArgumentException(
+          "a device wants at most " + MAX_AREAS + " prefixes; use shorter ones, or leave some");
+    }
     if (all.stream()
             .flatMap(one -> one.filter().where().values().stream())
             .mapToInt(List::size)

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.core.Effect;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.SetAside;
 import dev.converge.edge.client.core.Status;
@@ -29,8 +30,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -246,6 +249,22 @@ class SafeApiTest {
       Consumer<ObjectNode> addLine = fields -> fields.withArrayProperty("lines").add("tea");
       assertRefused(() -> phone.document("note", "n").update(addLine), "not-loaded", "note/n");
       assertThat(phone.document("note", phone.newId("")).update(addLine)).isPresent();
+    }
+  }
+
+  @Test
+  void a_prefix_beyond_what_a_gateway_accepts_is_refused() {
+    MemoryStore store = new MemoryStore("phone");
+    Map<Area, Boolean> areas = new HashMap<>();
+    IntStream.range(0, 1_900).forEach(i -> areas.put(new Area("note", i + "/"), false));
+    store.save(
+        new Effect.Save(
+            null, List.of(), List.of(), List.of(), new TreeSet<>(), new TreeSet<>(), areas, null, 0, 0,
+            Map.of(), null, List.of(), false),
+        null);
+    try (EdgeClient phone = new EdgeClient(config(), store, gateway, null)) {
+      phone.want("note", "7/");
+      assertThatThrownBy(() -> phone.want("note", "more/")).hasMessageContaining("at most 1900");
     }
   }
 
