@@ -385,6 +385,14 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
+   * Gives the data and the unsent writes to the user of the current token, and syncs again unless
+   * paused. This is for a token that replaces one of another name; people {@link #signOut}.
+   */
+  public void acceptNewUser() {
+    loop.request(new Input.AcceptNewUser(), null);
+  }
+
+  /**
    * Closes the client and deletes its data, including telemetry, so that another user can have the
    * folder. Call {@link #sync} and {@link EdgeQueue#unsent} first to learn what that would lose.
    *

@@ -107,6 +107,11 @@ public final class DeviceSync {
     } else if (input instanceof Input.Pause) {
       end(turn, new SyncError(SyncError.PAUSED, ""));
       turn.go(Phase.PAUSED);
+    } else if (input instanceof Input.AcceptNewUser) {
+      turn.facts = new ClusterFacts(turn.facts.history(), null, turn.facts.commandLimit());
+      if (turn.phase != Phase.PAUSED) {
+        begin(turn);
+      }
     } else if (input instanceof Input.Resume) {
       if (turn.phase.isAtRest()) {
         turn.failures = 0;

@@ -101,6 +101,9 @@ public sealed interface Input {
    */
   record Resolved(long seq, boolean isDecided) implements Input {}
 
+  /** The application gives the device's data to the user that the next gateway names. */
+  record AcceptNewUser() implements Input {}
+
   /** No sync until {@link Resume}. */
   record Pause() implements Input {}
 
