@@ -130,9 +130,9 @@ class DeviceRecoveryTest {
     return ConfigLoader.load(Files.writeString(folder.resolve("node.conf"), settings));
   }
 
-  private static void start(String dataFolder) throws Exception {
+  private static ConvergeNode start(String dataFolder) throws Exception {
     data = dataFolder;
-    node = ConvergeNode.builder(config(data)).serve(LABELLED).start();
+    return ConvergeNode.builder(config(data)).serve(LABELLED).start();
   }
 
   @BeforeAll
@@ -143,7 +143,7 @@ class DeviceRecoveryTest {
             .map(name -> new Principal(name, Role.OPERATE, Scopes.ALL, Optional.empty()))
             .map(who -> Token.of(who, "token-of-" + who.name()).line())
             .toList());
-    start(data);
+    node = start(data);
   }
 
   @AfterAll
@@ -355,7 +355,7 @@ class DeviceRecoveryTest {
       Path backup = Files.write(folder.resolve("backup"), call("GET", "/v1/backup", ""));
       node.stop();
       copy(folder.resolve(data), folder.resolve("copy"));
-      start(data);
+      node = start(data);
       for (int i = 0; i < 20; i++) {
         tally.increment("n", 1);
       }
@@ -364,7 +364,7 @@ class DeviceRecoveryTest {
 
       phone.pause();
       node.stop();
-      start("copy");
+      node = start("copy");
       for (int i = 0; i < 30; i++) {
         patch("restored/" + i, "at a position that was used before");
       }
@@ -390,7 +390,7 @@ class DeviceRecoveryTest {
     phone.pause();
     node.stop();
     OfflineRestore.run(config(into).node(), backup, BackupContents.check(backup), until);
-    start(into);
+    node = start(into);
     settle(phone);
   }
 

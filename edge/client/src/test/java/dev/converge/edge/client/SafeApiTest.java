@@ -259,8 +259,20 @@ class SafeApiTest {
     IntStream.range(0, 1_900).forEach(i -> areas.put(new Area("note", i + "/"), false));
     store.save(
         new Effect.Save(
-            null, List.of(), List.of(), List.of(), new TreeSet<>(), new TreeSet<>(), areas, null, 0, 0,
-            Map.of(), null, List.of(), false),
+            null,
+            List.of(),
+            List.of(),
+            List.of(),
+            new TreeSet<>(),
+            new TreeSet<>(),
+            areas,
+            null,
+            0,
+            0,
+            Map.of(),
+            null,
+            List.of(),
+            false),
         null);
     try (EdgeClient phone = new EdgeClient(config(), store, gateway, null)) {
       phone.want("note", "7/");
