@@ -35,7 +35,11 @@ final class Writes {
     this.callbacks = callbacks;
   }
 
-  Written write(EntityName name, Handling handling, JsonNode given) {
+  Written write(EntityName name, Handling handling, JsonNode command) {
+    return writeChecked(name, handling, Commands.checked(command));
+  }
+
+  private Written writeChecked(EntityName name, Handling handling, JsonNode given) {
     EngineView<?, ?, ?> type = types.get(name.type());
     synchronized (loop) {
       loop.requireOpen();
@@ -45,7 +49,7 @@ final class Writes {
             RefusedException.NEEDS, "it needs write " + needed.seq() + ", which was refused");
       }
       requireNotErased(name);
-      JsonNode command = encrypted(name, Commands.checked(given));
+      JsonNode command = encrypted(name, given);
       int limit = loop.state().facts().commandLimit();
       if (!Commands.fits(name, command, limit)) {
         throw new RefusedException(
@@ -104,7 +108,9 @@ final class Writes {
       JsonNode merge = splice.byIds(stack, self.device() + "." + self.run());
       List<Splice> halves = Commands.fits(name, merge, splitLimit()) ? List.of() : splice.halves();
       if (halves.isEmpty()) {
-        return write(name, handling, merge);
+        // A string needs no check beyond that of its conversion, and keystrokes should be cheap.
+        return writeChecked(
+            name, handling, splice.insert().isTextual() ? merge : Commands.checked(merge));
       }
       splice(name, handling, halves.get(0));
       return splice(name, handling, halves.get(1));

@@ -318,15 +318,19 @@ class SafeApiTest {
     var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
     try (EdgeClient phone = new EdgeClient(config(), new MemoryStore("phone"), gateway, null)) {
       phone.pause();
-      EdgeText text = phone.text("t");
-      long[] bytes = new long[5];
-      for (int i = 0; i < bytes.length * 1_024; i++) {
-        long before = threads.getCurrentThreadAllocatedBytes();
-        text.splice(i, 0, "x");
-        bytes[i / 1_024] += threads.getCurrentThreadAllocatedBytes() - before;
+      List<EdgeText> texts = List.of(phone.text("short"), phone.text("long"));
+      for (int i = 0; i < 1_000; i++) {
+        texts.get(1).splice(i * 900, 0, "x".repeat(900));
       }
-      assertThat(bytes[4]).isLessThan(bytes[1] * 5 / 4);
-      assertThat(text.text()).isEqualTo("x".repeat(bytes.length * 1_024));
+      // In turns, as the name tables of the JSON parsers fill up and are cleared meanwhile.
+      long[] bytes = new long[2];
+      for (int i = 0; i < 200; i++) {
+        long before = threads.getCurrentThreadAllocatedBytes();
+        texts.get(i % 2).splice(i / 2, 0, "y");
+        bytes[i % 2] += threads.getCurrentThreadAllocatedBytes() - before;
+      }
+      assertThat(bytes[1]).isLessThan(bytes[0] * 3 / 2);
+      assertThat(texts.get(1).text().equals("y".repeat(100) + "x".repeat(900_000))).isTrue();
     }
   }
 }

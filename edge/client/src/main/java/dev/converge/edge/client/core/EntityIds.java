@@ -1,6 +1,5 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.node.json.Json;
 import java.nio.charset.StandardCharsets;
 
 /** The ids that nodes accept. */
@@ -17,7 +16,7 @@ public final class EntityIds {
     return (prefix.length() <= MAX_BYTES / 3
             || prefix.getBytes(StandardCharsets.UTF_8).length <= MAX_BYTES)
         && prefix.indexOf('\0') < 0
-        && Json.isWellFormed(prefix);
+        && prefix.codePoints().noneMatch(point -> Character.getType(point) == Character.SURROGATE);
   }
 
   /** Throws {@link IllegalArgumentException} if nodes would reject an id. */
