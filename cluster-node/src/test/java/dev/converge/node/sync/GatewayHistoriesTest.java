@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,8 +38,10 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Random histories of devices at the gateway itself, over simulated nodes and a network that loses,
- * doubles and delays. {@code -Dconverge.seed=N} plays one again, {@code -Dconverge.histories=N} as
- * many. What can happen to a device alone is in {@code DeviceHistoriesTest}.
+ * doubles and delays. Some also narrow scopes, put back the files of all nodes, or send each
+ * request to another gateway. {@code -Dconverge.seed=N} plays one again, {@code
+ * -Dconverge.histories=N} as many. What can happen to a device alone is in {@code
+ * DeviceHistoriesTest}.
  */
 class GatewayHistoriesTest {
   private static final int HISTORIES = Integer.getInteger("converge.histories", 500);
@@ -63,6 +66,7 @@ class GatewayHistoriesTest {
       };
 
   private static final Principal ANYBODY = Principal.anybody(Role.WRITE);
+  private static final Principal NORTH = Caller.user("", Role.WRITE, "tags:north/");
   private static final boolean TRACED = Boolean.getBoolean("converge.trace");
 
   private static final List<EntityName> ENTITIES =
@@ -111,6 +115,21 @@ class GatewayHistoriesTest {
     private final Map<String, Integer> links = new HashMap<>();
     private final Map<String, String> sessions = new HashMap<>();
     private final Map<SimulatedPhone, Long> wakes = new HashMap<>();
+    private final SimulatedLinks peers = new SimulatedLinks();
+    private final Set<String> narrowed = new HashSet<>();
+    private final Set<String> everNarrowed = new HashSet<>();
+
+    /** Whether each request goes to the next gateway, as behind a round-robin balancer. */
+    private final boolean isBalanced;
+
+    /** Whether scopes change and nodes are restored, so that devices have to discard states. */
+    private final boolean isEventful;
+
+    /** The number of rows in each node's last copy of its files. */
+    private final Map<SimulatedNode, Integer> copies = new HashMap<>();
+
+    private boolean wasPutBack;
+    private int requests;
     private double trouble;
     private long order;
     private long now = 1_000_000;
@@ -118,6 +137,9 @@ class GatewayHistoriesTest {
     World(long seed) {
       random = new Random(seed);
       trouble = random.nextDouble() * 0.4;
+      isBalanced = random.nextInt(3) == 0;
+      isEventful = random.nextBoolean();
+      peers.isPartitioned = () -> happens(trouble);
       for (int i = 1; i <= 1 + random.nextInt(3); i++) {
         long skew = random.nextInt(100);
         gateways.add(gateway(new SimulatedNode("node-" + i, () -> now + skew, nodes)));
@@ -136,22 +158,25 @@ class GatewayHistoriesTest {
               happens(trouble)
                   ? CompletableFuture.failedFuture(new ReadDeferredException())
                   : CompletableFuture.allOf();
-      return new Gateway(
-          node.name(),
-          node,
-          node.recent(),
-          List.of(new TagsType()),
-          Limits.DEFAULT,
-          NO_CONFLICTS,
-          metrics,
-          new Pace(
-              Duration.ZERO,
-              1 + random.nextInt(50),
-              1 + random.nextInt(4),
-              Duration.ofDays(1),
-              Duration.ZERO),
-          EdgeConfig.DEFAULT,
-          new GatewayMemory(MemoryBudget.ofHeap()));
+      Gateway gateway =
+          new Gateway(
+              node.name(),
+              node,
+              node.recent(),
+              List.of(new TagsType()),
+              Limits.DEFAULT,
+              NO_CONFLICTS,
+              metrics,
+              new Pace(
+                  Duration.ZERO,
+                  1 + random.nextInt(50),
+                  1 + random.nextInt(4),
+                  Duration.ofDays(1),
+                  Duration.ZERO),
+              EdgeConfig.DEFAULT,
+              new GatewayMemory(MemoryBudget.ofHeap()));
+      peers.connect(node.name(), gateway);
+      return gateway;
     }
 
     private void want(SimulatedPhone phone) {
@@ -233,7 +258,6 @@ class GatewayHistoriesTest {
     @Override
     public void send(SimulatedPhone phone, long link, List<Frame> message) {
       String name = link(phone, link);
-      int node = links.getOrDefault(name, 0);
       long wait = 0;
       if (message.get(0) instanceof Frame.Got got) {
         wait = random.nextLong(got.delay() + 1); // passes here and not at the gateway
@@ -243,13 +267,7 @@ class GatewayHistoriesTest {
       travel(
           wait,
           () -> {
-            CompletableFuture<byte[]> answer =
-                gateways
-                    .get(node)
-                    .answer(Optional.ofNullable(sessions.get(name)), ANYBODY, bytes)
-                    .toCompletableFuture();
-            assertThat(answer).as("nothing is to be waited for").isCompleted();
-            List<Frame> frames = FrameCodec.read(answer.join(), Limits.DEFAULT);
+            List<Frame> frames = post(phone, name, bytes, 4);
             frames.forEach(
                 frame -> {
                   if (frame instanceof Frame.Welcome welcome) {
@@ -257,7 +275,7 @@ class GatewayHistoriesTest {
                   }
                 });
             if (TRACED) {
-              System.out.println(now + " " + name + " node " + node + " " + sent + " -> " + frames);
+              System.out.println(now + " " + name + " " + sent + " -> " + frames);
             }
             travel(0, () -> to(phone, new Input.Received(link, frames)));
           });
@@ -266,9 +284,25 @@ class GatewayHistoriesTest {
       }
     }
 
+    /** Posts a message as the HTTP transports do. */
+    private List<Frame> post(SimulatedPhone phone, String link, byte[] message, int repetitions) {
+      int node = isBalanced ? requests++ % gateways.size() : links.getOrDefault(link, 0);
+      Principal who = narrowed.contains(phone.name) ? NORTH : ANYBODY;
+      CompletableFuture<byte[]> answer =
+          gateways
+              .get(node)
+              .answer(Optional.ofNullable(sessions.get(link)), who, message)
+              .toCompletableFuture();
+      assertThat(answer).as("nothing is to be waited for").isCompleted();
+      List<Frame> frames = FrameCodec.read(answer.join(), Limits.DEFAULT);
+      return repetitions > 0 && frames.equals(List.of(Sessions.ELSEWHERE))
+          ? post(phone, link, message, repetitions - 1)
+          : frames;
+    }
+
     private static Frame atOnce(Frame frame) {
       return frame instanceof Frame.Got got
-          ? new Frame.Got(got.ask(), got.from(), got.behind(), 0)
+          ? new Frame.Got(got.ask(), got.from(), got.behind(), 0, 0, got.digest())
           : frame;
     }
 
@@ -286,7 +320,7 @@ class GatewayHistoriesTest {
         run(now + (random.nextBoolean() ? random.nextInt(200) : random.nextInt(20_000)));
         int which = random.nextInt(phones.size());
         int node = random.nextInt(nodes.size());
-        switch (random.nextInt(12)) {
+        switch (random.nextInt(isEventful ? 15 : 12)) {
           case 0 -> {
             SimulatedPhone old = phones.get(which);
             phones.set(which, new SimulatedPhone(old.name, this, now, i + 1, old));
@@ -303,9 +337,18 @@ class GatewayHistoriesTest {
                   .pull(
                       nodes.get(random.nextInt(nodes.size())),
                       random.nextInt(4) == 0 ? 1 : Integer.MAX_VALUE);
+          case 12 -> {
+            if (!narrowed.remove(phones.get(which).name)) {
+              narrowed.add(phones.get(which).name);
+              everNarrowed.add(phones.get(which).name);
+            }
+          }
+          case 13 -> nodes.forEach(each -> copies.put(each, each.journal().size()));
+          case 14 -> putBackAll();
           default -> {
             String command =
-                List.of("add", "add", "add", "picky", "nothing").get(random.nextInt(5));
+                List.of("add", "add", "add", "picky", "nothing", "malformed")
+                    .get(random.nextInt(6));
             phones.get(which).write(any(), command, phones.get(which).name + ":" + i);
             check(phones.get(which));
             wake(phones.get(which));
@@ -320,13 +363,33 @@ class GatewayHistoriesTest {
       phones.forEach(this::checkEnd);
     }
 
-    /** Own writes are shown once, whatever happens. */
+    /**
+     * Restarts all nodes with their last copies, or empty. That takes longer than clocks differ.
+     */
+    private void putBackAll() {
+      wasPutBack = true;
+      gateways.forEach(Gateway::close);
+      run(now + 1_000);
+      for (int i = 0; i < nodes.size(); i++) {
+        nodes.get(i).putBack(copies.getOrDefault(nodes.get(i), 0));
+        gateways.set(i, gateway(nodes.get(i)));
+      }
+      if (TRACED) {
+        System.out.println(now + " put back");
+      }
+    }
+
+    /** Own writes are shown once, except while a discarded state has not come back. */
     private void check(SimulatedPhone phone) {
       phone.made.forEach(
           (tag, entity) ->
               assertThat(Collections.frequency(phone.view(entity), tag))
                   .as("%s shows %s in %s at %s", phone.name, tag, phone.view(entity), now)
-                  .isEqualTo(1));
+                  .isBetween(wasPutBack || wasDenied(phone, entity) ? 0 : 1, 1));
+    }
+
+    private boolean wasDenied(SimulatedPhone phone, EntityName entity) {
+      return everNarrowed.contains(phone.name) && entity.id().startsWith("south/");
     }
 
     private void checkEnd(SimulatedPhone phone) {
@@ -334,12 +397,17 @@ class GatewayHistoriesTest {
       assertThat(state.queue().open()).as("%s is through", phone.name).isEmpty();
       for (EntityName entity : ENTITIES) {
         List<String> all = nodes.get(0).replica("tags|" + entity.id()).state();
+        // A device deletes its safe writes to a denied entity, and so cannot send them again.
+        int least = wasPutBack && wasDenied(phone, entity) ? 0 : 1;
         phone.made.forEach(
             (tag, where) ->
                 assertThat(Collections.frequency(all, tag))
                     .as("%s in %s", tag, entity)
-                    .isEqualTo(where.equals(entity) ? 1 : 0));
-        if (state.entities().get(entity) != null || state.isInArea(entity)) {
+                    .isBetween(where.equals(entity) ? least : 0, where.equals(entity) ? 1 : 0));
+        phone.refused.forEach(tag -> assertThat(all).as("refused writes").doesNotContain(tag));
+        if (narrowed.contains(phone.name) && entity.id().startsWith("south/")) {
+          assertThat(phone.view(entity)).as("denied %s at %s", entity, phone.name).isEmpty();
+        } else if (state.entities().get(entity) != null || state.isInArea(entity)) {
           assertThat(phone.view(entity)).as("%s at %s", entity, phone.name).isEqualTo(all);
           assertThat(all.isEmpty() || state.isFinal(entity)).as("%s is final", entity).isTrue();
         }

@@ -1,6 +1,7 @@
 package dev.converge.node.sync;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.DeviceSync;
 import dev.converge.edge.client.core.Effect;
@@ -12,6 +13,7 @@ import dev.converge.edge.client.core.Self;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.store.MemoryStore;
+import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.node.json.Json;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,9 @@ final class SimulatedPhone {
   /** Tags that have to be there in the end, with their entities. */
   final Map<String, EntityName> made = new TreeMap<>();
 
+  /** Tags that must not be there in the end. */
+  final Set<String> refused = new TreeSet<>();
+
   /** Goes on with the disk of {@code before}, or begins with an empty one. */
   SimulatedPhone(String name, Network network, long now, int run, @Nullable SimulatedPhone before) {
     this.name = name;
@@ -53,8 +59,16 @@ final class SimulatedPhone {
     this.store = before == null ? new MemoryStore(name) : before.store;
     if (before != null) {
       made.putAll(before.made);
+      refused.addAll(before.refused);
     }
-    Self self = new Self(name, "r" + run, "test", Map.of("tags", 1), new TreeSet<>());
+    Self self =
+        new Self(
+            name,
+            "r" + run,
+            "test",
+            Map.of("tags", 1),
+            new TreeSet<>(),
+            Set.of(Capabilities.HISTORY, Capabilities.PROBLEMS));
     this.state = DeviceState.of(Settings.DEFAULT, self, store.load(), run, network.now(started));
   }
 
@@ -68,10 +82,13 @@ final class SimulatedPhone {
   }
 
   void write(EntityName entity, String command, String tag) {
-    JsonNode json =
+    ObjectNode json =
         command.equals("nothing")
             ? Json.object().put("command", command)
             : Json.object().put("command", command).put("tag", tag);
+    if (command.equals("malformed")) {
+      json.put("unknown", true);
+    }
     if (!command.equals("nothing")) {
       made.put(tag, entity);
     }
@@ -92,7 +109,12 @@ final class SimulatedPhone {
           store.save(save, command);
           save.writes().stream()
               .filter(write -> write.status() == Status.REFUSED)
-              .forEach(write -> made.remove(store.command(write.seq()).path("tag").asText()));
+              .map(write -> store.command(write.seq()).path("tag").asText())
+              .forEach(
+                  tag -> {
+                    made.remove(tag);
+                    refused.add(tag);
+                  });
           inputs.add(new Input.Stored());
         } else if (effect instanceof Effect.Open open) {
           network.open(this, open.link(), open.gateway());
