@@ -105,6 +105,11 @@ final class OpenSession {
     return written.copy().completeOnTimeout(null, WRITE_WAIT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
+  /** Tells whether what is sent now arrives after all verdicts; only a link keeps the order. */
+  boolean hasSentVerdicts() {
+    return hasLink() && written.isDone();
+  }
+
   DecidedBatches batches() {
     return batches;
   }

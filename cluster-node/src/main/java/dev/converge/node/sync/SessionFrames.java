@@ -138,7 +138,10 @@ final class SessionFrames {
       return List.of(end);
     }
     List<Frame> answer = new ArrayList<>(open.hasLink() ? List.of() : rooms.news(open));
-    List<WriteName> safe = open.with(session -> session.takeNews(decisionsBefore));
+    boolean followsVerdicts = open.hasSentVerdicts();
+    List<WriteName> safe =
+        open.with(
+            session -> followsVerdicts ? session.takeNews() : session.takeNews(decisionsBefore));
     if (!safe.isEmpty()) {
       answer.add(new Frame.Verdicts(0, List.of(), safe));
     }
