@@ -164,8 +164,8 @@ class CompactionTest {
           return above.isEmpty();
         };
     CompactionReport report = compact(upTo(1_000), droppedSomething);
-    // Row 1,001 to 1,501 are above the floor, and the newer checkpoint covers them.
-    assertThat(asked).hasSize(251).startsWith(Dot.of(TWO, 1_001)).endsWith(Dot.of(TWO, 1_501));
+    // Row 1,001 is the first above the floor, and the newer checkpoint covers it.
+    assertThat(asked).containsExactly(Dot.of(TWO, 1_001));
     assertThat(report.rows()).isEqualTo(250);
     assertThat(checkpoints("k1")).containsExactly(1_501L, 500L);
     CompactionReport none = compact(upTo(1_000), (id, checkpoint, above) -> false);
