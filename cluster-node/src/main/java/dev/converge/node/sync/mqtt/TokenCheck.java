@@ -1,7 +1,6 @@
 package dev.converge.node.sync.mqtt;
 
 import dev.converge.node.security.access.Principal;
-import dev.converge.node.security.access.Role;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,9 +28,6 @@ record TokenCheck(
   private Principal checked(Principal who) {
     if (who.isAnybody() && !anonymous) {
       throw new SecurityException(TOKEN_NEEDED);
-    }
-    if (!who.role().includes(Role.WRITE)) {
-      throw new SecurityException("a device takes the role write, not " + who.role());
     }
     return who;
   }
