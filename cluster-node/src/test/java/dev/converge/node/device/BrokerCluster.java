@@ -63,7 +63,7 @@ final class BrokerCluster implements AutoCloseable {
         List.of(token("all", Role.OPERATE, OPERATOR), token("reader", Role.READ, READER)));
     Files.write(
         folder.resolve("passwords"),
-        Stream.of(GATEWAY, "ann", "bob", "van").map(user -> user + ":secret").toList());
+        Stream.of(GATEWAY, "ann", "bob", "van", "kim").map(user -> user + ":secret").toList());
     run("mosquitto_passwd -U passwords");
     String manual = Files.readString(Path.of("../docs/mqtt.md"));
     Files.writeString(
@@ -138,6 +138,10 @@ final class BrokerCluster implements AutoCloseable {
     }
   }
 
+  String address(int node) {
+    return "127.0.0.1:" + (port + 3 + node);
+  }
+
   String url(String user) {
     return "mqtt://" + user + ":secret@127.0.0.1:" + port;
   }
@@ -154,7 +158,7 @@ final class BrokerCluster implements AutoCloseable {
 
   String ask(int node, String method, String path, String body) throws Exception {
     return HTTP.send(
-            HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + (port + 3 + node) + path))
+            HttpRequest.newBuilder(URI.create("http://" + address(node) + path))
                 .header("authorization", "Bearer " + OPERATOR)
                 .header("content-type", "application/json")
                 .method(method, BodyPublishers.ofString(body.replace('\'', '"')))
