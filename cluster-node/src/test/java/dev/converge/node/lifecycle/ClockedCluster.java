@@ -175,10 +175,18 @@ public final class ClockedCluster implements AutoCloseable {
 
   /** Follows the manual: back up, lose every disk, restore at the first node, join the others. */
   public void backUpAndRestore(int from, Deployment deployment) throws Exception {
+    restore(backUp(from), deployment);
+  }
+
+  Path backUp(int from) throws Exception {
     Path file = folder.resolve("cluster-" + names.addAndGet(1) + ".backup");
     Files.createDirectories(folder);
     HttpRequest backup = HttpRequest.newBuilder(uri(from, "/v1/backup?complete=true")).build();
     assertThat(HTTP.send(backup, BodyHandlers.ofFile(file)).statusCode()).isEqualTo(200);
+    return file;
+  }
+
+  void restore(Path file, Deployment deployment) throws Exception {
     close();
     storage.clear();
     OfflineRestore.run(config(0, deployment), file, BackupContents.check(file), null);
@@ -209,14 +217,16 @@ public final class ClockedCluster implements AutoCloseable {
 
   /** Opens a Java device on its folder, with one node as its gateway. */
   public EdgeClient device(String name, int gateway) {
-    return EdgeClient.open(
-        EdgeConfig.in(folder.resolve(name).toFile())
-            .device(name)
-            .documents("note")
-            .documents("contract")
-            .documents("offer")
-            .platform(clock)
-            .gateway(uri(gateway, "").toString()));
+    return EdgeClient.open(deviceConfig(name).gateway(uri(gateway, "").toString()));
+  }
+
+  EdgeConfig deviceConfig(String name) {
+    return EdgeConfig.in(folder.resolve(name).toFile())
+        .device(name)
+        .documents("note")
+        .documents("contract")
+        .documents("offer")
+        .platform(clock);
   }
 
   public Response get(int node, String path) {

@@ -3,6 +3,9 @@ package dev.converge.node.lifecycle;
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.node.lifecycle.TroubledDevice.Trouble;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
@@ -56,6 +59,7 @@ final class Lifecycle implements AutoCloseable {
   private final OfflineAuthors authors;
   private final int[] versions = new int[3];
   private final List<String> log = new ArrayList<>();
+  private @Nullable TroubledDevice troubled;
 
   Lifecycle(long seed, Path folder, Supplier<DatabaseConfig> databases) {
     this.random = new Random(seed * 0x9E3779B97F4A7C15L);
@@ -80,6 +84,7 @@ final class Lifecycle implements AutoCloseable {
   void run() throws Exception {
     int early = random.nextInt(3) == 0 ? 1 + random.nextInt(Ledgers.NEWEST - 1) : 0;
     take(new Step("start", this::begin));
+    troubled = new TroubledDevice(cluster, clock, oracle, random, this::acknowledged);
     take(new Step("deploy version " + early, () -> deploy(early)));
     take(
         new Step(
@@ -116,6 +121,10 @@ final class Lifecycle implements AutoCloseable {
       Duration client = workload.pick(ABSENCES);
       steps.add(new Step("a device leaves for " + device, () -> deviceLeaves(device)));
       steps.add(new Step("a client leaves for " + client, () -> clientLeaves(client)));
+    }
+    for (int i = 0; i < 2; i++) {
+      Trouble trouble = workload.pick(List.of(Trouble.values()));
+      steps.add(new Step("a device meets " + trouble, () -> troubled().meet(trouble)));
     }
     steps.add(new Step("burst", () -> burst(anyNode(), anyEntity(oracle.everything()))));
     steps.add(new Step("the hook fails", () -> consumers.failFor("b")));
@@ -277,7 +286,10 @@ final class Lifecycle implements AutoCloseable {
   private void restore() throws Exception {
     deliverEverything();
     consumers.allowRepeats();
-    cluster.backUpAndRestore(anyNode(), deployment(versions[0]));
+    Path backup = cluster.backUp(anyNode());
+    troubled().writeAfterBackup();
+    cluster.restore(backup, deployment(versions[0]));
+    troubled().catchUp();
   }
 
   /** The first node keeps its disk, since a restore dates its incarnation by the system clock. */
@@ -300,6 +312,11 @@ final class Lifecycle implements AutoCloseable {
     write(anyNode(), "ledger/a", workload.addition("ledger/a", versions[0]), oracle.everything());
     deliverEverything();
     consumers.verifyNewReader(anyNode());
+    troubled().catchUp();
+  }
+
+  private TroubledDevice troubled() {
+    return Objects.requireNonNull(troubled);
   }
 
   private void write(int node, BitSet seen) {
@@ -362,6 +379,9 @@ final class Lifecycle implements AutoCloseable {
 
   @Override
   public void close() {
+    if (troubled != null) {
+      troubled.close();
+    }
     cluster.close();
   }
 }
