@@ -30,19 +30,16 @@ final class JavaValues {
 
   JavaValues(ObjectMapper base) {
     SimpleModule module = new SimpleModule("java-values");
-    // Widening 21.1f to a double would give 21.100000381469727.
-    Writer<Number> decimal = (value, to, others) -> to.writeNumber(finite(value, to));
+    Writer<Float> decimal = (value, to, others) -> writeFloat(value, to);
     module.addSerializer(Float.class, serializer(decimal));
     module.addSerializer(float.class, serializer(decimal));
-    module.addSerializer(Double.class, serializer(decimal));
-    module.addSerializer(double.class, serializer(decimal));
     module.addSerializer(
         float[].class,
         serializer(
             (float[] values, JsonGenerator to, SerializerProvider others) -> {
               to.writeStartArray();
               for (float value : values) {
-                to.writeNumber(finite(value, to));
+                writeFloat(value, to);
               }
               to.writeEndArray();
             }));
@@ -68,26 +65,21 @@ final class JavaValues {
     };
   }
 
-  private static BigDecimal finite(Number value, JsonGenerator to) throws JsonMappingException {
-    if (!Double.isFinite(value.doubleValue())) {
-      throw JsonMappingException.from(to, value + " is not a JSON number; use null or a string");
+  private static void writeFloat(float value, JsonGenerator to) throws IOException {
+    if (Float.isFinite(value)) {
+      // Widening 21.1f to a double would give 21.100000381469727.
+      to.writeNumber(new BigDecimal(Float.toString(value)));
+    } else {
+      to.writeNumber((double) value);
     }
-    return new BigDecimal(value.toString());
   }
 
   JsonNode tree(Object value) {
-    JsonNode tree;
     try {
-      tree = mapper.valueToTree(value);
+      return mapper.valueToTree(value);
     } catch (IllegalArgumentException e) {
       throw e.getCause() instanceof JsonMappingException cause ? refusal(cause) : e;
     }
-    String malformed = malformedPath(tree);
-    if (malformed != null) {
-      throw refusal(
-          malformed, "the string has half of a surrogate pair; cut strings at code points", null);
-    }
-    return tree;
   }
 
   private static IllegalArgumentException refusal(JsonMappingException cause) {
@@ -112,23 +104,30 @@ final class JavaValues {
         cause);
   }
 
-  /** Returns the path of the first string that is not valid Unicode, or null. */
-  private static @Nullable String malformedPath(JsonNode node) {
+  /** Refuses the first part of a tree that is not valid JSON. */
+  static void check(JsonNode node, StringBuilder path) {
     if (node.isTextual()) {
-      return Json.isWellFormed(node.textValue()) ? null : "";
+      check(node.textValue(), path);
+    } else if ((node.isDouble() || node.isFloat()) && !Double.isFinite(node.doubleValue())) {
+      String why = node.doubleValue() + " is not a JSON number; use null or a string";
+      throw refusal(path.toString(), why, null);
     }
+    int length = path.length();
     for (Map.Entry<String, JsonNode> field : node.properties()) {
-      String rest = Json.isWellFormed(field.getKey()) ? malformedPath(field.getValue()) : "";
-      if (rest != null) {
-        return "." + field.getKey() + rest;
-      }
+      check(field.getKey(), path);
+      check(field.getValue(), path.append('.').append(field.getKey()));
+      path.setLength(length);
     }
     for (int i = 0; node.isArray() && i < node.size(); i++) {
-      String rest = malformedPath(node.get(i));
-      if (rest != null) {
-        return "." + i + rest;
-      }
+      check(node.get(i), path.append('.').append(i));
+      path.setLength(length);
     }
-    return null;
+  }
+
+  private static void check(String text, StringBuilder path) {
+    if (!Json.isWellFormed(text)) {
+      String why = "a string has half of a surrogate pair; cut strings at code points";
+      throw refusal(path.toString(), why, null);
+    }
   }
 }

@@ -136,10 +136,17 @@ public final class Json {
   /**
    * Returns {@code value} as a JSON tree. The classes of {@code java.time} become ISO 8601 strings.
    *
-   * @throws IllegalArgumentException if a part has no JSON form, such as NaN; names its path
+   * @throws IllegalArgumentException if a part is of a class without a JSON form; names its path
    */
   public static JsonNode tree(Object value) {
     return VALUES.tree(value);
+  }
+
+  /** Works like {@link #tree}, and also refuses NaN, infinity and invalid Unicode. */
+  public static JsonNode validTree(Object value) {
+    JsonNode tree = tree(value);
+    JavaValues.check(tree, new StringBuilder());
+    return tree;
   }
 
   /** Returns the bytes of {@code node}, UTF-8. */

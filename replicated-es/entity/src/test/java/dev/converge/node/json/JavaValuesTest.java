@@ -41,6 +41,11 @@ class JavaValuesTest {
   }
 
   @Test
+  void notANumberIsShownAsAString() {
+    assertThat(shown(List.of(Double.NaN, Float.NaN))).isEqualTo("['NaN','NaN']");
+  }
+
+  @Test
   void aValueWithoutJsonFormIsRefusedByItsPath() {
     Map.<Object, String>of(
             Double.NaN,
@@ -54,7 +59,7 @@ class JavaValuesTest {
         .forEach(
             (value, why) ->
                 assertThatIllegalArgumentException()
-                    .isThrownBy(() -> Json.tree(Map.of("lines", List.of(1, Map.of("v", value)))))
+                    .isThrownBy(() -> Json.validTree(Map.of("lines", List.of(1, Map.of("v", value)))))
                     .withMessageContainingAll("'lines.1.v'", why));
   }
 }
