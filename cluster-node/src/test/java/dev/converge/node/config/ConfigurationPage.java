@@ -27,7 +27,8 @@ final class ConfigurationPage {
       ```
 
       In a key, `NAME` stands for a name of your choice and `[]` for the entries of a list. Sizes have units such as `64 KiB`,
-      durations such as `500ms`, `10s`, `7d`.
+      durations such as `500ms`, `10s`, `7d`; `m` is minutes. A duration after which data is deleted must have a unit. Others
+      without one are milliseconds, with a warning. A path may begin with `~/`.
       """;
 
   /** A key that has no default, but an example behind a comment sign. */
