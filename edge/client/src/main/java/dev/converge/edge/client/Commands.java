@@ -24,7 +24,7 @@ final class Commands {
   /** Converts a value of the application, or throws {@link RefusedException}. */
   static JsonNode tree(Object value) {
     try {
-      return Json.tree(value);
+      return Json.validTree(value);
     } catch (IllegalArgumentException e) {
       throw invalid(e.getMessage());
     }

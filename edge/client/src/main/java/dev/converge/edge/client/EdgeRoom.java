@@ -29,7 +29,7 @@ public final class EdgeRoom implements AutoCloseable {
   }
 
   static JsonNode checked(Object state) {
-    JsonNode json = Json.tree(state);
+    JsonNode json = Json.validTree(state);
     int size = FrameCodec.bytes(json).length;
     if (size > Frame.Presence.MAX_STATE) {
       throw new IllegalArgumentException(
