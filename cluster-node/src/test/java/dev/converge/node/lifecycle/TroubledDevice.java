@@ -5,6 +5,8 @@ import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.converge.node.json.Json;
+import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeEntity;
@@ -61,7 +63,7 @@ final class TroubledDevice implements AutoCloseable {
     this.acknowledgements = acknowledgements;
     this.platform = new FaultyPlatform(clock);
     this.balancer = new RoundRobin(cluster);
-    enrol("'counter','cart','ledger'");
+    enrol("counter", "cart", "ledger");
     this.device =
         EdgeClient.open(
             cluster
@@ -75,8 +77,8 @@ final class TroubledDevice implements AutoCloseable {
     catchUp();
   }
 
-  private void enrol(String types) {
-    JsonNode enrolment = json("{'device':'%s','types':[%s]}", NAME, types);
+  private void enrol(String... types) {
+    JsonNode enrolment = Json.tree(Map.of("device", NAME, "types", types));
     JsonNode enrolled = cluster.post(cluster.running().get(0), "/v1/devices", enrolment, "").body();
     assertThat(enrolled.has("token")).as("%s", enrolled).isTrue();
     token = enrolled.path("token").asText();
@@ -110,15 +112,15 @@ final class TroubledDevice implements AutoCloseable {
     device.pause();
     Written lost = entity("cart/a").write(json("{'command':'add','item':'tea','quantity':1}"));
     write();
-    enrol("'counter','ledger'");
+    enrol("counter", "ledger");
     expectRefusal(lost);
     await("the cart leaves the device")
         .untilAsserted(
             () -> {
               device.sync().join();
-              assertThat(entity("cart/a").view().value()).isNull();
+              assertThat(value(entity("cart/a"))).isEmpty();
             });
-    enrol("'counter','cart','ledger'");
+    enrol("counter", "cart", "ledger");
   }
 
   private void fillDisk() {
@@ -194,8 +196,8 @@ final class TroubledDevice implements AutoCloseable {
   }
 
   private static JsonNode value(EdgeEntity entity) {
-    Object value = entity.view().value();
-    return value == null ? json("{}") : json("%s", value);
+    JsonNode value = entity.view().value();
+    return value.isNull() ? json("{}") : json("%s", value);
   }
 
   private EdgeEntity entity(String name) {
