@@ -71,18 +71,29 @@ final class LoadBalancer implements AutoCloseable {
 
   static LoadBalancer nginx(Path folder, BrokerCluster cluster, String http) throws IOException {
     StringBuilder config =
-        new StringBuilder("daemon off; master_process off; pid pid; events {} http { access_log off;");
+        new StringBuilder(
+            "daemon off; master_process off; pid pid; events {} http { access_log off;");
     for (String use : List.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")) {
       config.append(use).append("_temp_path ").append(use).append(';');
     }
     config.append(http).append('}');
     return new LoadBalancer(
-        folder, cluster, config.toString(), "" + NGINX, "-p", "" + folder, "-e", "stderr", "-c", "config");
+        folder,
+        cluster,
+        config.toString(),
+        "" + NGINX,
+        "-p",
+        "" + folder,
+        "-e",
+        "stderr",
+        "-c",
+        "config");
   }
 
   static LoadBalancer haproxy(Path folder, BrokerCluster cluster, String config)
       throws IOException {
-    return new LoadBalancer(folder, cluster, config, "" + HAPROXY, "-db", "-n", "200", "-f", "config");
+    return new LoadBalancer(
+        folder, cluster, config, "" + HAPROXY, "-db", "-n", "200", "-f", "config");
   }
 
   String url() {

@@ -3,6 +3,7 @@ package dev.converge.node.device;
 import static dev.converge.node.device.BrokerCluster.LIMIT;
 import static dev.converge.node.lifecycle.ClockedCluster.await;
 import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.edge.client.EdgeClient;
@@ -104,7 +105,7 @@ abstract class TransportContract {
   @Test
   void aTokenIsRenewedWithoutReopeningTheClient() throws Exception {
     AtomicReference<Supplier<String>> token = new AtomicReference<>(() -> "expired-secret");
-    try (EdgeClient ann = EdgeClient.open(device("ann").credential(() -> token.get().get()))) {
+    try (EdgeClient ann = EdgeClient.open(device("ann").credential(() -> requireNonNull(token.get()).get()))) {
       note(ann, "renewed").patch(Map.of("a", 1));
       awaitFailure(ann, "unauthenticated", "does not know the token");
 
@@ -126,7 +127,8 @@ abstract class TransportContract {
   @Test
   void aWriteOutsideTheScopeAffectsNoOther() throws Exception {
     String enrolment = "{'device':'kim','types':['note:%snorth/']}".formatted(prefix);
-    String token = json("%s", cluster().ask(0, "POST", "/v1/devices", enrolment)).path("token").asText();
+    String token =
+        json("%s", cluster().ask(0, "POST", "/v1/devices", enrolment)).path("token").asText();
     try (EdgeClient kim = OneGateway.offline(device("kim").credential(token))) {
       Written outside = note(kim, "south/x").patch(Map.of("a", 1));
       Written inside = note(kim, "north/x").patch(Map.of("a", 1));

@@ -14,7 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** A proxy that sends each sync request to the next running node. */
 final class RoundRobin implements AutoCloseable {
-  private static final List<String> PASSED = List.of("Authorization", "Content-Type", "Content-Encoding", "X-Session-Id");
+  private static final List<String> PASSED =
+      List.of("Authorization", "Content-Type", "Content-Encoding", "X-Session-Id");
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -40,7 +41,10 @@ final class RoundRobin implements AutoCloseable {
         HttpRequest.newBuilder(cluster.uri(node, "/v1/sync"))
             .POST(BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes()));
     for (String name : PASSED) {
-      exchange.getRequestHeaders().getOrDefault(name, List.of()).forEach(it -> request.header(name, it));
+      exchange
+          .getRequestHeaders()
+          .getOrDefault(name, List.of())
+          .forEach(it -> request.header(name, it));
     }
     HTTP.sendAsync(request.build(), BodyHandlers.ofByteArray())
         .whenComplete(

@@ -5,8 +5,6 @@ import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.converge.node.json.Json;
-import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeEntity;
@@ -15,10 +13,12 @@ import dev.converge.edge.client.Written;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.store.StorageFullException;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityType;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 
 /**

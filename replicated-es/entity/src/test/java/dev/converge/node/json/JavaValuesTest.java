@@ -59,7 +59,8 @@ class JavaValuesTest {
         .forEach(
             (value, why) ->
                 assertThatIllegalArgumentException()
-                    .isThrownBy(() -> Json.validTree(Map.of("lines", List.of(1, Map.of("v", value)))))
+                    .isThrownBy(
+                        () -> Json.validTree(Map.of("lines", List.of(1, Map.of("v", value)))))
                     .withMessageContainingAll("'lines.1.v'", why));
   }
 }
