@@ -113,7 +113,8 @@ final class Admission {
         : new Frame.Have(piece.ask(), piece.size(), piece.size());
   }
 
-  private static String sender(OpenSession open) {
+  /** Identifies a device together with its caller, as anybody may use an unenrolled name. */
+  static String sender(OpenSession open) {
     return open.device() + ' ' + open.who().name();
   }
 
@@ -226,7 +227,8 @@ final class Admission {
     }
 
     private Attempt refused(String rule, String why) {
-      return own -> commands.refuse(types.find(item.type()), item, options, rule, why);
+      boolean mayRead = open.who().scopes().hasEntity(item.type(), item.id());
+      return own -> commands.refuse(types.find(item.type()), item, options, mayRead, rule, why);
     }
 
     private Attempt afterUpgrade(String why) {

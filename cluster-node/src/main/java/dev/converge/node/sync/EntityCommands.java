@@ -1,5 +1,6 @@
 package dev.converge.node.sync;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -98,11 +99,15 @@ final class EntityCommands {
   /**
    * Refuses a write without running it. One that was sent before may have been applied under other
    * rules, so its name is looked up first.
+   *
+   * @param mayRead whether the entity is within the caller's scopes. If not, the verdict tells only
+   *     that the name is stored and where, because the write may be another caller's
    */
   <C, E, S> CompletionStage<Optional<Verdict>> refuse(
       @Nullable HostedType<C, E, S> type,
       WriteItem item,
       RunOptions options,
+      boolean mayRead,
       String rule,
       String why) {
     long finalTo = node.finalTo();
@@ -114,8 +119,19 @@ final class EntityCommands {
             now -> {
               // An entity looks for the name before it refuses a decision on no conflict.
               EntityRef<C, E, S> ref = node.entity(type.type(), item.id());
-              return ref.decide(NO_EVENT, new Choice.Side<>(NO_EVENT), options)
-                  .thenCompose(answer -> stands(type.type(), ref, item, answer));
+              Choice<C> none = new Choice.Side<>(NO_EVENT);
+              if (mayRead) {
+                return ref.decide(NO_EVENT, none, options)
+                    .thenCompose(answer -> stands(type.type(), ref, item, answer));
+              }
+              // Comparing the hash would confirm a guess of the stored command.
+              RunOptions withoutHash = options.withRequest(requireNonNull(options.request()));
+              return ref.decide(NO_EVENT, none, withoutHash)
+                  .thenApply(
+                      answer ->
+                          answer.written().isEmpty()
+                              ? Refusals.at(node, item, rule, why, finalTo)
+                              : Verdict.applied(item.name(), answer.place().text()));
             })
         .exceptionally(
             error -> {

@@ -42,12 +42,14 @@ final class Quotas {
   /**
    * Charges as many writes as fit. The last may overdraw the bytes, so that none is stuck for its
    * size.
+   *
+   * @param sender the device and its caller
    */
-  Grant take(String device, List<WriteItem> items, long now) {
+  Grant take(String sender, List<WriteItem> items, long now) {
     if (millisPerWrite == 0 && millisPerByte == 0) {
       return new Grant(items.size(), 0);
     }
-    Buckets full = devices.get(device, first -> new Buckets());
+    Buckets full = devices.get(sender, first -> new Buckets());
     synchronized (full) {
       for (int i = 0; i < items.size(); i++) {
         long wait =

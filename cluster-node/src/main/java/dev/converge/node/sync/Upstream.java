@@ -109,7 +109,7 @@ final class Upstream {
   private CompletionStage<List<Verdict>> withinQuota(
       OpenSession open, Frame.Write write, boolean isRepeat) {
     List<WriteItem> items = admission.withParts(open, write.items());
-    Quotas.Grant grant = quotas.take(open.device(), items, node.now());
+    Quotas.Grant grant = quotas.take(Admission.sender(open), items, node.now());
     List<Verdict> rest =
         putOff(
             items.subList(grant.items(), items.size()),

@@ -44,8 +44,11 @@ final class WriteChain {
   private final Map<WriteName, Verdict> verdicts = new HashMap<>();
   private final Map<WriteName, OriginId> requests = new HashMap<>();
 
-  /** The earlier writes that each write was last tried with. */
-  private final Map<WriteName, Set<WriteName>> earlier = new HashMap<>();
+  /** The earlier writes that each link was last tried with. */
+  private List<Set<WriteName>> earlier = List.of();
+
+  /** The passes that were repeated at once. Each needs a new verdict, so one a link is enough. */
+  private int repeats;
 
   /** Creates a chain whose writes wait up to {@code wait} for the earlier ones. */
   WriteChain(String device, Duration wait) {
@@ -65,11 +68,11 @@ final class WriteChain {
   CompletionStage<Void> run() {
     List<Supplier<CompletionStage<Optional<Verdict>>>> attempts = new ArrayList<>();
     synchronized (this) {
-      for (Link link : links) {
-        Set<WriteName> names = resolve(link.item());
-        earlier.put(link.item().name(), names);
+      earlier = resolveAll();
+      for (int i = 0; i < links.size(); i++) {
+        Link link = links.get(i);
         if (!verdicts.containsKey(link.item().name())) {
-          List<OriginId> own = names.stream().map(this::request).toList();
+          List<OriginId> own = earlier.get(i).stream().map(this::request).toList();
           attempts.add(() -> link.attempt().apply(own));
         }
       }
@@ -91,14 +94,30 @@ final class WriteChain {
   }
 
   /**
+   * Resolves every link, also decided ones: a write that came to nothing passes on what it was made
+   * on. A link inherits only from those before it, so a cycle of names cannot change the result
+   * from pass to pass.
+   */
+  private List<Set<WriteName>> resolveAll() {
+    Map<WriteName, Set<WriteName>> before = new HashMap<>();
+    List<Set<WriteName>> all = new ArrayList<>();
+    for (Link link : links) {
+      Set<WriteName> names = resolve(link.item(), before);
+      before.put(link.item().name(), names);
+      all.add(names);
+    }
+    return all;
+  }
+
+  /**
    * Finds the writes that an item is to be run on: the highest number of each run, which stands for
    * the lower ones, and the write just before it, which a renaming may have made another one.
    */
-  private Set<WriteName> resolve(WriteItem item) {
+  private Set<WriteName> resolve(WriteItem item, Map<WriteName, Set<WriteName>> before) {
     Map<String, WriteName> highest = new HashMap<>();
     WriteName last = null;
     for (WriteName name : item.own()) {
-      for (WriteName inherited : earlier.getOrDefault(name, Set.of())) {
+      for (WriteName inherited : before.getOrDefault(name, Set.of())) {
         last = keep(highest, inherited, last);
       }
       last = keep(highest, name, last);
@@ -137,15 +156,16 @@ final class WriteChain {
     boolean isLeft = false;
     synchronized (this) {
       Set<WriteName> retried = new HashSet<>();
-      for (Link link : links) {
-        WriteName name = link.item().name();
-        // Also of decided writes: one that came to nothing passes on what it was made on.
-        Set<WriteName> own = resolve(link.item());
-        boolean isOther = !own.equals(earlier.put(name, own));
+      List<Set<WriteName>> resolved = resolveAll();
+      for (int i = 0; i < links.size(); i++) {
+        WriteName name = links.get(i).item().name();
         if (verdicts.containsKey(name)) {
           continue;
         }
-        isOther |= own.stream().anyMatch(retried::contains);
+        Set<WriteName> own = resolved.get(i);
+        boolean isOther =
+            repeats < links.size()
+                && (!own.equals(earlier.get(i)) || own.stream().anyMatch(retried::contains));
         if (own.stream().anyMatch(this::isStuck) || (isOver && !isOther)) {
           decided(Verdict.again(name, "own", "an earlier write of the device is not here yet", 0));
         } else {
@@ -153,6 +173,7 @@ final class WriteChain {
           hasChanged |= isOther && retried.add(name);
         }
       }
+      repeats += hasChanged ? 1 : 0;
     }
     if (!isLeft) {
       return CompletableFuture.allOf();

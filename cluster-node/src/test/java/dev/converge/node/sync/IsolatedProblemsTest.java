@@ -9,6 +9,7 @@ import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.Verdict.Is;
+import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Role;
 import dev.converge.pekko.EntityUnavailableException;
@@ -108,6 +109,25 @@ class IsolatedProblemsTest {
         .containsExactly(Is.APPLIED, Is.REFUSED, Is.APPLIED);
     assertThat(verdicts.get(1).rule()).isEqualTo("not-allowed");
     assertThat(server.node.journal()).hasSize(2);
+  }
+
+  @Test
+  void aVerdictDoesNotConfirmAGuessOfACommandOutsideTheScopes() {
+    phone.who = user("ada", Role.WRITE, "tags");
+    phone.hello();
+    phone.write(item(1, "south/a", "", 0));
+    WriteItem right = item(1, "south/a", "", 1);
+    WriteItem wrong = right.withCommand(Json.object().put("command", "add").put("tag", "other"));
+
+    Caller other = new Caller(() -> server.gateway);
+    other.who = user("ben", Role.WRITE, "tags:north/");
+    other.hello();
+    assertThat(other.write(wrong)).isEqualTo(other.write(right));
+
+    phone.who = user("ada", Role.READ, "tags");
+    phone.session = null;
+    phone.hello();
+    assertThat(phone.write(wrong).get(0).is()).isEqualTo(Is.RENAMED);
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.converge.node.sync;
 import static dev.converge.node.sync.Caller.item;
 import static dev.converge.node.sync.Caller.user;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.protocol.Filter;
@@ -11,9 +12,11 @@ import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Role;
 import dev.converge.pekko.memory.MemoryBudget;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -76,6 +79,49 @@ class RequestLimitsTest {
     assertThat(phone.write(heavy, item(2, "b", "", 0)))
         .extracting(Verdict::rule)
         .containsExactly("too-large", null);
+  }
+
+  @Test
+  void writesThatNameEachOtherInACycleAreDecided() {
+    SimulatedGateway impatient = new SimulatedGateway(server.node);
+    Caller caller = new Caller(() -> impatient.gateway);
+    caller.hello();
+    List<Verdict> verdicts =
+        assertTimeoutPreemptively(
+            Duration.ofSeconds(10),
+            () ->
+                caller.write(
+                    invalid(1, 9, 2), invalid(2, 2, 3), invalid(3, 3, 1), item(4, "a", "", 0, 2)));
+    assertThat(verdicts)
+        .extracting(Verdict::rule)
+        .containsExactly("command", "command", "command", "own");
+  }
+
+  /** Returns an invalid write on top of one that is never sent and one of its own run. */
+  private static WriteItem invalid(long number, long neverSent, long other) {
+    WriteItem plain = item(number, "a", "", 0);
+    List<WriteName> own = List.of(new WriteName("x", neverSent), new WriteName("r", other));
+    JsonNode command = Json.object().put("command", "add");
+    return new WriteItem(plain.name(), "tags", "a", command, "", own, 0, plain.how(), 1, 0, "");
+  }
+
+  @Test
+  void aCallerCannotUseUpTheQuotaOfAnotherCallersDevice() {
+    SimulatedGateway limited =
+        new SimulatedGateway(new EdgeConfig(true, 500, 256 << 10, 10, 1, 0, List.of()));
+    Caller reader = new Caller(() -> limited.gateway);
+    reader.who = user("ben", Role.READ, "tags");
+    reader.hello();
+    assertThat(reader.write(item(1, "a", "", 0), item(2, "b", "", 0)))
+        .extracting(Verdict::rule)
+        .containsExactly("not-allowed", "too-many");
+
+    Caller owner = new Caller(() -> limited.gateway);
+    owner.who = user("ada", Role.WRITE, "tags");
+    owner.hello();
+    assertThat(owner.write(item(1, "a", "", 0), item(2, "b", "", 0)))
+        .extracting(Verdict::rule)
+        .containsExactly(null, "too-many");
   }
 
   @Test

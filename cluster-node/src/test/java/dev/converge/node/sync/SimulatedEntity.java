@@ -18,6 +18,7 @@ import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReadLevel;
+import dev.converge.pekko.RequestReusedException;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
 import java.time.Duration;
@@ -92,6 +93,7 @@ final class SimulatedEntity implements EntityRef<Tag, Tag, List<String>> {
       throw new CommandTooLateException(late);
     }
     Dot written = node.mint(key, command, request, context);
+    node.commandHashes.put(request, Objects.requireNonNull(options.commandHash()));
     if (node.commitIsSlow.getAsBoolean()) {
       throw new EntityUnavailableException("there is no answer within 3000 ms", null);
     }
@@ -174,6 +176,11 @@ final class SimulatedEntity implements EntityRef<Tag, Tag, List<String>> {
   @Override
   public CompletionStage<EntityAnswer<List<String>>> decide(
       Dot conflict, Choice<Tag> choice, RunOptions options) {
+    Long stored = node.commandHashes.get(options.request());
+    if (stored != null && options.commandHash() != null && !stored.equals(options.commandHash())) {
+      return CompletableFuture.failedFuture(
+          new RequestReusedException(Objects.requireNonNull(options.request())));
+    }
     return node.writeGate.thenApply(
         now ->
             answer(

@@ -42,7 +42,19 @@ public final class SimulatedGateway {
         new Pace(Duration.ZERO, Pace.USUAL.size(), 1_000, Duration.ofDays(1), Duration.ZERO));
   }
 
+  SimulatedGateway(EdgeConfig config) {
+    this(
+        new SimulatedNode("node-1", () -> 1_000_000, new ArrayList<>()),
+        MemoryBudget.ofHeap(),
+        Pace.USUAL,
+        config);
+  }
+
   private SimulatedGateway(SimulatedNode node, MemoryBudget budget, Pace pace) {
+    this(node, budget, pace, EdgeConfig.DEFAULT);
+  }
+
+  private SimulatedGateway(SimulatedNode node, MemoryBudget budget, Pace pace, EdgeConfig config) {
     this.node = node;
     gateway =
         new Gateway(
@@ -54,7 +66,7 @@ public final class SimulatedGateway {
             GatewayHistoriesTest.NO_CONFLICTS,
             new SyncMetrics(new PrometheusRegistry()),
             pace,
-            EdgeConfig.DEFAULT,
+            config,
             new GatewayMemory(budget));
   }
 

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,6 +47,18 @@ final class SimulatedNode implements NodeSide {
 
   /** Completes when a read may run. */
   Supplier<CompletableFuture<Void>> readGate = CompletableFuture::allOf;
+
+  /** The last positions of retired replicas' logs. */
+  final Map<ReplicaId, Long> cutOffs = new HashMap<>();
+
+  /** Whether the rows after the cut-offs were lost by a restore from a backup. */
+  boolean isRestored;
+
+  /** The positions that {@link #match} treats as rows without an event. */
+  Set<Long> otherRows = Set.of();
+
+  /** The hashes of the commands that were stored here. */
+  final Map<OriginId, Long> commandHashes = new HashMap<>();
 
   private final ReplicaId id;
   private final LongSupplier time;
@@ -111,6 +124,18 @@ final class SimulatedNode implements NodeSide {
   }
 
   @Override
+  public VersionVector reachable(VersionVector rows) {
+    Map<ReplicaId, Long> capped = new TreeMap<>(rows.entries());
+    capped.replaceAll((origin, lsn) -> Math.min(lsn, cutOffs.getOrDefault(origin, lsn)));
+    return VersionVector.of(capped);
+  }
+
+  @Override
+  public boolean isGivenUp(VersionVector rows) {
+    return isRestored && !reachable(rows).covers(rows);
+  }
+
+  @Override
   public boolean hasWholeLog(ReplicaId origin) {
     return origin.equals(id) || all.size() == 1;
   }
@@ -125,7 +150,11 @@ final class SimulatedNode implements NodeSide {
                 journal.stream()
                     .filter(row -> row.origin().equals(origin) && row.lsn() >= from)
                     .findFirst()
-                    .map(row -> new LogMatch.Row(row.lsn(), row.event().time().millis()))));
+                    .map(row -> new LogMatch.Row(row.lsn(), timeOf(row)))));
+  }
+
+  private long timeOf(Row row) {
+    return otherRows.contains(row.lsn()) ? LogMatch.Row.NO_EVENT : row.event().time().millis();
   }
 
   /** Goes back to the first rows of the journal, as when a copy of the files is put back. */
