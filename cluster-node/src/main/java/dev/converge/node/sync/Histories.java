@@ -34,6 +34,12 @@ final class Histories {
               + " wrote here is kept, but has to be taken over by hand; then remove this program's"
               + " data, and it begins anew.");
 
+  private static final Frame.Problem STALE_TOKEN =
+      Frame.Problem.of(
+          Verdict.STALE_CONTEXT,
+          "the token in 'after' names events that the cluster lost when it was restored from a"
+              + " backup; read without it");
+
   /** Covers the difference between the clocks of nodes, for tokens that come without a time. */
   private static final long CLOCK_MARGIN = 10_000;
 
@@ -80,7 +86,7 @@ final class Histories {
   }
 
   private boolean isDecidable(Stamp pending) {
-    if (node.finalTo() >= pending.time() || node.held().covers(pending.rows())) {
+    if (node.finalTo() >= pending.time() || node.held().covers(node.reachable(pending.rows()))) {
       return true;
     }
     node.requestFinality();
@@ -98,7 +104,7 @@ final class Histories {
     Stamp pending = new Stamp(check.cut(check.pending().rows()), check.pending().time());
     return new Frame.Reset(
         Stamp.text(new Stamp(check.cut(check.known()), node.now()), pending),
-        SessionToken.of(check.cut(node.held()).merge(pending.rows())).text(),
+        SessionToken.of(check.cut(node.held()).merge(node.reachable(pending.rows()))).text(),
         isRemoved);
   }
 
@@ -115,6 +121,10 @@ final class Histories {
     boolean isGivenUp = node.isGivenUp(named);
     if (!open.can(Capabilities.HISTORY)) {
       return completedFuture(isGivenUp ? Optional.of(RESTORED) : Optional.empty());
+    }
+    if (history.reset() == null && isGivenUp && frame instanceof Frame.Read read) {
+      // The token is the application's: it says nothing about the device, and outlasts a reset.
+      return completedFuture(Optional.of(new Frame.Answer(read.ask(), null, STALE_TOKEN)));
     }
     if (history.reset() == null
         && (isGivenUp || (frame instanceof Frame.Write && isLost(open, named)))) {

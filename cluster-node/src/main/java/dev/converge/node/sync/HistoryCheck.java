@@ -61,7 +61,10 @@ record HistoryCheck(
                     match ->
                         isGone || match.isReused() || (isEvent && match.lastEvent() < here)
                             ? lost(origin, match.lastEvent(), false)
-                            : found(new Stamp(at(origin, lsn), stamp.time()), here == lsn));
+                            // A cut-off may be no event, so neither result names it.
+                            : here == lsn
+                                ? known(at(origin, match.lastEvent()))
+                                : pending(new Stamp(at(origin, entry.getValue()), stamp.time())));
       }
       all = all.thenCombine(one, HistoryCheck::and);
     }
@@ -78,10 +81,12 @@ record HistoryCheck(
     return new HistoryCheck(known, Stamp.NONE, Map.of(origin, left), isGivenUp);
   }
 
-  private static HistoryCheck found(Stamp stamp, boolean isHere) {
-    return isHere
-        ? new HistoryCheck(stamp.rows(), Stamp.NONE, Map.of(), false)
-        : new HistoryCheck(VersionVector.empty(), stamp, Map.of(), false);
+  private static HistoryCheck known(VersionVector events) {
+    return new HistoryCheck(events, Stamp.NONE, Map.of(), false);
+  }
+
+  private static HistoryCheck pending(Stamp stamp) {
+    return new HistoryCheck(VersionVector.empty(), stamp, Map.of(), false);
   }
 
   private HistoryCheck and(HistoryCheck other) {

@@ -97,6 +97,59 @@ class LostHistoryTest {
   }
 
   @Test
+  void aReadAfterATokenFromBeforeARestoreFailsWithoutAReset() {
+    server.write("kept");
+    server.node.cutOffs.put(ReplicaId.of("node-1"), 1L);
+    server.node.isRestored = true;
+    phone.hello(ALL);
+    Frame answer = phone.ask(new Frame.Read(7, "tags", "kept", false, upTo(3)));
+    assertThat(answer)
+        .isInstanceOfSatisfying(
+            Frame.Answer.class,
+            failed -> {
+              assertThat(failed.ask()).isEqualTo(7);
+              assertThat(failed.problem()).hasFieldOrPropertyWithValue("code", "stale-context");
+            });
+    assertThat(phone.changes(null).items()).hasSize(1);
+  }
+
+  /** Retires node-1 behind its second row, which is no event, while the device has seen three. */
+  private void retireByForce() {
+    writeAndSync();
+    putBack(2);
+    for (SimulatedNode node : nodes) {
+      node.cutOffs.put(ReplicaId.of("node-1"), 2L);
+      node.otherRows = Set.of(2L);
+    }
+  }
+
+  private void assertIsNeverReset() {
+    for (int session = 0; session < 2; session++) {
+      assertThat(phone.ask(new Frame.Read(1, "tags", "kept", false, null)))
+          .isInstanceOf(Frame.Answer.class);
+      phone.session = null;
+      assertThat(phone.hello(ALL)).isInstanceOf(Frame.Welcome.class);
+    }
+  }
+
+  @Test
+  void aCutOffThatIsNoEventResetsNobody() {
+    retireByForce();
+    assertThat(phone.hello(ALL)).isInstanceOf(Frame.Welcome.class);
+    assertIsNeverReset();
+  }
+
+  @Test
+  void aCutOffThatIsNoEventResetsNobodyAtALaggingGateway() {
+    SimulatedGateway lagging = new SimulatedGateway(node("node-2"));
+    retireByForce();
+    server = lagging;
+    assertThat(phone.hello(ALL)).isInstanceOf(Frame.Welcome.class);
+    lagging.node.pull(nodes.get(0), Integer.MAX_VALUE);
+    assertIsNeverReset();
+  }
+
+  @Test
   void aCheckpointFromALostHistoryHidesNothing() {
     phone.can = Set.of();
     String from = writeAndSync();
