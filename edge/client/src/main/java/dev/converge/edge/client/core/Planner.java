@@ -75,17 +75,20 @@ final class Planner {
   }
 
   /**
-   * Returns the critical writes that may pass a request for states. A write in flight keeps the
-   * state of its entity from being taken, so it waits if that has happened before.
+   * Returns the writes that may pass a request for states. A write in flight keeps the state of its
+   * entity from being taken, so it waits if that has happened before.
+   *
+   * @param isUploading whether a long upload goes on meanwhile; otherwise only critical writes do
    */
-  static List<Queued> urgent(Turn turn, Session session) {
+  static List<Queued> duringFetch(Turn turn, Session session, boolean isUploading) {
     return next(
         turn,
         session,
-        Priority.CRITICAL,
+        isUploading ? Priority.LOW : Priority.CRITICAL,
         write -> {
           Known known = turn.entities.get(write.entity());
-          return known != null && known.isBehind();
+          // The last request of the sync loads what a long upload has not.
+          return known != null && known.isBehind() && !(isUploading && known.time() == 0);
         });
   }
 

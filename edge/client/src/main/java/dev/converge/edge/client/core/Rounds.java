@@ -45,8 +45,8 @@ final class Rounds {
   }
 
   /**
-   * Does what comes next: the writes that the sync covers, then states, then the end. A long upload
-   * and a long download take turns.
+   * Does what comes next: the writes that the sync covers, then states, then the end. States are
+   * also fetched during a long upload, and writes go between the pages of a long download.
    */
   static void go(Turn turn) {
     Session session = turn.session;
@@ -57,7 +57,11 @@ final class Rounds {
       return;
     }
     boolean isFetching = session.asked() != 0;
-    List<Queued> batch = isFetching ? Planner.urgent(turn, session) : Planner.next(turn, session);
+    // After a failure the upload may be what ends sessions, so the states come first.
+    boolean isUploading =
+        turn.schedule.isInterim() && turn.failures == 0 && turn.transfers.uploaded() < STRETCH;
+    List<Queued> batch =
+        isFetching ? Planner.duringFetch(turn, session, isUploading) : Planner.next(turn, session);
     if (batch.stream().anyMatch(write -> Retention.isTooOld(turn, session, write))) {
       Retention.leaveOld(turn, session);
       go(turn);

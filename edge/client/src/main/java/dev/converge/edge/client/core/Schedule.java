@@ -4,7 +4,7 @@ package dev.converge.edge.client.core;
  * The sharing of a link between uploads and downloads, so that neither starves the other.
  *
  * @param horizon the sync under way ends once the writes below this number are sent
- * @param fetchAt when an upload next yields to a download, by the steady clock
+ * @param fetchAt when states are next fetched during an upload, by the steady clock
  * @param isInterim whether the last request for states interrupted an upload
  * @param isRequested whether the application has asked for the sync under way
  * @param isRepeated whether it has asked too late for that one, so that another has to follow

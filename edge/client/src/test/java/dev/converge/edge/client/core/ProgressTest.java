@@ -56,6 +56,16 @@ class ProgressTest extends DrivenDevice {
   }
 
   @Test
+  void states_are_requested_during_a_long_upload_without_pausing_it() {
+    writeMany(1_000);
+    connect();
+    applyAfter(2_000);
+    assertThat(sent)
+        .hasExactlyElementsOfTypes(
+            Frame.Hello.class, Frame.Write.class, Frame.Got.class, Frame.Write.class);
+  }
+
+  @Test
   void writes_go_between_the_pages_of_a_long_download() {
     take(new Input.WantAll(new Area("note", "")));
     connect();

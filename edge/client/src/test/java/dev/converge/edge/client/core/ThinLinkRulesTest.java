@@ -54,10 +54,8 @@ class ThinLinkRulesTest extends DrivenDevice {
     applyAfter(500);
     assertThat(batch()).hasSize(128);
     applyAfter(2_000);
-    states(); // a long upload yields to downloads
     assertThat(batch()).hasSize(128);
     applyAfter(4_000);
-    states();
     assertThat(batch()).hasSize(64);
     take(new Input.Lost(state.link(), "cut", 0));
     connect();
