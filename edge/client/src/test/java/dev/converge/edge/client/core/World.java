@@ -44,6 +44,12 @@ final class World {
   /** Whether a load balancer gives each request to the next node. */
   private final boolean isRoundRobin;
 
+  /**
+   * Whether operators, suspends and full disks play a part. Histories without them have more
+   * refusals, whose races would otherwise be too rare.
+   */
+  private final boolean hasOperators;
+
   private int requests;
   private final List<ModelGateway> gateways = new ArrayList<>();
   private final PriorityQueue<Event> events = new PriorityQueue<>();
@@ -67,7 +73,12 @@ final class World {
     trouble = random.nextDouble() * 0.4;
     cluster = new ModelCluster(random.nextInt(4) == 0);
     nodes = cluster.nodes;
-    isRoundRobin = !cluster.isOld && random.nextInt(3) == 0;
+    hasOperators =
+        faults.isEmpty()
+            ? random.nextInt(3) > 0
+            : faults.contains(Fault.GATEWAY_HIDES_RESTORES)
+                || faults.contains(Fault.GATEWAY_IGNORES_DIGESTS);
+    isRoundRobin = hasOperators && !cluster.isOld && random.nextInt(3) == 0;
     int size = 1 + random.nextInt(3);
     for (int i = 1; i <= size; i++) {
       nodes.add(new ModelNode("node-" + i, random.nextInt(100)));
@@ -202,7 +213,7 @@ final class World {
     for (int i = 0; i < steps; i++) {
       run(now + (random.nextBoolean() ? random.nextInt(200) : random.nextInt(20_000)));
       ModelDevice device = devices.get(random.nextInt(devices.size()));
-      switch (random.nextInt(20)) {
+      switch (random.nextInt(hasOperators ? 20 : 16)) {
         case 0 -> device.killAfter = random.nextInt(6);
         case 1 -> device.restart();
         case 2 -> later(random.nextInt(3_000), () -> backups.put(device, device.store.copy()));
@@ -219,10 +230,10 @@ final class World {
           ModelNode from = nodes.get(random.nextInt(nodes.size()));
           to.pull(from, random.nextInt(4) == 0 ? 1 : Integer.MAX_VALUE, now);
         }
-        case 9, 10 -> troubleDevice(device);
-        case 11, 12 -> operate(device);
+        case 16, 17 -> troubleDevice(device);
+        case 18, 19 -> operate(device);
         default -> {
-          int kind = random.nextInt(8);
+          int kind = random.nextInt(hasOperators ? 8 : 4);
           String tag = device.name + ":" + ++tags;
           if (kind == 1) {
             picky.add(tag);
