@@ -106,6 +106,10 @@ export class SharedDocument extends Entity {
   update(change) {
     return withKnown(this.tab, this.name, () => {
       const edits = editsBy(change, this.view().value.fields);
+      // The node may have an array or object there, which this would wipe.
+      const isBlind = !this.tab.mirror.isKnown(this.name, false);
+      const replaces = edits.some((edit) => edit.op === 'set' && edit.value instanceof Object);
+      demand(!(isBlind && replaces), `cannot update ${this.name.id}, which is not loaded`, 'not-loaded', Error);
       return edits.length ? this.write({ command: 'edit', edits }) : undefined;
     });
   }

@@ -115,13 +115,13 @@ export class Mirror {
     return { ...view, value, pending: view.pending + writes };
   }
 
-  /** Tells whether a view rests on a state, on the device's own writes, or on a listing that lacks the entity. @param {Named} entity */
-  isKnown(entity) {
+  /** Tells whether a view rests on a state, on a listing that lacks the entity, or on the device's own writes. @param {Named} entity */
+  isKnown(entity, countsOwn = true) {
     const { isLoaded, pending, code } = this.view(entity);
     const isListed = this.progress.areas.some(
       (it) => !it.listings && !it.filter.where && hasPrefixOf(it.filter, entity),
     );
-    return isLoaded || pending > 0 || (isListed && !code);
+    return isLoaded || (countsOwn && pending > 0) || (isListed && !code);
   }
 
   /** @param {Named} entity @returns {View} */

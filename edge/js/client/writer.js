@@ -5,18 +5,20 @@ import { plain, stringify, utf8 } from './json.js';
 import { moment } from './leader.js';
 import { newWrite } from './queue.js';
 
-/** The limit of a node with the default settings, which holds until a node has told its own. */
-const LARGEST_COMMAND = 256 << 10;
+/** Until a node has told its limit, commands are split at the default one, and refused only above a generous one. */
+const DEFAULT_LIMIT = 256 << 10;
+const GENEROUS_LIMIT = 1e6;
 /** Further writes of a burst share one `change` event, so that an import does not run each query for each write. */
 const EAGER_WRITES = 8;
 
-/** Splits a command until nodes take each part. @param {Named} entity @param {Command} command @param {Model} model @param {number} largest @returns {Command[]} */
+/** Splits a command until nodes take each part. @param {Named} entity @param {Command} command @param {Model} model @param {number} [largest] @returns {Command[]} */
 function fitted(entity, command, model, largest) {
   const { length } = utf8(stringify([entity.type, entity.id, command], true));
-  if (length <= largest) return [command];
-  const halves = model.split?.(command);
-  demand(halves, `a command has at most ${largest} bytes, not ${length}`, 'too-large', RangeError);
-  return halves.flatMap((half) => fitted(entity, half, model, largest));
+  const halves = length > (largest ?? DEFAULT_LIMIT) && model.split?.(command);
+  if (halves) return halves.flatMap((half) => fitted(entity, half, model, largest));
+  const most = largest ?? GENEROUS_LIMIT;
+  demand(length <= most, `a command has at most ${most} bytes, not ${length}`, 'too-large', RangeError);
+  return [command];
 }
 
 /** Checks, shows and stores the writes of one tab. Writes that wait share a transaction. */
@@ -41,7 +43,7 @@ export class Writer {
     const command = plain(given, 16); // leaves levels for the frames around it
     const model = mirror.model(type);
     const made = { ...entity, seen: mirror.view(entity).seen, version: model.version ?? 1 };
-    const writes = fitted(entity, command, model, mirror.progress.largest ?? LARGEST_COMMAND).map((part) =>
+    const writes = fitted(entity, command, model, mirror.progress.largest).map((part) =>
       newWrite({ ...made, name: self.nextName(), command: part }, moment()),
     );
     try {

@@ -207,6 +207,8 @@ for (const transport of TRANSPORTS) {
       await eventually(() => client.queue().every(({ place }) => place), true);
       assert.ok((await fieldsAtNode(`${at}a`)).photo === 'é'.repeat(100_000));
       assert.ok((await atNode('text', at)).text === `typed ${'x'.repeat(270_000)}`);
+      const oversized = () => client.document('profile', `${at}a`).patch({ photo: 'x'.repeat(270_000) });
+      assert.throws(oversized, { code: 'too-large', message: /at most 262144 bytes/ });
     });
 
     check('an ended watch or write releases an entity, and leave waits for its write', async (at, open) => {

@@ -114,7 +114,7 @@ test('what no node would take is refused at once, in few words that name the fie
   const job = client.document('job', 'a');
   /** @type {[() => unknown, string, RegExp][]} */
   const cases = [
-    [() => job.patch({ photo: 'x'.repeat(270_000) }), 'too-large', /at most 262144 bytes/],
+    [() => job.patch({ photo: 'x'.repeat(1e6) }), 'too-large', /at most 1000000 bytes/],
     [
       () => job.patch({ photo: new Uint8Array(100_000) }),
       'invalid-value',
@@ -129,7 +129,7 @@ test('what no node would take is refused at once, in few words that name the fie
     [() => client.document('job', '..').delete(), 'invalid-argument', /neither/],
     [() => client.document('job', 'a\0'), 'invalid-argument', /U\+0000/],
     [() => client.text('t').splice(0, 0, 'x'.repeat(2 ** 20 + 1)), 'too-large', /1,048,576/],
-    [() => client.list('l').push('x'.repeat(270_000)), 'too-large', /262144/],
+    [() => client.list('l').push('x'.repeat(1e6)), 'too-large', /1000000/],
   ];
   for (const [write, code, message] of cases) assert.throws(write, { code, message });
   await assert.rejects(client.want({ type: 'job', where: { a: /** @type {never} */ (undefined) } }), /no value for a/);
@@ -153,6 +153,10 @@ test('update rejects while a document is unknown, unless this device has written
   await job.patch({ n: 1 });
   await count();
   assert.equal(job.view().value.fields.n, 2);
+  const clear = job.update((fields) => {
+    fields.lines ??= [];
+  });
+  await assert.rejects(clear, { code: 'not-loaded' });
 });
 
 test('a database belongs to one user, until a sign-out that reports unsent writes', async () => {
