@@ -59,7 +59,8 @@ class ReleasedDevicesTest {
 
   @Test
   void bothCurrentClientsWorkWithANodeOfTheLastRelease() throws Exception {
-    ReleasedNode released = ReleasedNode.start(Release.LAST, node());
+    String origins = "converge.http.origins = [\"" + BrowserRelease.ORIGIN + "\"]";
+    ReleasedNode released = ReleasedNode.start(Release.LAST, node(), origins);
     try (released) {
       DeviceTour.run(url, folder);
       UpgradedDevices.assertVanGoesOn(url, folder);
