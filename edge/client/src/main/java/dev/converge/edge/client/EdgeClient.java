@@ -295,7 +295,7 @@ public final class EdgeClient implements AutoCloseable {
     } else if (news instanceof News.Answered answered) {
       reads.answered(answered);
     } else if (news instanceof News.Synced synced) {
-      syncs.ended(synced);
+      syncs.ended(synced, loop.state());
     }
     listeners.tell(news);
   }
@@ -314,7 +314,7 @@ public final class EdgeClient implements AutoCloseable {
       if (phase == Phase.PAUSED || phase == Phase.STOPPED) {
         throw new IllegalStateException("the device is " + phase + ": resume it first");
       }
-      CompletableFuture<News.Synced> done = syncs.add(loop.state().isCoveredByNextSync());
+      CompletableFuture<News.Synced> done = syncs.add(loop.state());
       loop.take(new Input.Wake(true));
       return done;
     }

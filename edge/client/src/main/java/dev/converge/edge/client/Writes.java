@@ -11,6 +11,7 @@ import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.SyncError;
 import dev.converge.edge.client.crypto.SealedDocument;
 import dev.converge.edge.client.view.EngineView;
+import dev.converge.node.json.Json;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,9 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The app's writes, from the command to the verdict or the decided conflict. Thread-safe. */
 final class Writes {
+  /** The most bytes of a merge beside one element: its field names and four ids. */
+  private static final int MERGE_OVERHEAD = 512;
+
   private final Map<Long, CompletableFuture<QueuedWrite>> verdicts = new HashMap<>();
   private final Map<String, ConflictRule> rules = new ConcurrentHashMap<>();
   private final Loop loop;
@@ -112,8 +116,23 @@ final class Writes {
         return writeChecked(
             name, handling, splice.insert().isTextual() ? merge : Commands.checked(merge));
       }
+      for (JsonNode element : splice.insert()) {
+        requireRoomFor(name, element);
+      }
       splice(name, handling, halves.get(0));
       return splice(name, handling, halves.get(1));
+    }
+  }
+
+  /** Refuses an element that no part of a split insertion could hold, before any is stored. */
+  private void requireRoomFor(EntityName name, JsonNode element) {
+    Commands.checked(
+        Json.array().add(Json.array().add(Json.array().add(Json.array().add(element)))));
+    int limit = loop.state().facts().commandLimit();
+    int room = Math.max(1, limit - MERGE_OVERHEAD);
+    if (limit != 0 && !Commands.fits(name, element, room)) {
+      throw new RefusedException(
+          RefusedException.TOO_LARGE, "an element of " + name + " has at most " + room + " bytes");
     }
   }
 

@@ -17,6 +17,8 @@ import dev.converge.edge.client.store.JdbcDatabase;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.client.store.SqlDatabase;
 import dev.converge.edge.client.store.StorageFullException;
+import dev.converge.edge.client.telemetry.EdgeTelemetry;
+import dev.converge.edge.client.telemetry.TelemetryOptions;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
@@ -26,14 +28,17 @@ import dev.converge.node.json.Json;
 import java.lang.management.ManagementFactory;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -41,6 +46,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -236,6 +242,8 @@ class SafeApiTest {
       assertThat(phone.text("t").text()).isEqualTo("[" + paste + "]");
       List<Integer> numbers = IntStream.range(0, 5_000).boxed().toList();
       phone.list("l").splice(0, 0, numbers);
+      List<String> huge = List.of("x".repeat(10_000));
+      assertRefused(() -> phone.list("l").splice(0, 10, huge), "too-large", "element");
       assertThat(phone.list("l").elements().stream().map(JsonNode::asInt)).isEqualTo(numbers);
       assertThat(phone.queue().all())
           .allMatch(write -> FrameCodec.bytes(write.command()).length < 10_000);
@@ -277,6 +285,37 @@ class SafeApiTest {
     try (EdgeClient phone = new EdgeClient(config(), store, gateway, null)) {
       phone.want("note", "7/");
       assertThatThrownBy(() -> phone.want("note", "more/")).hasMessageContaining("at most 1900");
+    }
+  }
+
+  @Test
+  void a_sync_says_that_an_earlier_write_still_waits() throws Exception {
+    var busy = new ScriptedGateway(item -> Verdict.waits(item.name(), "node-3 is down", 60_000));
+    try (EdgeClient phone = EdgeClient.open(config(), busy)) {
+      phone.document("note", "n").patch(TEA);
+      assertThat(phone.sync().get().error()).startsWith("waiting: ").endsWith("node-3 is down");
+    }
+  }
+
+  @Test
+  void a_sign_out_deletes_the_files_of_the_device_and_no_others() throws Exception {
+    try (var sensor =
+        EdgeTelemetry.open(
+            config(),
+            TelemetryOptions.DEFAULT,
+            config -> EdgeClient.open(config, ScriptedGateway.unreachable()))) {
+      sensor.append("t", TEA);
+      sensor.flush();
+    }
+    List<Path> others = new ArrayList<>();
+    for (String name : List.of("edge.keystore", "edge.db.bak", "edge.db-x.json", "telemetry/own")) {
+      others.add(Files.writeString(folder.resolve(name), "of the application"));
+    }
+    Files.writeString(folder.resolve("edge.db.damaged-1"), "old data");
+    Files.writeString(folder.resolve("telemetry/open.log." + new UUID(1, 1) + ".damaged"), "old");
+    open().signOut();
+    try (Stream<Path> left = Files.walk(folder)) {
+      assertThat(left.filter(Files::isRegularFile)).containsExactlyInAnyOrderElementsOf(others);
     }
   }
 

@@ -33,6 +33,9 @@ public record SyncError(String code, String message) {
   /** The device's database cannot be read or written for another reason. */
   public static final String STORAGE_FAILED = "storage-failed";
 
+  /** The result of a sync after which an earlier write still has no verdict. It is sent again. */
+  public static final String WAITING = "waiting";
+
   /** The application has paused the sync. */
   public static final String PAUSED = "paused";
 

@@ -1,42 +1,46 @@
 package dev.converge.edge.client.store;
 
 import java.io.File;
+import java.nio.file.Files;
 
 /** The files of a device within its folder, which may hold others of the application too. */
 public final class DeviceFolder {
-  /** The name of the database. Its log and damaged copies have names that begin with it. */
+  /** The name of the database. */
   public static final String DATABASE = "edge.db";
+
+  private static final String TELEMETRY =
+      "(\\d{16,}\\.segment|open\\.log|snapshot|delivered|key-check|deleted(\\.1)?\\.jsonl)"
+          + "(\\.[0-9a-f-]{36}\\.damaged|\\.part)*";
 
   private DeviceFolder() {}
 
   /**
-   * Deletes the files of a device that is closed.
+   * Deletes the files of a device that is closed, and no others. Follows no symbolic link.
    *
    * @throws StoreException if one cannot be deleted
    */
   public static void wipe(File folder) {
     // The database names the owner, so it outlasts the other data. The key goes last, as what
     // remains after a crash could not be opened without it.
-    delete(new File(folder, "telemetry"));
-    deleteAll(folder, DATABASE + ".");
-    delete(new File(folder, DATABASE));
-    deleteAll(folder, DATABASE + "-");
-    deleteAll(folder, "edge.key");
+    File telemetry = new File(folder, "telemetry");
+    if (!Files.isSymbolicLink(telemetry.toPath())) {
+      deleteAll(telemetry, TELEMETRY);
+      var unused = telemetry.isDirectory() && telemetry.delete(); // only if it is empty now
+    }
+    deleteAll(folder, "edge\\.db\\.damaged-\\d+(-wal|-shm|-journal)?");
+    deleteAll(folder, "edge\\.db");
+    deleteAll(folder, "edge\\.db-(wal|shm|journal)");
+    deleteAll(folder, "edge\\.key(\\.part)?");
     DurableFiles.syncName(new File(folder, DATABASE).toPath());
   }
 
-  private static void deleteAll(File folder, String prefix) {
-    File[] files = folder.listFiles((parent, name) -> name.startsWith(prefix));
+  private static void deleteAll(File folder, String names) {
+    File[] files = folder.listFiles((parent, name) -> name.matches(names));
     for (File file : files == null ? new File[0] : files) {
-      delete(file);
-    }
-  }
-
-  private static void delete(File file) {
-    deleteAll(file, "");
-    if (!file.delete() && file.exists()) {
-      throw new StoreException(
-          "cannot delete " + file + "; delete it to complete the sign-out", null);
+      if (!file.delete() && file.exists()) {
+        throw new StoreException(
+            "cannot delete " + file + "; delete it to complete the sign-out", null);
+      }
     }
   }
 }
