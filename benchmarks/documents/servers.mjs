@@ -87,7 +87,14 @@ async function freePorts(count) {
 }
 
 function childrenOf(pid) {
-  const lists = fs.readdirSync(`/proc/${pid}/task`).map((id) => fs.readFileSync(`/proc/${pid}/task/${id}/children`, 'utf8'));
+  const ofThread = (id) => {
+    try {
+      return fs.readFileSync(`/proc/${pid}/task/${id}/children`, 'utf8');
+    } catch {
+      return ''; // the thread has ended
+    }
+  };
+  const lists = fs.readdirSync(`/proc/${pid}/task`).map(ofThread);
   return lists.join(' ').split(' ').filter(Boolean).map(Number);
 }
 
