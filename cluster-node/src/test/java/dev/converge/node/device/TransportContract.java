@@ -105,7 +105,8 @@ abstract class TransportContract {
   @Test
   void aTokenIsRenewedWithoutReopeningTheClient() throws Exception {
     AtomicReference<Supplier<String>> token = new AtomicReference<>(() -> "expired-secret");
-    try (EdgeClient ann = EdgeClient.open(device("ann").credential(() -> requireNonNull(token.get()).get()))) {
+    try (EdgeClient ann =
+        EdgeClient.open(device("ann").credential(() -> requireNonNull(token.get()).get()))) {
       note(ann, "renewed").patch(Map.of("a", 1));
       awaitFailure(ann, "unauthenticated", "does not know the token");
 

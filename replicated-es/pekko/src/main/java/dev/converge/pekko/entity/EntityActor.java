@@ -65,6 +65,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
 
   private boolean stopping;
   private boolean hasStopped;
+  private boolean hasLoggedLongFold;
 
   /** The write in progress, or null. */
   private @Nullable Storing<C, E, S> storing;
@@ -242,10 +243,14 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   }
 
   private void onFoldIsLong() {
-    LOG.info(
-        "{} is folded in the background; {} requests wait for that",
-        key,
-        live == null ? "all" : "some");
+    // One merge takes many folds while the late replica is still catching up.
+    if (!hasLoggedLongFold || live == null) {
+      hasLoggedLongFold = true;
+      LOG.info(
+          "{} is folded in the background; {} requests wait for that",
+          key,
+          live == null ? "all" : "some");
+    }
     refolder.isLong();
     postponed.returnTo(slot);
     onWork();

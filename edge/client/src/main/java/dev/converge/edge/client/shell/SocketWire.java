@@ -26,7 +26,9 @@ final class SocketWire {
     if (sendsDeltas) {
       byte[] plain = FrameCodec.write(message);
       if (plain.length <= Deltas.LARGEST) {
-        binary.accept(sent.encode(plain));
+        byte[] delta = sent.encode(plain);
+        wire.logSent(plain, delta);
+        binary.accept(delta);
         return;
       }
     }
@@ -60,15 +62,17 @@ final class SocketWire {
   }
 
   List<Frame> decode(String text) {
-    return read(text.getBytes(StandardCharsets.UTF_8));
+    return noted(wire.decode(text.getBytes(StandardCharsets.UTF_8)));
   }
 
   List<Frame> decode(byte[] binary) {
-    return read(Compression.isPacked(binary) ? binary : received.decode(binary));
+    return noted(
+        Compression.isPacked(binary)
+            ? wire.decode(binary)
+            : wire.decode(binary, received.decode(binary)));
   }
 
-  private List<Frame> read(byte[] bytes) {
-    List<Frame> message = wire.decode(bytes);
+  private List<Frame> noted(List<Frame> message) {
     for (Frame frame : message) {
       if (frame instanceof Frame.Welcome welcome) {
         sendsDeltas = welcome.can().contains(Capabilities.DELTA);

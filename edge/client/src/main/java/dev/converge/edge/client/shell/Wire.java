@@ -37,8 +37,12 @@ public final class Wire {
     byte[] plain = FrameCodec.write(message);
     byte[] packed = compresses ? Compression.pack(lean(message, plain)) : plain;
     byte[] sent = Compression.isPacked(packed) ? packed : plain;
-    LOG.trace("sync={} sent {} bytes as {}", session, plain.length, sent.length);
+    logSent(plain, sent);
     return sent;
+  }
+
+  void logSent(byte[] plain, byte[] sent) {
+    LOG.trace("sync={} sent {} bytes as {}", session, plain.length, sent.length);
   }
 
   /** Leaves out checksums, which do not compress and would be a third of a batch. */
@@ -53,7 +57,10 @@ public final class Wire {
 
   /** Reads a message, and notes what a welcome allows. */
   public List<Frame> decode(byte[] received) {
-    byte[] plain = Compression.unpack(received, ANSWERS.message());
+    return decode(received, Compression.unpack(received, ANSWERS.message()));
+  }
+
+  List<Frame> decode(byte[] received, byte[] plain) {
     List<Frame> message = FrameCodec.read(plain, ANSWERS);
     for (Frame frame : message) {
       if (frame instanceof Frame.Welcome welcome) {
