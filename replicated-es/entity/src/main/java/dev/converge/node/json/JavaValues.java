@@ -11,9 +11,20 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.MonthDay;
+import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
 import java.time.ZoneId;
-import java.time.temporal.TemporalAccessor;
-import java.time.temporal.TemporalAmount;
+import java.time.ZonedDateTime;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +32,21 @@ import org.jspecify.annotations.Nullable;
 /** Converts an application's values to JSON trees, or names the field that has no JSON form. */
 final class JavaValues {
   private static final int LONGEST_PATH = 200;
+  private static final List<Class<?>> TIMES =
+      List.of(
+          Instant.class,
+          LocalDate.class,
+          LocalTime.class,
+          LocalDateTime.class,
+          OffsetDateTime.class,
+          OffsetTime.class,
+          ZonedDateTime.class,
+          Year.class,
+          YearMonth.class,
+          MonthDay.class,
+          Duration.class,
+          Period.class,
+          ZoneId.class);
 
   private final ObjectMapper mapper;
 
@@ -48,10 +74,7 @@ final class JavaValues {
         serializer(
             (Object value, JsonGenerator to, SerializerProvider others) ->
                 others.defaultSerializeValue(((Optional<?>) value).orElse(null), to)));
-    // Month and DayOfWeek are enums, whose names are their toString() too.
-    module.addSerializer(TemporalAccessor.class, ToStringSerializer.instance);
-    module.addSerializer(TemporalAmount.class, ToStringSerializer.instance);
-    module.addSerializer(ZoneId.class, ToStringSerializer.instance);
+    TIMES.forEach(type -> module.addSerializer(type, ToStringSerializer.instance));
     this.mapper = base.copy().registerModule(module);
   }
 
