@@ -277,7 +277,10 @@ class AccessOverHttpTest {
         .containsExactly("POST /v1/replicas/introduce");
     assertThat(routes())
         .filteredOn(route -> route.access().equals("read"))
-        .allMatch(route -> route.method().equals("GET"));
+        .filteredOn(route -> !route.method().equals("GET"))
+        .extracting(Route::toString)
+        .as("the gateway refuses a reader's writes one by one")
+        .containsExactly("POST /v1/sync");
     for (String open : List.of("/", "/console.js", "/health/live", "/health/ready")) {
       assertThat(ask("", "GET", open, "").statusCode()).as(open).isEqualTo(200);
     }

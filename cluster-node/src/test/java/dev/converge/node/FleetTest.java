@@ -399,7 +399,9 @@ class FleetTest {
   void writesBeyondTheQuotaWaitAlsoInANewSession() throws Exception {
     WriteItem large = patch("quota", "'text':'" + "x".repeat(2 * BYTES_A_DAY) + "'");
     WriteItem next = patch("quota", "'n':1");
-    assertThat(writer.write(at, large, next))
+    SyncSocketClient first =
+        device("writer", writer.name).say(writer.frame(Long.MAX_VALUE, large, next));
+    assertThat(first.next(Frame.Verdicts.class).items())
         .extracting(Verdict::rule)
         .containsExactly(null, "too-many");
     assertThat(get("/v1/devices/" + writer.name).at("/problem/code").asText())
