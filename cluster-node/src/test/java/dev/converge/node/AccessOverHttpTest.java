@@ -254,6 +254,12 @@ class AccessOverHttpTest {
 
   /** A route that changes something, or shows data, is not open because somebody wrote so. */
   @Test
+  void aTokenWithHundredsOfGroupsReachesTheGuard() throws Exception {
+    HttpResponse<String> answer = ask("g".repeat(30_000), "GET", "/v1/status", "");
+    assertThat(answer.headers().firstValue("WWW-Authenticate")).as(answer.body()).isPresent();
+  }
+
+  @Test
   void littleIsOpenOrForNodes() throws Exception {
     assertThat(routes())
         .filteredOn(route -> route.access().equals("open"))

@@ -29,7 +29,7 @@ record GatewayMemory(MemoryBudget budget) {
   }
 
   long patchBases() {
-    return budget.bytes(Share.CACHES) / 4;
+    return budget.bytes(Share.CACHES) / 8;
   }
 
   long recentChanges() {
