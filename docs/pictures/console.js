@@ -51,7 +51,7 @@ async function tour() {
   for (const name of [
     'Take the two',
     'Add 2',
-    'Cut node-3 off',
+    'Isolate node-3',
     'Remove the tea',
     'Add 5',
     'Heal the network',
@@ -95,7 +95,7 @@ async function overview() {
   }
   await page.setViewportSize(DESK);
   await page.goto('/#/health');
-  await see('Events do not become final');
+  await see('Finality is delayed');
   await shoot('console-health');
   await page.goto('/#/');
   await press('Heal all');
@@ -112,7 +112,7 @@ async function conflict() {
   await press('Heal all');
   await see('3 events, final', 3);
   await page.goto('/#/show?type=cart&id=order-17');
-  await see('Watch beside');
+  await see('Open in cluster view');
   await see('Concurrent with', 3);
   await see('All nodes agree');
   await shoot('console-conflict');

@@ -14,9 +14,9 @@ function summary(client) {
   const { phase, error, node } = client.status;
   const queue = client.queue();
   const waiting = queue.filter(isWaiting).length;
-  if (error) return ['warn', waiting ? `${waiting} queued` : phase === 'paused' ? 'Offline' : 'No node'];
+  if (error) return ['warn', waiting ? `${waiting} queued` : phase === 'paused' ? 'Offline' : 'No connection'];
   if (queue.some((write) => write.conflict)) return ['bad', 'Conflict'];
-  if (queue.some(({ status }) => status === 'refused' || status === 'asked')) return ['bad', 'Write refused'];
+  if (queue.some(({ status }) => status === 'refused' || status === 'asked')) return ['bad', 'Write rejected'];
   if (!node) return ['plain', 'Connecting'];
   return waiting ? ['info', 'Syncing'] : ['good', 'Synced'];
 }
@@ -26,14 +26,14 @@ function problem(client) {
   const { phase, code, error = '', types = TYPES } = client.status;
   const missing = TYPES.filter((type) => !types.includes(type));
   if (missing.includes('memo'))
-    return 'Notes stay on this device: the node lacks the setting converge.documents.memo.resolver = manual.';
-  if (missing.length) return `Notes stay on this device: converge.entities.crdt-types lacks ${missing.join(', ')}.`;
-  if (code === 'unauthenticated') return 'Notes stay on this device until you sign in at the console of this node.';
-  if (code === 'offline' || code === 'timeout') return 'No node answers. Keep writing: notes sync when one is back.';
+    return 'Notes cannot sync. Set converge.documents.memo.resolver = manual on the node.';
+  if (missing.length) return `Notes cannot sync. Add ${missing.join(', ')} to converge.entities.crdt-types.`;
+  if (code === 'unauthenticated') return 'Notes cannot sync until you sign in to the console of this node.';
+  if (code === 'offline' || code === 'timeout') return 'No node is reachable. Edits will sync after reconnecting.';
   if (!error && client.queue().some((write) => isWaiting(write) && write.why))
-    return 'A write has to wait; the queue says why.';
+    return 'A write is delayed. See the queue for the reason.';
   const isLasting = phase === 'stopped' || /^(not-allowed|no-gateway|storage-)/.test(code ?? '');
-  return isLasting ? `Notes do not sync (${error}).` : '';
+  return isLasting ? `Notes cannot sync (${error}).` : '';
 }
 
 /**

@@ -12,7 +12,7 @@ export function h(tag, properties, ...children) {
 /** @param {ParentNode} parent @param {string} selector */
 export function find(parent, selector) {
   const element = parent.querySelector(selector);
-  if (!element) throw new Error(`the page has no ${selector}`);
+  if (!element) throw new Error(`element ${selector} not found`);
   return /** @type {HTMLInputElement & HTMLTextAreaElement} */ (element);
 }
 

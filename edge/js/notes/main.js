@@ -5,7 +5,7 @@ import { addSamples, PREFIX, randomId, TYPES } from './note.js';
 
 async function keepPageOffline() {
   try {
-    if (!navigator.serviceWorker) throw new Error('this browser offers none here');
+    if (!navigator.serviceWorker) throw new Error('service workers are unavailable');
     const { installing } =
       (await navigator.serviceWorker.getRegistration()) ??
       (await navigator.serviceWorker.register('service-worker.js'));
@@ -13,14 +13,14 @@ async function keepPageOffline() {
       navigator.serviceWorker.ready.then(resolve);
       installing?.addEventListener(
         'statechange',
-        () => installing.state === 'redundant' && reject(new Error('its files could not be stored')),
+        () => installing.state === 'redundant' && reject(new Error('the page could not be cached')),
       );
     });
     find(document, '#cached').hidden = false;
   } catch (error) {
     say(
       find(document, '#uncached'),
-      `This page will not load while the node is stopped. That needs a service worker, and so localhost or HTTPS with a trusted certificate (${/** @type {Error} */ (error).message}).`,
+      `This page will not load while the node is stopped. Offline loading needs a service worker, which requires localhost or HTTPS with a trusted certificate (${/** @type {Error} */ (error).message}).`,
     );
   }
 }
@@ -54,7 +54,7 @@ async function start() {
 }
 
 async function reset() {
-  if (!confirm('Erase both devices and load the notes from the cluster again? Queued writes are lost.')) return;
+  if (!confirm('Erase both devices and reload the notes from the cluster? Queued writes will be lost.')) return;
   for (const kind of ['laptop', 'phone']) {
     await new Promise((onsuccess) => Object.assign(indexedDB.deleteDatabase(`notes-${kind}`), { onsuccess }));
   }

@@ -5,23 +5,23 @@ import { find, h, row, showRows } from './dom.js';
 const MAX_ROWS = 60;
 /** @type {Record<string, string>} */
 const MEANINGS = {
-  hello: 'names the device and its filters',
+  hello: 'identifies the device and its filters',
   welcome: 'opens a session',
   write: 'sends queued writes',
-  reset: 'tells of a restored cluster',
-  verdicts: 'says what became of them',
-  got: 'asks for news since a checkpoint',
-  changes: 'brings new states, if any',
-  presence: 'moves this cursor',
-  peers: 'moves the cursors of others',
+  reset: 'reports that the cluster was restored',
+  verdicts: 'reports the outcome of writes',
+  got: 'requests changes since a sync cursor',
+  changes: 'delivers changed states, if any',
+  presence: 'sends the caret position',
+  peers: 'updates the carets of other users',
 };
 const STAGES = {
   pending: ['warn', 'queued', 'Stored on this device'],
-  sending: ['warn', 'queued', 'Stored on this device; no node has confirmed it'],
-  applied: ['info', 'applied', 'One node has it'],
-  safe: ['good', 'safe', 'A majority of nodes has it'],
-  refused: ['bad', 'refused', 'No node has taken it'],
-  asked: ['bad', 'unknown', 'It may or may not have been taken'],
+  sending: ['warn', 'queued', 'Stored on this device; not yet acknowledged by a node'],
+  applied: ['info', 'applied', 'Committed on one node'],
+  safe: ['good', 'safe', 'Replicated to a majority of nodes'],
+  refused: ['bad', 'rejected', 'Not applied by any node'],
+  asked: ['bad', 'unknown', 'The write may or may not have been applied'],
 };
 
 /** @param {Write} write */
@@ -34,7 +34,7 @@ const button = (label, onclick) => h('button', { type: 'button', onclick }, labe
 
 /** @param {Write} write */
 function describe({ type, command }) {
-  if (command.command === '~decide') return 'Settle a conflict';
+  if (command.command === '~decide') return 'Resolve a conflict';
   if (command.command === '~erased') return 'Change an erased note';
   if (command.command === 'delete') return 'Delete a note';
   if (type === 'memo') return command.fields.title ? `Title “${command.fields.title}”` : 'Untitled note';
@@ -73,7 +73,7 @@ function queueRow(client, write) {
         'div',
         { className: 'row' },
         button('Try again', () => client.retry(write)),
-        button('Drop', () => client.drop(write)),
+        button('Discard', () => client.drop(write)),
       ),
     );
   return item;

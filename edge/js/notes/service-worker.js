@@ -13,7 +13,7 @@ async function storePage() {
   const responses = new Map();
   for (const url of urls) {
     const response = await fetch(url);
-    if (!response.ok) throw new Error(`${url} answers ${response.status}`);
+    if (!response.ok) throw new Error(`${url} returned ${response.status}`);
     responses.set(url, response.clone());
     for (const [, path = ''] of (await response.text()).matchAll(REFERENCE)) urls.add(new URL(path, url).href);
   }

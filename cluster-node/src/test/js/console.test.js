@@ -97,9 +97,9 @@ test('faults come before warnings, and name what is wrong where', () => {
   assert.deepEqual(
     findings.map(({ title }) => title),
     [
-      'b does not answer',
-      'cart c is damaged at a',
-      'The certificate of a ends',
+      'b is not responding',
+      'cart c is damaged on a',
+      'The certificate of a needs renewal',
       'The link between a and b is down',
       'The clock of b is behind a',
     ],
@@ -119,7 +119,7 @@ test('finality is reported once it has lagged for a while', () => {
   };
   const nodes = [node('a', { replicas })];
   assert.deepEqual(findingsOf(nodes, [], 1000, 0), []);
-  assert.equal(findingsOf(nodes, [], 5000, 0)[0]?.detail, 'a waits for b (60 s).');
+  assert.equal(findingsOf(nodes, [], 5000, 0)[0]?.detail, 'a is waiting for b (60 s).');
 });
 
 test('a node that cannot commit shows its cause once, and shared warnings appear once', () => {
@@ -131,7 +131,7 @@ test('a node that cannot commit shows its cause once, and shared warnings appear
   assert.deepEqual(
     findingsOf(nodes, [], 0, Infinity).map(({ tone, title, detail }) => `${tone}: ${title}: ${detail}`),
     [
-      'bad: a refuses writes: its disk is full: 0 MiB',
+      'bad: a rejects writes: its disk is full: 0 MiB',
       'warn: The disk of b is almost full: 5 MiB',
       'warn: b is not ready: It is draining.',
       'warn: Check the configuration of a and b: converge.security.jwt.require-scopes is off.',

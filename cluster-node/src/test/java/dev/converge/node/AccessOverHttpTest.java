@@ -324,7 +324,7 @@ class AccessOverHttpTest {
         Json.read(ask("shop", "POST", "/v1/data", operations).body().getBytes(UTF_8));
     assertThat(results.at("/results/0/status").intValue()).isEqualTo(403);
     assertThat(results.at("/results/0/detail").textValue())
-        .isEqualTo("'shop' may write keys that begin with mine-, and this is theirs-2");
+        .isEqualTo("'shop' may write only keys with the prefix mine-, but requested theirs-2");
     assertThat(results.at("/results/1/value").toString()).contains("new");
     String commands =
         "{'commands':[{'id':'theirs-2','body':{'command':'add','item':'new'}},"
@@ -398,10 +398,10 @@ class AccessOverHttpTest {
     HttpResponse<String> refused = known.send(write, BodyHandlers.ofString());
     assertThat(refused.statusCode()).isEqualTo(403);
     assertThat(refused.body())
-        .contains("'prometheus' has the role read; DELETE /v1/data/{key} takes the role write");
+        .contains("'prometheus' has the role read; DELETE /v1/data/{key} requires the role write");
     refused = stranger.send(metrics, BodyHandlers.ofString());
     assertThat(refused.statusCode()).isEqualTo(401);
-    assertThat(refused.body()).contains("does not know 'stranger'");
+    assertThat(refused.body()).contains("unknown client certificate name 'stranger'");
   }
 
   @Test
@@ -475,7 +475,7 @@ class AccessOverHttpTest {
       left.removeIf(line -> line.contains("follower"));
       Files.write(tokens, left);
       assertThat(heard.closed.get(30, TimeUnit.SECONDS))
-          .startsWith("1008 this node does not know the token");
+          .startsWith("1008 unknown token");
       CompletableFuture.runAsync(() -> events.lines().forEach(line -> {}))
           .get(30, TimeUnit.SECONDS);
       CompletableFuture.runAsync(() -> feed.lines().forEach(line -> {})).get(30, TimeUnit.SECONDS);

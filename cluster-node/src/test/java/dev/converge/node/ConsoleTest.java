@@ -269,10 +269,10 @@ class ConsoleTest {
     for (String subject : List.of("type=pncounter&key=large", "type=counter&id=large")) {
       ConsolePage page = console("#/show?" + subject);
       page.type("[name='field.by']", "many");
-      page.press("Write at node-2");
-      page.see("[role=alert]", "Expected: whole number");
+      page.press("Write to node-2");
+      page.see("[role=alert]", "Expected: integer");
       page.type("[name='field.by']", large);
-      page.press("Write at node-2");
+      page.press("Write to node-2");
       page.see("#copies", "value" + (" " + large).repeat(3));
     }
     console("#/?type=counter&id=large").see(".event-details", large);
@@ -282,11 +282,11 @@ class ConsoleTest {
   @Test
   void aCommandCanBeWrittenAsJson() throws Exception {
     ConsolePage page = console("#/show?type=cart&id=json");
-    page.see(".composer", "any, as JSON");
+    page.see(".composer", "raw JSON");
     page.each(
-        ".composer select", "(it.value = 'any, as JSON', it.dispatchEvent(new Event('change')))");
+        ".composer select", "(it.value = 'raw JSON', it.dispatchEvent(new Event('change')))");
     page.type("[name='field.body']", "{\"command\": \"add\", \"item\": \"jam\"}");
-    page.press("Write at node-3");
+    page.press("Write to node-3");
     page.see("#copies", "jam 1 1 1");
   }
 
@@ -294,11 +294,11 @@ class ConsoleTest {
   void theTourLeadsThroughACutToAgreement() throws Exception {
     ConsolePage page = console("#/");
     page.press("Take the two-minute tour");
-    page.press("Add 2 tea at node-1");
+    page.press("Add 2 tea on node-1");
     page.see("#copies", "tea 2 2 2");
-    page.press("Cut node-3 off");
-    page.press("Remove the tea at node-3");
-    page.press("Add 5 tea at node-1");
+    page.press("Isolate node-3");
+    page.press("Remove the tea on node-3");
+    page.press("Add 5 tea on node-1");
     page.see("#copies .differs", "tea 7 7 absent");
     page.see("#copies thead", "node-2 2 events, tentative node-3 differs");
     page.see(".verdict", "The nodes differ");
@@ -311,12 +311,12 @@ class ConsoleTest {
     page.see("#copies", "tea 5 5 5");
     page.see(".verdict", "All nodes agree");
     page.see(
-        ".event-details", "Had seen node-1:1 added tea, 2 Concurrent with node-1:2 added tea, 5");
+        ".event-details", "Causal history node-1:1 added tea, 2 Concurrent with node-1:2 added tea, 5");
     assertThat(DrawnHistory.arrows(page))
         .containsExactlyInAnyOrder("node-1:1>node-3:1", "node-1:1>node-1:2");
     assertThat(page.texts(".span")).containsExactly("concurrent");
     page.press("Finish");
-    page.see(".headline", "3 nodes, and nothing needs attention");
+    page.see(".headline", "3 nodes, no issues");
     assertThat(page.texts("#tour")).isEmpty();
   }
 
@@ -344,14 +344,14 @@ class ConsoleTest {
     page.press("cart both");
     page.see(
         "[data-side='node-2:1']",
-        "Had seen node-1:1 added tea, 1 Concurrent with node-1:2 checkedOut");
+        "Causal history node-1:1 added tea, 1 Concurrent with node-1:2 checkedOut");
     assertThat(page.texts("#conflict .notice")).singleElement().asString().doesNotContain("~");
-    page.press("These events as a table");
+    page.press("Show as a table");
     page.checkAccessibility();
     page.press("Choose node-2:1");
-    page.see(":focus", "Your decision is in the history");
+    page.see(":focus", "Your decision is recorded in the history");
     page.see("#copies", "checkedOut false false false");
-    console("#/conflicts").see("#list", "No conflict waits");
+    console("#/conflicts").see("#list", "No open conflicts");
     assertThat(get("/v1/conflicts").body()).contains("\"conflicts\":[]");
   }
 
@@ -364,7 +364,7 @@ class ConsoleTest {
     till.write(PEERS.get(0).http(), first, till.item("cart", "offline", add, "", first));
 
     ConsolePage page = console("#/show?type=cart&id=offline");
-    page.see(".event-details", "Had seen node-1:2 added tea, 1 Concurrent with node-1:1");
+    page.see(".event-details", "Causal history node-1:2 added tea, 1 Concurrent with node-1:1");
     assertThat(DrawnHistory.arrows(page)).containsExactly("node-1:2>node-1:3");
     page.press("Devices");
     page.see("#list", "till-7 test online node-1");
@@ -411,9 +411,9 @@ class ConsoleTest {
     page.type("[name='field.by']", "7");
     NODES.get(0).stop();
     try {
-      page.see("[role=alert]", "node-1 serves this page and is not available");
+      page.see("[role=alert]", "node-1, which serves this page, is unavailable");
       assertThat(get(url(2) + "/v1/nodes/node-1/status").body())
-          .contains("node-1 does not answer node-2");
+          .contains("node-1 is unreachable from node-2");
       post(url(2), "/v1/entities/counter/restart", "{'command':'increment'}");
     } finally {
       NODES.set(0, ConvergeNode.start(config(PEERS.get(0)), ConfigFactory.empty()));

@@ -110,11 +110,11 @@ class SignInTest {
   @Test
   void theConsoleAsksForATokenAndOffersWhatTheRoleAllows() throws Exception {
     try (ConsolePage page = ConsolePage.open(folder, url)) {
-      page.see("main", "This node asks for a token");
+      page.see("main", "This node requires a token");
       assertThat(page.texts("nav, #map, [role=alert]")).isEmpty();
 
       enter(page, "nobody");
-      page.see("[role=alert]", "this node does not know the token");
+      page.see("[role=alert]", "unknown token");
       page.checkAccessibility();
       enter(page, "reader");
       page.see("#map", "node-1 ready");
@@ -125,7 +125,7 @@ class SignInTest {
       assertThat(page.evaluate("document.cookie")).as("what scripts see").isEmpty();
 
       page.press("Sign out");
-      page.see("main", "This node asks for a token");
+      page.see("main", "This node requires a token");
       page.evaluate("history.replaceState(null, '', '#token=token-of-operator')");
       page.evaluate("location.reload()");
       page.see("#name", "operator (operate)");

@@ -69,7 +69,7 @@ class StopWithFollowersTest {
           .contains("id: ")
           .endsWith("event: moving\ndata: {}\n");
     }
-    assertThat(socket.get(30, TimeUnit.SECONDS)).isEqualTo("1001 the node stops");
+    assertThat(socket.get(30, TimeUnit.SECONDS)).isEqualTo("1001 the node is stopping");
   }
 
   /** All that a stream says to its end, once it has begun; fails if the connection breaks. */

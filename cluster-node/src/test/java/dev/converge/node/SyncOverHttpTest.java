@@ -388,7 +388,7 @@ class SyncOverHttpTest {
             .build();
     HttpResponse<String> answer = HttpClient.newHttpClient().send(request, BodyHandlers.ofString());
     assertThat(answer.statusCode()).isEqualTo(400);
-    assertThat(answer.body()).contains("those of devices");
+    assertThat(answer.body()).contains("reserved for devices");
   }
 
   @Test

@@ -94,7 +94,7 @@ class TokensInLogsTest {
             "--token-file=" + file);
       }
       misplace(cluster);
-      await().atMost(LIMIT).until(() -> !log.containing("cannot be read: ").isEmpty());
+      await().atMost(LIMIT).until(() -> !log.containing("malformed request: ").isEmpty());
     }
     assertThat(log.containing("dev.converge.audit")).isNotEmpty();
     assertThat(log.containing("Illegal")).as("Pekko's warnings about headers").isNotEmpty();

@@ -5,13 +5,15 @@ import java.util.Locale;
 /** A reason for which a node is not ready, in the order of precedence. Clients see the codes. */
 public enum Cause {
   DRAINING("the node is stopping; send requests to another node"),
-  FENCED("this incarnation may not write any more; the node must restart"),
-  DISK_FULL("the disk is full; writes resume when there is free space"),
-  DATABASE_UNAVAILABLE("the database does not commit; writes resume when it does"),
-  CHECKING("the journal may lack its last commits; the node is checking with the other members"),
-  JOINING("the node is not a member of a replica set yet"),
+  FENCED("this incarnation is fenced and can no longer write; restart the node"),
+  DISK_FULL("the disk is full; writes resume when space is freed"),
+  DATABASE_UNAVAILABLE("the database cannot commit; writes resume when it recovers"),
+  CHECKING("the journal may be missing its latest commits; the node is verifying it"
+      + " against the other members"),
+  JOINING("the node has not joined a replica set yet"),
   MEMORY_EXHAUSTED(
-      "the heap is more than 85 % full after a collection, so the store cannot grow; delete keys"
+      "the heap is more than 85 % full after garbage collection, so the store"
+          + " cannot grow; delete keys"
           + " or restart the node with a larger heap (-Xmx)"),
   STARTING("the node is starting or restarting");
 

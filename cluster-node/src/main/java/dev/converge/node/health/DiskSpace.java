@@ -27,6 +27,6 @@ public record DiskSpace(long free, long total) {
   /** Describes the space for operators. */
   @Override
   public String toString() {
-    return free / MIB + " MiB of " + total / MIB + " MiB are free on the disk of the data folder";
+    return free / MIB + " MiB of " + total / MIB + " MiB are free on the data directory's disk";
   }
 }

@@ -68,7 +68,7 @@ public final class HealthMonitor implements AutoCloseable {
     if (isFull && !isHeapFull) {
       LOG.warn(Cause.MEMORY_EXHAUSTED.summary());
     } else if (isHeapFull && !isFull) {
-      LOG.info("the heap has room again");
+      LOG.info("heap usage is below the limit again");
     }
     isHeapFull = isFull;
   }
@@ -78,9 +78,9 @@ public final class HealthMonitor implements AutoCloseable {
     DiskSpace now = new DiskSpace(file.getUsableSpace(), file.getTotalSpace());
     boolean isFull = now.isFull(isDiskFull);
     if (isFull && !isDiskFull) {
-      LOG.error("the disk is full, so writes are refused: {} ({})", now, path);
+      LOG.error("the disk is full; writes are rejected until space is freed: {} ({})", now, path);
     } else if (isDiskFull && !isFull) {
-      LOG.info("writes resume: {}", now);
+      LOG.info("accepting writes again: {}", now);
     } else if (now.isLow() && disk.filter(DiskSpace::isLow).isEmpty()) {
       LOG.warn("the disk is almost full: {} ({})", now, path);
     }

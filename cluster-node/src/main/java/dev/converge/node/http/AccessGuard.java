@@ -201,7 +201,7 @@ final class AccessGuard {
   /** Returns the principal of a token presented for sign-in. Fails as {@link #admit}. */
   CompletionStage<Principal> whose(HttpRequest request, String token) {
     if (credentials.isEmpty()) {
-      throw Problem.badRequest("this node knows no tokens, and asks nobody for one");
+      throw Problem.badRequest("cannot sign in: token authentication is not enabled on this node");
     }
     return whose(credentials.get(), token)
         .handle(
@@ -217,7 +217,7 @@ final class AccessGuard {
     return found(
         known.principalOf(token),
         () -> {
-          throw unknown("this node does not know the token; ./converge token create makes one");
+          throw unknown("unknown token; create one with ./converge token create");
         });
   }
 
@@ -228,14 +228,14 @@ final class AccessGuard {
             .filter(session -> tls.get().isNode(session.getSession()))
             .isEmpty()) {
       throw new Problem(
-          ProblemType.NODES_ONLY, "only nodes ask this, with the certificate of a node");
+          ProblemType.NODES_ONLY, "this route is for cluster nodes and requires a node certificate");
     }
   }
 
   private static void check(Principal who, Router.Route route) {
     if (who.device().isPresent() && !route.pattern().equals(SyncRoutes.PATH)) {
       throw new Problem(
-          ProblemType.FORBIDDEN, "a device's token is for " + SyncRoutes.PATH + " only");
+          ProblemType.FORBIDDEN, "a device token is valid only for " + SyncRoutes.PATH);
     }
     route
         .access()
@@ -243,9 +243,9 @@ final class AccessGuard {
         .filter(role -> !who.role().includes(role))
         .ifPresent(
             role -> {
-              String what = route.method() + " " + route.pattern() + " takes the role " + role;
+              String what = route.method() + " " + route.pattern() + " requires the role " + role;
               throw who.isAnybody()
-                  ? unknown("without a token one may " + who.role() + "; " + what, "")
+                  ? unknown("anonymous callers have the role " + who.role() + "; " + what, "")
                   : new Problem(
                       ProblemType.FORBIDDEN,
                       "'" + who.name() + "' has the role " + who.role() + "; " + what);
@@ -299,10 +299,9 @@ final class AccessGuard {
                     ? nobody()
                     : CompletableFuture.failedFuture(
                         unknown(
-                            "this node does not know '"
+                            "unknown client certificate name '"
                                 + program.get()
-                                + "', as your certificate calls you; ./converge token create makes"
-                                + " it known")));
+                                + "'; register it with ./converge token create")));
   }
 
   /** Authenticates a caller by a token alone. Fails as {@link #who(HttpRequest)}. */
@@ -351,8 +350,8 @@ final class AccessGuard {
             () ->
                 CompletableFuture.failedFuture(
                     unknown(
-                        "this node asks who you are: send 'authorization: Bearer TOKEN';"
-                            + " ./converge token create makes one",
+                        "authentication required: send 'authorization: Bearer TOKEN'; create a"
+                            + " token with ./converge token create",
                         "")));
   }
 

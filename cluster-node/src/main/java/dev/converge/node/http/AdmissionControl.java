@@ -133,13 +133,14 @@ final class AdmissionControl {
     if (retryAfter > 0) {
       metrics.overloaded("queue-time");
       throw Problem.overloaded(
-          pending + " commands and reads are queued, more than this node finishes in time",
+          pending + " commands and reads are queued, more than this node can complete within"
+              + " converge.http.max-queue-time",
           retryAfter);
     }
     if (pending > maxPending) {
       metrics.overloaded("memory");
       throw Problem.overloaded(
-          pending + " commands and reads are queued, more than fit converge.memory.budget", 1);
+          pending + " commands and reads are queued, more than converge.memory.budget allows", 1);
     }
   }
 

@@ -51,14 +51,15 @@ final class BackupRoutes {
     boolean isComplete = call.query("complete", "false").equals("true");
     Duration limit = call.duration("timeout", Duration.ofSeconds(30));
     if (backup.isUnderWay()) {
-      throw Problem.tooMany("somebody gets a backup of this node already");
+      throw Problem.tooMany("a backup of this node is already in progress");
     }
     return replicas
         .status()
         .thenCompose(
             status -> {
               if (status.phase().equals("joining")) {
-                throw Problem.unavailable("this node joins, and does not have all yet");
+                throw Problem.unavailable("this node is still joining and does not have all data yet; retry later or"
+                    + " back up another node");
               }
               return isComplete
                   ? replicas.catchUp(limit).thenApply(done -> status)
@@ -86,7 +87,7 @@ final class BackupRoutes {
     try (OutputStream pieces = new BufferedOutputStream(out, PIECE_BYTES)) {
       backup.write(pieces);
     } catch (IOException e) {
-      LOG.debug("nobody takes the backup any more", e);
+      LOG.debug("the client stopped reading the backup", e);
     }
   }
 }

@@ -100,7 +100,7 @@ record Call(
     unknown.removeAll(all);
     if (!unknown.isEmpty()) {
       throw Problem.badParameter(
-          unknown.iterator().next(), "unknown query parameter " + unknown + "; known here: " + all);
+          unknown.iterator().next(), "unknown query parameter " + unknown + "; supported parameters: " + all);
     }
   }
 
@@ -130,7 +130,7 @@ record Call(
         name,
         "query parameter '"
             + name
-            + "' is a number from "
+            + "' must be an integer from "
             + least
             + " to "
             + most
@@ -168,7 +168,7 @@ record Call(
         name,
         "query parameter '"
             + name
-            + "' is a time such as 2s or 500ms, up to 60s; not '"
+            + "' must be a duration of at most 60s, such as 2s or 500ms, not '"
             + text
             + "'");
   }

@@ -69,7 +69,7 @@ final class Callers {
     }
     if (rules.deviceLifetime().isEmpty()) {
       LOG.warn(
-          "A device that is enrolled with a JWT expires with that JWT; set"
+          "A device enrolled with a JWT expires when that JWT expires; set"
               + " converge.security.jwt.device-lifetime, for example to 365d");
     }
     return rules.deviceLifetime();
@@ -86,7 +86,8 @@ final class Callers {
     }
     if (access.jwt().filter(jwt -> jwt.issuer().getScheme().equals("http")).isPresent()) {
       warnings.add(
-          "converge.security.jwt.issuer has no TLS, so its keys can be forged in transit; use https");
+          "converge.security.jwt.issuer does not use TLS, so an on-path attacker"
+              + " could replace the signing keys and forge tokens; use https");
     }
     warnings.addAll(enrollerWarnings());
     return warnings;
@@ -98,7 +99,7 @@ final class Callers {
         .filter(name -> !name.startsWith(ProviderUsers.PREFIX) && !isInFile(name))
         .map(
             name ->
-                "converge.edge.enrollers names '%s', which is not in the tokens file, so a JWT with that sub may enrol devices; remove it, or write \"jwt:%s\""
+                "converge.edge.enrollers lists '%s', which is not in the tokens file, so a JWT with that sub may enrol devices; remove it, or write \"jwt:%s\""
                     .formatted(name, name))
         .toList();
   }

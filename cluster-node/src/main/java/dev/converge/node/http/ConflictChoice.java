@@ -40,11 +40,11 @@ final class ConflictChoice {
       }
     }
     throw Problem.badRequest(
-        "field 'choose' is one of "
+        "field 'choose' must be one of "
             + sides
             + ", \""
             + AS_IT_IS
-            + "\", or an object with a command that shall stand in their place; not "
+            + "\", or an object with a replacement command, not "
             + choose);
   }
 

@@ -35,6 +35,6 @@ record ConflictId(String type, String entity, Dot dot) {
     } catch (IllegalArgumentException e) {
       // said below
     }
-    throw Problem.notFound("there is no conflict '" + text + "'; GET /v1/conflicts lists them");
+    throw Problem.notFound("conflict '" + text + "' not found; GET /v1/conflicts lists open conflicts");
   }
 }

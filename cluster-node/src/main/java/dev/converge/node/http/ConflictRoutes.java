@@ -123,7 +123,7 @@ final class ConflictRoutes {
     HostedType<?, ?, ?> type =
         types
             .find(id.type())
-            .orElseThrow(() -> Problem.notFound("no entity type '" + id.type() + "' here"));
+            .orElseThrow(() -> Problem.notFound("entity type '" + id.type() + "' not found"));
     Fields fields = call.fields();
     JsonNode choose = fields.any("choose");
     fields.end();
@@ -163,8 +163,8 @@ final class ConflictRoutes {
     }
     Problem settled =
         Problem.conflict(
-            "this conflict does not wait any more: it is settled, or its events have not come"
-                + " here");
+            "the conflict is not open: it has been resolved, or its events have not"
+                + " reached this node yet");
     if (options.request() == null) {
       throw settled;
     }

@@ -140,7 +140,8 @@ final class Connections {
     if (inUse.get() > limit) {
       throw Problem.tooMany(
           limit
-              + " connections are in use, as many as fit this node's heap; use another node, or raise the heap");
+              + " connections are in use, the maximum for this node's heap; use another"
+              + " node or increase the heap size");
     }
   }
 
@@ -274,14 +275,16 @@ final class Connections {
               + who.name()
               + "' has "
               + limits.each()
-              + " streams open at this node already; follow several keys by one WebSocket at"
-              + " /v1/stream, or raise converge.http.max-streams-each");
+              + " streams open on this node, the limit per caller; subscribe to several"
+              + " keys over one WebSocket at /v1/stream, or raise"
+              + " converge.http.max-streams-each");
     }
     if (streams.get() - deviceStreams.get() >= limits.streams()) {
       throw Problem.tooMany(
           limits.streams()
-              + " streams are open at this node already; ask another, follow several keys by one"
-              + " WebSocket at /v1/stream, or raise converge.http.max-streams");
+              + " streams are already open on this node; use another node, subscribe to"
+              + " several keys over one WebSocket at /v1/stream, or raise"
+              + " converge.http.max-streams");
     }
   }
 

@@ -51,11 +51,11 @@ final class DeviceRoutes {
 
   private CompletionStage<HttpResponse> list(Call call) {
     call.onlyQuery("online", "prefix", "after", "limit");
-    ScopeCheck.all(call.who(), "the list of devices");
+    ScopeCheck.all(call.who(), "reading the device list");
     String online = call.query("online", "false");
     if (!List.of("", "true", "false").contains(online)) {
       throw Problem.badParameter(
-          "online", "query parameter 'online' is true or false, not '" + online + "'");
+          "online", "query parameter 'online' must be true or false, not '" + online + "'");
     }
     return directory
         .list(
@@ -68,7 +68,7 @@ final class DeviceRoutes {
 
   private CompletionStage<HttpResponse> show(Call call) {
     call.onlyQuery();
-    ScopeCheck.all(call.who(), "the list of devices");
+    ScopeCheck.all(call.who(), "reading the device list");
     String device = name(call.key("device"));
     return directory
         .list(device, "", false, 1)
@@ -77,7 +77,7 @@ final class DeviceRoutes {
               JsonNode first = page.path("devices").path(0);
               if (!first.path("device").asText().equals(device)) {
                 throw Problem.notFound(
-                    "no device '" + device + "' is enrolled or has synced lately");
+                    "device '" + device + "' not found: it is not enrolled and has not synced recently");
               }
               return Answers.json(first);
             });
@@ -91,7 +91,8 @@ final class DeviceRoutes {
     if (!isOperator && !enrollers.contains(who.name())) {
       throw new Problem(
           ProblemType.FORBIDDEN,
-          "devices are enrolled by operators, and by the tokens that converge.edge.enrollers names");
+          "enrolling a device requires the role operate without scope restrictions,"
+              + " or a token listed in converge.edge.enrollers");
     }
     Fields fields = call.fields();
     String device = ownName(fields.text("device"));
@@ -130,7 +131,7 @@ final class DeviceRoutes {
     }
     if (latest.isPresent() && until.isAfter(latest.get())) {
       throw new Problem(
-          ProblemType.FORBIDDEN, "your token may enrol devices until " + latest.get() + " at most");
+          ProblemType.FORBIDDEN, "'until' must not be later than " + latest.get() + " for your token");
     }
     return Optional.of(until.truncatedTo(ChronoUnit.MILLIS));
   }
@@ -142,7 +143,7 @@ final class DeviceRoutes {
     }
     List<String> scopes = fields.texts(field);
     if (scopes.size() > MAX_SCOPES) {
-      throw Problem.badRequest("'" + field + "' has at most " + MAX_SCOPES + " entries");
+      throw Problem.badRequest("'" + field + "' must have at most " + MAX_SCOPES + " entries");
     }
     for (String scope : scopes) {
       String[] parts = Call.checkKey(field, scope).split(":", 2);
@@ -150,13 +151,13 @@ final class DeviceRoutes {
         throw Problem.badRequest(
             "'"
                 + field
-                + "' has entries such as note or note:north/; there is no entity type '"
+                + "' must contain scopes such as note or note:north/; entity type '"
                 + parts[0]
-                + "' here");
+                + "' not found");
       }
       if (!new Scopes(List.of(), outer).hasEntity(parts[0], parts.length == 1 ? "" : parts[1])) {
         throw new Problem(
-            ProblemType.FORBIDDEN, "'" + scope + "' is more than " + outerName + " allows");
+            ProblemType.FORBIDDEN, "scope '" + scope + "' exceeds what " + outerName + " allows");
       }
     }
     return scopes;

@@ -59,7 +59,7 @@ final class EntityLevels {
   private static OriginId ofCaller(OriginId key, String author) {
     if (key.isPart() || key.value().length() > CallerKeys.MAX_KEY) {
       throw Problem.badRequest(
-          "an idempotency key has at most %d characters and no U+001F while %s is on"
+          "an idempotency key must have at most %d characters and no U+001F when %s is on"
               .formatted(CallerKeys.MAX_KEY, PER_CALLER));
     }
     return CallerKeys.of(key, author);
@@ -77,7 +77,7 @@ final class EntityLevels {
     } catch (IllegalArgumentException e) {
       throw Problem.badParameter(
           "write",
-          "query parameter 'write' is local, majority, or a number of replicas from 1, not '"
+          "query parameter 'write' must be local, majority, or a positive number of replicas, not '"
               + level
               + "'");
     }
@@ -95,7 +95,7 @@ final class EntityLevels {
     if (name.startsWith(WriteName.MARK)) {
       // Whoever reads a history could use up the next names of a device.
       throw Problem.badRequest(
-          where + ": names that begin with " + WriteName.MARK + " are those of devices");
+          where + ": keys that start with " + WriteName.MARK + " are reserved for devices");
     }
     try {
       return new OriginId(name);
@@ -122,13 +122,13 @@ final class EntityLevels {
                           Problem.badRequest(
                               "'"
                                   + name
-                                  + "=session' needs the request header '"
+                                  + "=session' requires the request header '"
                                   + Answers.CONTEXT_HEADER
-                                  + "', as an answer before carried it")));
+                                  + "' with the value from an earlier response")));
       default ->
           throw Problem.badParameter(
               "consistency",
-              "query parameter 'consistency' is local, session or majority, not '" + level + "'");
+              "query parameter 'consistency' must be local, session or majority, not '" + level + "'");
     };
   }
 
@@ -149,13 +149,13 @@ final class EntityLevels {
     String seen = call.query("seen", "all");
     if (!seen.equals("all") && !seen.equals("context")) {
       throw Problem.badParameter(
-          "seen", "query parameter 'seen' is all or context, not '" + seen + "'");
+          "seen", "query parameter 'seen' must be all or context, not '" + seen + "'");
     }
     if (seen.equals("context") && call.header(Answers.CONTEXT_HEADER).isEmpty()) {
       throw Problem.badRequest(
-          "'seen=context' needs the request header '"
+          "'seen=context' requires the request header '"
               + Answers.CONTEXT_HEADER
-              + "' of the answer that the command was made from");
+              + "' with the value from the response that the command is based on");
     }
     return seen.equals("context");
   }

@@ -160,8 +160,8 @@ final class EntityRoutes {
     }
     throw Problem.conflict(
             report.lost().size()
-                + " damaged rows are at no peer that could be asked, so nothing was changed; start"
-                + " the peers that are away and try again")
+                + " damaged rows were not found on any reachable peer, so nothing was"
+                + " changed; start the unreachable peers and retry")
         .with("lost", Json.tree(report.lost()));
   }
 

@@ -152,8 +152,8 @@ final class EntityWrites {
     How how = how(call, type);
     if (EntityLevels.request(call).isPresent()) {
       throw Problem.badRequest(
-          "the commands of a batch have keys of their own, in the field 'key'; the header"
-              + " 'Idempotency-Key' would be that of all");
+          "the header 'Idempotency-Key' is not supported for a batch; set the field"
+              + " 'key' of each command instead");
     }
     boolean isLocal = how.options().level() instanceof WriteLevel.Local && how.session().isEmpty();
     Iterable<JsonNode> commands = Batches.of(call, "commands", MAX_BATCH);

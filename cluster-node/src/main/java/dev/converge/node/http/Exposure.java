@@ -32,13 +32,12 @@ public final class Exposure {
       throw new IllegalStateException(
           "HTTP on "
               + config.http()
-              + " would take commands of whoever reaches it. Make a token with ./converge token"
-              + " create, and name its file in converge.security.tokens-file; or listen on"
-              + " 127.0.0.1; or say converge.security.exposed = warn");
+              + " would accept unauthenticated writes from other machines. Create a token"
+              + " with ./converge token create and set converge.security.tokens-file, or"
+              + " listen on 127.0.0.1, or set converge.security.exposed = warn");
     }
     LOG.warn(
-        "HTTP on {} is open to whoever reaches it, and takes commands without a token: see"
-            + " docs/security.md",
+        "HTTP on {} accepts unauthenticated writes from other machines; see docs/security.md",
         config.http());
   }
 }

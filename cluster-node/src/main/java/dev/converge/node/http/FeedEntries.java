@@ -45,7 +45,7 @@ final class FeedEntries {
   }
 
   private static FeedPlace place(FeedCursor cursor) {
-    return Objects.requireNonNull(cursor.last(), "the cursor of an entry is not the start");
+    return Objects.requireNonNull(cursor.last(), "a feed entry must not have the start cursor");
   }
 
   private ObjectNode event(FeedEvent one) {

@@ -80,7 +80,7 @@ final class FeedRoutes {
         .thenAccept(
             isElsewhere -> {
               if (!isElsewhere) {
-                throw Problem.badParameter("type", "there is no entity type '" + type + "' here");
+                throw Problem.badParameter("type", "entity type '" + type + "' not found");
               }
             });
   }
@@ -111,7 +111,7 @@ final class FeedRoutes {
     } catch (IllegalArgumentException e) {
       throw Problem.badParameter(
           "from",
-          "'from' is start, end, or the cursor of an event of this feed: " + e.getMessage());
+          "'from' must be start, end, or a cursor from this feed: " + e.getMessage());
     }
   }
 

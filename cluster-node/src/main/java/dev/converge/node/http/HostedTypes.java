@@ -44,7 +44,7 @@ final class HostedTypes {
         throw new IllegalArgumentException(
             "converge.entities.levels."
                 + name
-                + " is for no entity type of this node, which has "
+                + " refers to an unknown entity type; available types: "
                 + byName.keySet());
       }
     }
@@ -79,6 +79,6 @@ final class HostedTypes {
     return find(name)
         .orElseThrow(
             () ->
-                Problem.notFound("no entity type '" + name + "'; this node has " + types.keySet()));
+                Problem.notFound("entity type '" + name + "' not found; available types: " + types.keySet()));
   }
 }

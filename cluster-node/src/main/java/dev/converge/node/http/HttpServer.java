@@ -107,7 +107,7 @@ public final class HttpServer {
       throw new UncheckedIOException(
           "cannot listen for HTTP on "
               + endpoint
-              + "; is another process using the port? Choose another by converge.http.port",
+              + "; is another process using the port? Set converge.http.port to a free port",
           e.getCause() instanceof IOException io
               ? io
               : new IOException(String.valueOf(e.getCause()), e));
@@ -275,7 +275,8 @@ public final class HttpServer {
     int limit = connections.limitFor(caller, maxUnderWay);
     if (others >= limit) {
       metrics.overloaded("requests");
-      throw Problem.tooMany(limit + " requests are in progress at this node already");
+      throw Problem.tooMany(limit + " requests are already in progress on this node; retry later or use another"
+          + " node");
     }
     connections.checkHeap(caller);
   }
@@ -283,8 +284,7 @@ public final class HttpServer {
   private static Problem noAnswer() {
     return new Problem(
         ProblemType.NO_ANSWER,
-        "this takes longer than a request may; what it began goes on, so look before you repeat"
-            + " it");
+        "the request timed out but may still complete; check its outcome before you retry");
   }
 
   private static List<String> segments(HttpRequest request) {
@@ -311,7 +311,7 @@ public final class HttpServer {
               (name, all) -> {
                 if (all.size() > 1) {
                   throw Problem.badParameter(
-                      name, "query parameter '" + name + "' is there " + all.size() + " times");
+                      name, "query parameter '" + name + "' must be given once, but appears " + all.size() + " times");
                 }
                 values.put(name, all.get(0));
               });
@@ -322,7 +322,7 @@ public final class HttpServer {
   }
 
   private static Problem unreadable(IllegalUriException e) {
-    return Problem.badRequest("the URI cannot be read: " + e.getMessage());
+    return Problem.badRequest("invalid URI: " + e.getMessage());
   }
 
   private static void checkContentType(HttpRequest request) {

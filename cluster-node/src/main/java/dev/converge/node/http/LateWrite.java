@@ -18,7 +18,7 @@ final class LateWrite {
     String wanted = call.query(PARAMETER, "");
     if (!wanted.isEmpty() && !wanted.equals("accept")) {
       throw Problem.badParameter(
-          PARAMETER, "query parameter 'late' is accept, or not there; not '" + wanted + "'");
+          PARAMETER, "query parameter 'late' must be accept or omitted, not '" + wanted + "'");
     }
     return !wanted.isEmpty();
   }

@@ -149,7 +149,7 @@ final class NodeRoutes {
     fields.end();
     if (names.isEmpty()) {
       throw new BadInputException(
-          "field 'from' is an array of replica names, such as [\"node-3\"]");
+          "field 'from' must be a non-empty array of replica names, such as [\"node-3\"]");
     }
     try {
       cluster.faults().cut(names);

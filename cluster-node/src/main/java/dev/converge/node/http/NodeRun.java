@@ -28,9 +28,10 @@ final class NodeRun {
             asked -> {
               throw new Problem(
                   ProblemType.OTHER_RUN,
-                  "the node has started again since the run that '"
+                  "the node has restarted since it issued this '"
                       + HEADER
-                      + "' names, and does not know what that has done; this request did nothing");
+                      + "' value and cannot deduplicate earlier requests; this request was not"
+                      + " executed");
             });
   }
 

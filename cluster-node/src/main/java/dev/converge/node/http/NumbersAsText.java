@@ -32,7 +32,7 @@ final class NumbersAsText {
     String wanted = call.query().get(PARAMETER);
     if (wanted != null && !wanted.equals("text")) {
       throw Problem.badParameter(
-          PARAMETER, "query parameter 'numbers' is text, or not there; not '" + wanted + "'");
+          PARAMETER, "query parameter 'numbers' must be text or omitted, not '" + wanted + "'");
     }
     return wanted != null;
   }

@@ -49,7 +49,8 @@ final class OpenApi {
         .putObject("info")
         .put("title", "Converge")
         .put("version", "1")
-        .put("description", "Active-active replicated state: a store of CRDTs, and entities.");
+        .put("description", "Active-active replicated state: a CRDT key-value store and event-sourced"
+            + " entities.");
     document.putArray("servers").addObject().put("url", "/");
     ObjectNode paths = document.putObject("paths");
     Map<String, ObjectNode> schemas = new TreeMap<>(ApiTable.schemas());
@@ -79,7 +80,8 @@ final class OpenApi {
         .putObject(TOKEN)
         .put("type", "http")
         .put("scheme", "bearer")
-        .put("description", "Where the node asks for one; ./converge token create makes it");
+        .put("description", "Required if the node has authentication enabled. Create a token with"
+            + " ./converge token create");
     return document;
   }
 
@@ -96,7 +98,7 @@ final class OpenApi {
         any.answers().stream()
             .map(it -> it.replace("Entity", TypeForms.className(type, "entity")))
             .toList(),
-        any.summary() + ", of a " + type);
+        any.summary() + " (type " + type + ")");
   }
 
   private static void add(ObjectNode paths, Operation operation, Access access) {
@@ -127,22 +129,22 @@ final class OpenApi {
     ObjectNode responses = node.putObject("responses");
     operation.answers().forEach(answer -> answer(responses, operation, answer));
     if (operation.method().equals("GET") && responses.path("200").at(JSON_CONTENT).isObject()) {
-      responses.putObject("304").put("description", "It is what If-None-Match names");
+      responses.putObject("304").put("description", "Not modified: the ETag matches If-None-Match");
     }
     if (operation.path().startsWith("/v1/")) {
       ObjectNode refusal =
           responses
               .putObject("429")
-              .put("description", "Overloaded or over a limit; nothing was done");
+              .put("description", "The node is overloaded or a limit was exceeded; the request was not executed");
       refusal
           .putObject("headers")
           .putObject("Retry-After")
-          .put("description", "Seconds to wait")
+          .put("description", "Seconds to wait before retrying")
           .putObject("schema")
           .put("type", "integer");
       content(refusal, "application/problem+json", Schemas.named("Problem"));
     }
-    ObjectNode problem = responses.putObject("default").put("description", "A problem (RFC 9457)");
+    ObjectNode problem = responses.putObject("default").put("description", "An error, as problem details (RFC 9457)");
     content(problem, "application/problem+json", Schemas.named("Problem"));
   }
 
@@ -165,12 +167,13 @@ final class OpenApi {
 
   private static String description(String status) {
     return switch (status) {
-      case "101" -> "The WebSocket";
-      case "201" -> "It is created";
-      case "202" -> "It is done here and not yet everywhere that was asked for";
-      case "204" -> "Done";
-      case "301" -> "Moved to the address in Location";
-      default -> "The answer";
+      case "101" -> "Switched to the WebSocket protocol";
+      case "201" -> "Created";
+      case "202" -> "Accepted: the operation has started, or the write is committed locally but"
+          + " has not reached the requested consistency level";
+      case "204" -> "Success, without a response body";
+      case "301" -> "Moved permanently to the URL in the Location header";
+      default -> "Success";
     };
   }
 

@@ -132,8 +132,8 @@ final class Outbox<K, T> {
     if (hasOverflowed) {
       return CompletableFuture.failedFuture(
           Problem.tooMany(
-              "the changes that subscribers have not read yet fill their share of the heap; follow"
-                  + " fewer keys, or read faster"));
+              "the memory limit for unread changes is reached; subscribe to fewer keys or"
+                  + " read faster"));
     }
     Optional<T> value = poll();
     if (value.isPresent() || closed) {

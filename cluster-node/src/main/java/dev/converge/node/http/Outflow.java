@@ -127,7 +127,7 @@ final class Outflow {
 
   private static Problem noRoom() {
     return Problem.tooMany(
-        "the responses that clients have not read yet fill their share of the heap; read fewer"
-            + " large values at once, and retry");
+        "the memory limit for unread responses is reached; read fewer large values"
+            + " concurrently and retry");
   }
 }

@@ -66,7 +66,7 @@ final class PageGuard {
     if (checksNames && !isOwnName(name)) {
       throw new Problem(
           ProblemType.UNKNOWN_HOST,
-          "this node is not known as " + name + "; name it in converge.http.names");
+          "the host name " + name + " is not allowed; add it to converge.http.names");
     }
     boolean onlyAsks =
         SAFE.contains(request.method().value())
@@ -76,10 +76,10 @@ final class PageGuard {
       // An answer to a question of others is one that their page cannot read.
       if (!onlyAsks && !isOwn(request, origin.get()) && !origins.contains(origin.get())) {
         logRefusal(origin.get());
-        throw foreign("a page of " + origin.get() + " may not do this; if it is yours, name it in");
+        throw foreign("the origin " + origin.get() + " is not allowed; if you trust it, add it to");
       }
     } else if (isFromElsewhere(request) && !(onlyAsks && isVisit(request))) {
-      throw foreign("a page of another site may not load this; if it is yours, fetch it, from");
+      throw foreign("cross-site requests require CORS; use fetch() from an origin listed in");
     }
   }
 
@@ -87,7 +87,7 @@ final class PageGuard {
   private void logRefusal(String origin) {
     if (refusals.take("", System.nanoTime()).isZero()) {
       LOG.warn(
-          "Refused a request from the origin {}. If the page is yours, add its origin to"
+          "Rejected a request from the origin {}. If you trust this origin, add it to"
               + " converge.http.origins",
           Json.text(origin.substring(0, Math.min(origin.length(), LONGEST_ORIGIN))));
     }

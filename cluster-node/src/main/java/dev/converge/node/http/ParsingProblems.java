@@ -19,7 +19,7 @@ public final class ParsingProblems extends ParsingErrorHandler {
   public HttpResponse handle(
       StatusCode status, ErrorInfo info, LoggingAdapter log, ServerSettings settings) {
     // The details quote the request line or a header, which may hold a token.
-    log.debug("a request that cannot be read: {}", info.summary());
+    log.debug("malformed request: {}", info.summary());
     return Problem.plain(status, info.summary()).response();
   }
 }

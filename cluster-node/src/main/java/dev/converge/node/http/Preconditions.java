@@ -145,7 +145,8 @@ record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
     if ((status == 200 || status == 304) && !matches(wanted, current, true)) {
       throw new Problem(
           ProblemType.PRECONDITION_FAILED,
-          "the document has none of the ETags in 'If-Match'; read it without that header");
+          "the current ETag does not match 'If-Match'; omit the header to read the"
+              + " current version");
     }
     return response;
   }
@@ -170,9 +171,9 @@ record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
         route.method()
             + " "
             + route.pattern()
-            + " cannot evaluate the header '"
+            + " does not support the header '"
             + header
-            + "', so nothing was done; remove it, or use If-Match with a single command to an"
-            + " entity");
+            + "', so the request was not executed; remove the header, or use If-Match"
+            + " with a single entity command");
   }
 }

@@ -145,7 +145,8 @@ final class Problem extends RuntimeException {
   static Problem overloaded(String cause, long retryAfterSeconds) {
     return new Problem(
             ProblemType.OVERLOADED,
-            cause + "; nothing was done. Retry after the time in Retry-After, or at another node")
+            cause + "; the request was not executed. Retry after the Retry-After delay, or use"
+                + " another node")
         .withHeader(RawHeader.create("Retry-After", Long.toString(retryAfterSeconds)));
   }
 
@@ -156,8 +157,8 @@ final class Problem extends RuntimeException {
     if (known != null) {
       return known;
     }
-    LOG.error("a request failed in a way that nobody planned for", e);
-    return new Problem(ProblemType.INTERNAL, "the node made a mistake; its log says what happened");
+    LOG.error("unexpected error while handling a request", e);
+    return new Problem(ProblemType.INTERNAL, "internal error; see the node's log");
   }
 
   /**
@@ -210,7 +211,7 @@ final class Problem extends RuntimeException {
       return unavailable(String.valueOf(e.getMessage()));
     }
     if (e instanceof WriteLevelNotReachedException late) {
-      return levelNotReached("the write stands locally and will spread: " + late.getMessage())
+      return levelNotReached("the write is committed locally and will be replicated: " + late.getMessage())
           .withHeader(Answers.context(late.answer().token()));
     }
     if (e instanceof MembershipException) {
@@ -224,7 +225,8 @@ final class Problem extends RuntimeException {
       return new Problem(
           ProblemType.DAMAGED,
           e.getMessage()
-              + "; POST to /repair below the entity, or ./converge repair, gets it from the peers");
+              + "; to repair it from the peers, run ./converge repair or POST to the"
+              + " entity's /repair route");
     }
     if (e instanceof FoldException || e instanceof UserCodeException) {
       LOG.error("the code of an entity type failed", e);
@@ -232,7 +234,7 @@ final class Problem extends RuntimeException {
     }
     if (e instanceof EntityStreamException) {
       // Nobody is there any more to read it.
-      return badRequest("the request ended in the middle of its body");
+      return badRequest("the request body is incomplete");
     }
     return null;
   }

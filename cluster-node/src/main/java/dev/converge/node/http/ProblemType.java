@@ -13,19 +13,19 @@ enum ProblemType {
   /** The caller is known, but lacks permission for this action or data. */
   FORBIDDEN(403, "Forbidden"),
   /** The page of another origin asks, and may not. */
-  FOREIGN_ORIGIN(403, "Page of another origin"),
+  FOREIGN_ORIGIN(403, "Origin not allowed"),
   /** The name in {@code Host} is none of this node's. */
   UNKNOWN_HOST(403, "Unknown host name"),
   /** The action is restricted to programs on the node's own machine. */
-  LOCAL_ONLY(403, "From this machine only"),
+  LOCAL_ONLY(403, "Local access only"),
   /** The request is restricted to other nodes. */
-  NODES_ONLY(403, "For nodes only"),
+  NODES_ONLY(403, "Restricted to cluster nodes"),
   NOT_FOUND(404, "Not found"),
   METHOD_NOT_ALLOWED(405, "Method not allowed"),
   REQUEST_TIMEOUT(408, "Request timeout"),
   CONFLICT(409, "Conflict"),
   /** A request has come again that is done; what was answered then is not kept. */
-  DONE_ALREADY(409, "Done already"),
+  DONE_ALREADY(409, "Request already executed"),
   /** The context of a command lacks changes from before the offline horizon. */
   STALE_CONTEXT(409, "Context beyond the offline horizon"),
   ERASED(410, "Erased"),
@@ -34,32 +34,32 @@ enum ProblemType {
    */
   GONE(410, "Gone"),
   /** The node has started again since the run that the request is for; see {@link NodeRun}. */
-  OTHER_RUN(412, "Another run"),
+  OTHER_RUN(412, "Node restarted"),
   /** {@code If-Match} or {@code If-None-Match} does not hold; see {@link Preconditions}. */
   PRECONDITION_FAILED(412, "Precondition failed"),
   BODY_TOO_LARGE(413, "Body too large"),
   VALUE_TOO_LARGE(413, "Value too large"),
   UNSUPPORTED_MEDIA_TYPE(415, "Unsupported media type"),
   /** The rules of an entity refuse the command. */
-  REFUSED(422, "Refused by the entity's rules"),
-  NOT_ENOUGH_RIGHTS(422, "Not enough rights"),
+  REFUSED(422, "Command rejected"),
+  NOT_ENOUGH_RIGHTS(422, "Insufficient counter rights"),
   /** An {@code Idempotency-Key} that came with another request before. */
-  KEY_REUSED(422, "Key used before"),
+  KEY_REUSED(422, "Idempotency key reused"),
   UPGRADE_REQUIRED(426, "Upgrade required"),
   TOO_MANY_REQUESTS(429, "Too many requests"),
   /** Admission control refused the request; nothing was done. */
   OVERLOADED(429, "Overloaded"),
   INTERNAL(500, "Internal error"),
-  CODE_FAILED(500, "The entity's own code failed"),
+  CODE_FAILED(500, "Entity code failed"),
   /** Written by a newer node, in a way that this one does not know. */
   NOT_IMPLEMENTED(501, "Not implemented"),
-  UNAVAILABLE(503, "Not available now"),
+  UNAVAILABLE(503, "Service unavailable"),
   /** The node is not ready yet, or not any more. */
-  STARTING(503, "Not available now"),
+  STARTING(503, "Node not ready"),
   /** The write is done here and will spread; fewer nodes than asked for have it so far. */
-  LEVEL_NOT_REACHED(503, "Not available now"),
+  LEVEL_NOT_REACHED(503, "Consistency level not reached"),
   /** The outcome of the request is not yet known. */
-  NO_ANSWER(503, "No answer in time"),
+  NO_ANSWER(503, "Outcome unknown"),
   DAMAGED(503, "Entity damaged at this node"),
   STORE_FULL(507, "Store full");
 

@@ -57,7 +57,7 @@ final class Rates {
     Duration wait = requests.get().take(name, System.nanoTime());
     if (!wait.isZero()) {
       throw tooOften(
-          "requests " + name + " are more than " + config.rate() + " a second (converge.http.rate)",
+          "requests " + name + " exceed the rate limit of " + config.rate() + " per second (converge.http.rate)",
           wait);
     }
   }
@@ -76,7 +76,7 @@ final class Rates {
       return refusal;
     }
     String detail =
-        "more than %d wrong tokens came from your address in a minute, and %s"
+        "more than %d wrong tokens were sent from your address within a minute: %s"
             .formatted(WRONG_TOKENS, refusal.getMessage());
     return tooOften(detail, wait)
         .withHeader(RawHeader.create("WWW-Authenticate", "Bearer error=\"invalid_token\""));

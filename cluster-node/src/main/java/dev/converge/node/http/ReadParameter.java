@@ -12,7 +12,8 @@ final class ReadParameter {
     if (read != null && consistency != null && !read.equals(consistency)) {
       throw Problem.badParameter(
           "consistency",
-          "the query parameters 'read' and 'consistency' are one, and say two things here");
+          "the query parameters 'read' and 'consistency' are aliases but have"
+              + " different values; use only one");
     }
     return Optional.ofNullable(read == null ? consistency : read);
   }

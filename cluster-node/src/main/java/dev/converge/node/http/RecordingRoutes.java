@@ -43,13 +43,13 @@ final class RecordingRoutes {
   private CompletionStage<HttpResponse> get(Call call) {
     call.onlyQuery("seconds", "prefix", "limit");
     if (call.query("seconds", "").isEmpty()) {
-      throw Problem.badParameter("seconds", "say how long to record, such as ?seconds=60");
+      throw Problem.badParameter("seconds", "query parameter 'seconds' is required, for example ?seconds=60");
     }
     Duration time = Duration.ofSeconds(call.number("seconds", 1, 1, MOST_SECONDS));
     int writes = call.number("limit", MOST_WRITES, 1, MOST_WRITES);
     String prefix = call.query("prefix", "");
     if (underWay.get() >= AT_ONCE) {
-      throw Problem.tooMany(AT_ONCE + " recordings of this node are under way already");
+      throw Problem.tooMany(AT_ONCE + " recordings of this node are already in progress");
     }
     Source<ByteString, ?> lines =
         StreamConverters.asOutputStream(SLOWEST)
@@ -73,7 +73,7 @@ final class RecordingRoutes {
     try (OutputStream buffered = new BufferedOutputStream(out)) {
       recorder.record(prefix, time, writes, buffered);
     } catch (IOException e) {
-      LOG.debug("nobody takes the recording any more", e);
+      LOG.debug("the client stopped reading the recording", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {

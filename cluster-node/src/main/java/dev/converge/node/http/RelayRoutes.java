@@ -80,7 +80,7 @@ final class RelayRoutes {
     String node = call.path().getOrDefault("node", "");
     for (String header : NOT_RELAYED) {
       if (call.header(header).isPresent()) {
-        throw Problem.badRequest("the header " + header + " is not relayed; ask the node itself");
+        throw Problem.badRequest("the header " + header + " cannot be relayed; send the request directly to the target node");
       }
     }
     if (node.equals(config.name())) {
@@ -113,7 +113,7 @@ final class RelayRoutes {
     if (hasCertificate && response.status().equals(StatusCodes.UNAUTHORIZED)) {
       throw new Problem(
               ProblemType.UNAUTHORIZED,
-              "a client certificate cannot be relayed; send a token, or ask %s directly at %s"
+              "a client certificate cannot be relayed; send a token, or connect to %s directly at %s"
                   .formatted(peer.name(), peer.http()))
           .withHeader(RawHeader.create("WWW-Authenticate", "Bearer"));
     }
@@ -127,7 +127,7 @@ final class RelayRoutes {
         .orElseThrow(
             () ->
                 Problem.notFound(
-                    config.name() + " has no address of '" + name + "'; add it to converge.peers"));
+                    config.name() + " has no address for node '" + name + "'; add it to converge.peers"));
   }
 
   /** Makes the client at first use: it has a thread, and most nodes never relay. */
@@ -143,7 +143,7 @@ final class RelayRoutes {
     for (Map.Entry<String, String> part : call.path().entrySet()) {
       if (part.getValue().matches("\\.{0,2}")) {
         // The peer would shorten the path, and come to another route.
-        throw Problem.badParameter(part.getKey(), "'" + part.getValue() + "' cannot be in a path");
+        throw Problem.badParameter(part.getKey(), "'" + part.getValue() + "' is not a valid path segment");
       }
       path = path.replace("{" + part.getKey() + "}", encoded(part.getValue()));
     }
@@ -162,14 +162,15 @@ final class RelayRoutes {
     if (Failures.cause(error) instanceof StreamLimitReachedException) {
       return new Problem(
           ProblemType.VALUE_TOO_LARGE,
-          peer.name() + " has done this, but its answer is too large to relay; read it there");
+          peer.name() + " executed the request, but the response is too large to relay; read from"
+              + " that node directly");
     }
-    String detail = peer.name() + " does not answer " + config.name() + " at " + peer.http();
+    String detail = peer.name() + " is unreachable from " + config.name() + " at " + peer.http();
     return route.method().equals("GET")
         ? new Problem(ProblemType.UNAVAILABLE, detail)
         : new Problem(
             ProblemType.NO_ANSWER,
-            detail + "; it may have done this, so look before you repeat it");
+            detail + "; the request may have been executed, so check its outcome before you retry");
   }
 
   private CompletionStage<HttpResponse> read(

@@ -60,12 +60,12 @@ final class ReplicaRoutes {
     String remote = fields.text("remote");
     fields.end();
     if (!name.matches("[A-Za-z0-9._-]{1,64}") || !remote.matches("[^\\s/]{1,255}:\\d{1,5}")) {
-      throw Problem.badRequest("field 'name' is a node's name, and 'remote' a host:port");
+      throw Problem.badRequest("field 'name' must be a valid node name, and field 'remote' must be host:port");
     }
     if (!secret.accepts(name + " " + remote, call.header(PeerHttp.SIGNATURE_HEADER).orElse(""))) {
       throw new Problem(
           ProblemType.NODES_ONLY,
-          "the introduction of '" + name + "' is not signed with this node's converge.link.secret");
+          "the join request from '" + name + "' is not signed with this node's converge.link.secret");
     }
     replicas.introduce(name, remote);
     return view();
@@ -79,7 +79,7 @@ final class ReplicaRoutes {
     boolean force = fields.flag("force", false);
     fields.end();
     if (wanted.isEmpty()) {
-      throw Problem.badRequest("field 'replicas' names at least one replica");
+      throw Problem.badRequest("field 'replicas' must name at least one replica");
     }
     return replicas
         .status()
@@ -94,7 +94,7 @@ final class ReplicaRoutes {
       ReplicaId member = member(status, name);
       if (member.equals(status.self())) {
         throw Problem.conflict(
-            "a replica does not retire itself; ask one of those that stay to retire " + name);
+            "a replica cannot retire itself; use one of the remaining nodes to retire " + name);
       }
       found.add(member.toString());
     }
@@ -115,9 +115,9 @@ final class ReplicaRoutes {
       return byConfiguredName.get(0);
     }
     throw Problem.notFound(
-        "no member of the present set is called '"
+        "replica '"
             + name
-            + "'; its members are "
+            + "' not found in the current replica set; members: "
             + status.members().stream().map(each -> names.display(each.replica())).toList());
   }
 
@@ -135,9 +135,9 @@ final class ReplicaRoutes {
                         Json.object()
                             .put(
                                 "detail",
-                                "the data here counts as an old backup now: this node goes on as a"
-                                    + " new incarnation, which gets everything from the others;"
-                                    + " GET /v1/replicas says how far it is"))
+                                "the local data is now treated as an outdated backup: this node rejoins as"
+                                    + " a new incarnation and fetches all data from its peers; GET /v1/replicas"
+                                    + " shows the progress"))
                     .withStatus(StatusCodes.ACCEPTED));
   }
 

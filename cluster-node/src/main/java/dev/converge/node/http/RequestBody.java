@@ -110,7 +110,7 @@ final class RequestBody {
 
   static Problem noMemory() {
     return Problem.overloaded(
-        "the request bodies in flight fill their share of converge.memory.budget", 1);
+        "in-flight request bodies have exhausted their share of converge.memory.budget", 1);
   }
 
   private Throwable problem(Throwable error) {
@@ -121,14 +121,14 @@ final class RequestBody {
     return cause instanceof TimeoutException
         ? new Problem(
             ProblemType.REQUEST_TIMEOUT,
-            "the body did not come within " + TIME.toSeconds() + " s; nothing was done")
+            "the request body was not received within " + TIME.toSeconds() + " s; the request was not executed")
         : error;
   }
 
   private Problem tooLarge() {
     return new Problem(
         ProblemType.BODY_TOO_LARGE,
-        "a body may have " + max + " bytes; send less or raise converge.http.max-body");
+        "the request body exceeds " + max + " bytes; send a smaller body or raise converge.http.max-body");
   }
 
   private byte[] unpacked(HttpRequest request, ByteString bytes, LongPredicate reserve) {
@@ -144,7 +144,7 @@ final class RequestBody {
       default ->
           throw new Problem(
                   ProblemType.UNSUPPORTED_MEDIA_TYPE,
-                  "a body is packed with gzip or not at all, not with " + encoding)
+                  "Content-Encoding must be gzip or identity, not " + encoding)
               .withHeader(RawHeader.create("Accept-Encoding", "gzip"));
     };
   }
@@ -175,7 +175,7 @@ final class RequestBody {
       }
       return body;
     } catch (IOException e) {
-      throw Problem.badRequest("the body is not the gzip that its header says: " + e.getMessage());
+      throw Problem.badRequest("the request body is not valid gzip: " + e.getMessage());
     }
   }
 }

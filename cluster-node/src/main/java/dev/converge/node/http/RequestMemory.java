@@ -72,8 +72,8 @@ final class RequestMemory {
     private static Problem doneAlready() {
       return new Problem(
               ProblemType.DONE_ALREADY,
-              "this request was done, and counts once; its answer is no longer kept: read what is"
-                  + " there")
+              "this request was already executed and is deduplicated, but its response is"
+                  + " no longer cached; read the current value")
           .with("stands", BooleanNode.TRUE);
     }
   }
@@ -122,7 +122,8 @@ final class RequestMemory {
     if (before != null && !before.fingerprint().equals(fresh.fingerprint())) {
       throw new Problem(
           ProblemType.KEY_REUSED,
-          "this 'Idempotency-Key' came with another request; each request has a key of its own");
+          "this 'Idempotency-Key' was already used for a different request; use a"
+              + " unique key for each request");
     }
     if (before == null || before.again() != null) {
       replace(key, before, null);

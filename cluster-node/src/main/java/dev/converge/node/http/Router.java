@@ -141,7 +141,7 @@ final class Router {
       }
     }
     if (others.isEmpty()) {
-      throw Problem.notFound("there is nothing at /" + String.join("/", segments));
+      throw Problem.notFound("no route matches /" + String.join("/", segments));
     }
     if (method.equals("OPTIONS")) {
       HttpResponse answer = Answers.noContent().addHeader(allow(others));
@@ -149,7 +149,7 @@ final class Router {
       return new Match(new Route(method, pattern, Access.OPEN, handler, false), Map.of());
     }
     throw new Problem(
-            ProblemType.METHOD_NOT_ALLOWED, method + " is not possible here; " + others + " are")
+            ProblemType.METHOD_NOT_ALLOWED, method + " is not allowed for this path; allowed methods: " + others)
         .withHeader(allow(others));
   }
 

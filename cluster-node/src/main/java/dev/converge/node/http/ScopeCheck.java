@@ -25,7 +25,7 @@ final class ScopeCheck {
       throw refused(
           who,
           keys(who.scopes()),
-          prefix.isEmpty() ? "all of them" : "all that begin with " + prefix);
+          prefix.isEmpty() ? "all keys" : "all keys with the prefix " + prefix);
     }
   }
 
@@ -41,18 +41,18 @@ final class ScopeCheck {
     if (!who.scopes().isAll()) {
       throw new Problem(
           ProblemType.FORBIDDEN,
-          "'" + who.name() + "' is for some data only, and " + what + " is about the whole node");
+          "'" + who.name() + "' has restricted scopes, but " + what + " requires access to all data");
     }
   }
 
   private static String keys(Scopes scopes) {
     return scopes.keys().isEmpty()
-        ? "no keys of the store"
-        : "keys that begin with " + or(scopes.keys());
+        ? "no store keys"
+        : "only keys with the prefix " + or(scopes.keys());
   }
 
   private static String entities(Scopes scopes) {
-    return scopes.types().isEmpty() ? "no entities" : "entities of " + or(scopes.types());
+    return scopes.types().isEmpty() ? "no entities" : "only entities in the scope " + or(scopes.types());
   }
 
   private static String or(List<String> names) {
@@ -67,7 +67,7 @@ final class ScopeCheck {
             + "' may "
             + (who.role() == Role.READ ? "read " : "write ")
             + allowed
-            + ", and this is "
+            + ", but requested "
             + asked);
   }
 }

@@ -103,6 +103,6 @@ final class StaticFiles {
   }
 
   private static Problem missing(String name) {
-    return Problem.notFound("there is no file '" + name + "' here");
+    return Problem.notFound("file '" + name + "' not found");
   }
 }

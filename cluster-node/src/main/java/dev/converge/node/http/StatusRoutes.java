@@ -141,19 +141,19 @@ final class StatusRoutes {
               }
             });
     if (health.isDiskLow()) {
-      add(alarms, "disk-low", health.disk().orElseThrow() + "; free space before writes fail");
+      add(alarms, "disk-low", health.disk().orElseThrow() + "; free up space before writes are rejected");
     }
   }
 
   private String journalGrowing(ReplicasStatus set) {
     String awaited =
         set.heldBackBy().stream().map(names::display).collect(Collectors.joining(", "));
-    return "nothing has become final for "
+    return "no events have become final for "
         + Duration.ofMillis(set.finalityLagMillis()).toMinutes()
         + " minutes"
         + (awaited.isEmpty() ? "" : " (waiting for " + awaited + ")")
         + ", so the journal cannot be compacted and grows on disk. Start or reconnect the missing"
-        + " nodes, or retire those that are gone for good with ./converge retire";
+        + " nodes, or retire those that are permanently lost with ./converge retire";
   }
 
   private static void addEntities(

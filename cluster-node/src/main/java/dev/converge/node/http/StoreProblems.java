@@ -16,7 +16,7 @@ final class StoreProblems {
   private StoreProblems() {}
 
   static Problem noKey(String key) {
-    return Problem.notFound("there is no key '" + key + "'");
+    return Problem.notFound("key '" + key + "' not found");
   }
 
   /**
@@ -49,7 +49,7 @@ final class StoreProblems {
       if (late.isPending()) {
         return new Problem(
             ProblemType.NO_ANSWER,
-            detail + "; repeat it only at this node, with the same Idempotency-Key");
+            detail + "; retry only on this node, with the same Idempotency-Key");
       }
       return late.stands() ? Problem.levelNotReached(detail) : Problem.unavailable(detail);
     }
@@ -71,7 +71,7 @@ final class StoreProblems {
       Function<T, HttpResponse> success) {
     return (value, error) -> {
       if (error != null || value == null) {
-        throw of(error == null ? new IllegalStateException("neither value nor error") : error);
+        throw of(error == null ? new IllegalStateException("the store returned neither a value nor an error") : error);
       }
       return success.apply(value);
     };

@@ -90,9 +90,9 @@ final class StoreRoutes {
             .orElseThrow(
                 () ->
                     Problem.badRequest(
-                        "'read=session' needs the request header '"
+                        "'read=session' requires the request header '"
                             + Answers.CONTEXT_HEADER
-                            + "', as an answer before carried it"));
+                            + "' with the value from an earlier response"));
     return store
         .find(key, seen.store(), timeout(call))
         .handle(
@@ -171,7 +171,7 @@ final class StoreRoutes {
               parameter,
               "query parameter '"
                   + parameter
-                  + "' is local, "
+                  + "' must be local, "
                   + (parameter.equals("write") ? "" : "session, ")
                   + "majority or all, not '"
                   + level
@@ -205,9 +205,9 @@ final class StoreRoutes {
                     ProblemType.NOT_IMPLEMENTED,
                     "'"
                         + entry.key()
-                        + "' is a "
+                        + "' has the unknown type "
                         + type
-                        + ", written by a newer node; upgrade this one"));
+                        + ", written by a newer version; upgrade this node"));
   }
 
   private static <V extends CausalCrdt<V>> LazyJson value(Entry entry, StoreType<V> type) {

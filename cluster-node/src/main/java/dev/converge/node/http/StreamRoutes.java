@@ -63,7 +63,7 @@ final class StreamRoutes {
     if (upgrade.isEmpty()) {
       throw new Problem(
               ProblemType.UPGRADE_REQUIRED,
-              "this is a WebSocket; connect to it with ws:// or wss://")
+              "this route requires a WebSocket; connect with ws:// or wss://")
           .withHeader(RawHeader.create("Upgrade", "websocket"))
           .withHeader(Connection.create("upgrade"));
     }
@@ -132,7 +132,7 @@ final class StreamRoutes {
       StreamSession session, String text, WebSocketEnd end) {
     boolean goesOn = session.message(text);
     if (!goesOn) {
-      end.because(WebSocketEnd.POLICY, "the client sends more than it reads answers");
+      end.because(WebSocketEnd.POLICY, "too many unread responses");
     }
     return session.loaded().thenApply(done -> goesOn);
   }
@@ -140,7 +140,7 @@ final class StreamRoutes {
   /** Returns the whole message; empty if it is none for this node, which is said at the end. */
   private CompletionStage<Optional<String>> text(Message message, WebSocketEnd end) {
     if (!message.isText()) {
-      end.because(WebSocketEnd.NOT_TEXT, "messages are texts");
+      end.because(WebSocketEnd.NOT_TEXT, "only text messages are supported");
       return CompletableFuture.completedFuture(Optional.empty());
     }
     TextMessage text = message.asTextMessage();
@@ -150,7 +150,7 @@ final class StreamRoutes {
     // Giving up a message ends the connection at once, so the reason has to stand before.
     end.because(
         WebSocketEnd.POLICY,
-        "a message comes whole within " + MESSAGE_TIME.toSeconds() + " seconds");
+        "a message must arrive completely within " + MESSAGE_TIME.toSeconds() + " seconds");
     return text.getStreamedText()
         .completionTimeout(MESSAGE_TIME)
         .scan("", String::concat)
@@ -169,7 +169,7 @@ final class StreamRoutes {
     if (text.length() <= MAX_MESSAGE) {
       return Optional.of(text);
     }
-    end.because(WebSocketEnd.TOO_LARGE, "a message has at most " + MAX_MESSAGE + " characters");
+    end.because(WebSocketEnd.TOO_LARGE, "a message must have at most " + MAX_MESSAGE + " characters");
     return Optional.empty();
   }
 }

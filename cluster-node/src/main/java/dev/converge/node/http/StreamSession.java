@@ -111,7 +111,7 @@ final class StreamSession {
         name[0] = fields.nonEmptyText("subscribe");
         if (name[0].length() > MAX_NAME) {
           throw new BadInputException(
-              "field 'subscribe' has at most " + MAX_NAME + " characters", "subscribe");
+              "field 'subscribe' must have at most " + MAX_NAME + " characters", "subscribe");
         }
         subscribe(name[0], fields);
       }
@@ -165,16 +165,17 @@ final class StreamSession {
       }
       if (subscriptions.containsKey(name)) {
         throw new BadInputException(
-            "there is a subscription '" + name + "' already; each has a name of its own",
+            "subscription '" + name + "' already exists; use a unique name",
             "subscribe");
       }
       if (subscriptions.size() >= MAX_SUBSCRIPTIONS) {
         throw Problem.tooMany(
-            "a connection has at most " + MAX_SUBSCRIPTIONS + " subscriptions; open another");
+            "a connection is limited to " + MAX_SUBSCRIPTIONS + " subscriptions; open another connection");
       }
       if (!memory.tryAdd(followed.bytes)) {
         throw Problem.tooMany(
-            "the subscriptions at this node fill their share of the heap; use another node, or raise the heap");
+            "the memory limit for subscriptions is reached; use another node or"
+                + " increase the heap size");
       }
       subscriptions.put(name, followed);
     }
@@ -207,7 +208,7 @@ final class StreamSession {
     synchronized (this) {
       followed = subscriptions.get(name);
       if (followed == null) {
-        throw new BadInputException("there is no subscription '" + name + "'", "unsubscribe");
+        throw new BadInputException("subscription '" + name + "' not found", "unsubscribe");
       }
       remove(followed);
       outbox.drop(subject -> subject.of() == followed);
@@ -292,7 +293,7 @@ final class StreamSession {
 
               @Override
               public void onComplete() {
-                ended(of, Problem.unavailable("the node stops"));
+                ended(of, Problem.unavailable("the node is stopping"));
               }
             });
     return upstream::cancel;

@@ -75,7 +75,7 @@ final class StreamWatch {
           .whenComplete(
               (who, error) -> {
                 if (error == null && !who.equals(watched.who)) {
-                  end(watched, "what your token is for has changed; connect again");
+                  end(watched, "the token's permissions have changed; reconnect");
                 } else if (error != null
                     && Failures.cause(error) instanceof Problem problem
                     && problem.is(ProblemType.UNAUTHORIZED)) {

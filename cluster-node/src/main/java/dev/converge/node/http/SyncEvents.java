@@ -47,7 +47,8 @@ final class SyncEvents {
     } else if (!call.query().containsKey("type")) {
       throw Problem.badParameter(
           "type",
-          "name the entities to follow, as in ?type=note&prefix=north/, or a ?session=; or connect by WebSocket");
+          "query parameter 'type' or 'session' is required, for example"
+              + " ?type=note&prefix=north/; alternatively, connect with a WebSocket");
     }
     String from = call.header("Last-Event-ID").orElse(call.query("from", ""));
     SyncLink link =
@@ -101,10 +102,10 @@ final class SyncEvents {
               if (!welcome.denied().isEmpty()) {
                 throw new Problem(
                     ProblemType.FORBIDDEN,
-                    "the token is not for " + type + " " + call.query("prefix", "") + "...");
+                    "the token does not grant access to " + type + " " + call.query("prefix", "") + "...");
               }
               if (!welcome.types().containsKey(type)) {
-                throw Problem.badParameter("type", "there is no entity type '" + type + "' here");
+                throw Problem.badParameter("type", "entity type '" + type + "' not found");
               }
             });
   }

@@ -96,14 +96,14 @@ final class SyncRoutes {
     if (call.who().isAnybody() && !isFromHere(call.request())) {
       throw new Problem(
           ProblemType.LOCAL_ONLY,
-          "without a token this node syncs with programs on its own machine alone;"
-              + " ./converge token create makes one");
+          "syncing from another machine requires a token; create one with ./converge token create");
     }
     int limit = connections.limitFor(call.allowance().caller(), maxConnections);
     if (connections.devices() >= limit) {
       throw Problem.tooMany(
           limit
-              + " devices are connected to this node already; ask another, or raise converge.edge.max-connections");
+              + " devices are already connected to this node; use another node or raise"
+              + " converge.edge.max-connections");
     }
   }
 

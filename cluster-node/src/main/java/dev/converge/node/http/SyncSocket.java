@@ -64,7 +64,7 @@ final class SyncSocket {
           List.of(
               Frame.Problem.passing(
                   Frame.Problem.OVERLOADED,
-                  "the messages in flight fill their share of converge.memory.budget",
+                  "in-flight messages have exhausted their share of converge.memory.budget",
                   1_000)));
 
   private final Gateway gateway;
@@ -103,7 +103,7 @@ final class SyncSocket {
   HttpResponse accept(Call call, WebSocketUpgrade upgrade) {
     call.onlyQuery("session");
     if (protocols(upgrade).noneMatch(Capabilities.SUBPROTOCOL::equals)) {
-      throw Problem.badRequest("ask for the subprotocol " + Capabilities.SUBPROTOCOL);
+      throw Problem.badRequest("the WebSocket handshake must request the subprotocol " + Capabilities.SUBPROTOCOL);
     }
     SyncLink link =
         gateway.link(Optional.ofNullable(call.query().get("session")), call.who(), "websocket");

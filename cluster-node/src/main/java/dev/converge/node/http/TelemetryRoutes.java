@@ -85,7 +85,7 @@ final class TelemetryRoutes {
       trial.next();
     } catch (IOException | WireException e) {
       throw Problem.unavailable(
-          "this node cannot read the telemetry; ask another: " + e.getMessage());
+          "this node cannot read the telemetry (try another node): " + e.getMessage());
     }
     Source<ByteString, NotUsed> pages =
         Source.unfoldResource(
@@ -110,7 +110,7 @@ final class TelemetryRoutes {
       if (csv.fields().size() > MAX_FIELDS
           || Set.copyOf(csv.fields()).size() < csv.fields().size()) {
         throw Problem.badParameter(
-            "fields", "'fields' has at most " + MAX_FIELDS + " names, each once");
+            "fields", "'fields' must have at most " + MAX_FIELDS + " names, without duplicates");
       }
       String mark = call.query("bom", "false").equals("true") ? "\uFEFF" : "";
       return new Format(ContentTypes.TEXT_CSV_UTF8, mark + csv.header(), csv::row);
@@ -119,7 +119,7 @@ final class TelemetryRoutes {
       throw Problem.badParameter("format", "'format' must be jsonl or csv");
     }
     if (!fields.isEmpty()) {
-      throw Problem.badParameter("fields", "'fields' names columns, so it needs format=csv");
+      throw Problem.badParameter("fields", "'fields' requires format=csv");
     }
     return new Format(
         HistoryExport.NDJSON,
@@ -143,7 +143,8 @@ final class TelemetryRoutes {
           name,
           "'"
               + name
-              + "' must be a time such as 2026-05-04T12:00:00Z, a day, or milliseconds since 1970");
+              + "' must be a timestamp such as 2026-05-04T12:00:00Z, a date, or Unix time"
+              + " in milliseconds");
     }
   }
 }

@@ -49,11 +49,11 @@ final class TypeRoutes {
             });
     if (node.size() == 1) {
       throw Problem.notFound(
-          "there is no type '"
+          "type '"
               + name
-              + "'; entities have "
+              + "' not found; entity types: "
               + types.names()
-              + ", the store has "
+              + ", store types: "
               + StoreType.names());
     }
     return CompletableFuture.completedFuture(Answers.json(node));

@@ -73,7 +73,7 @@ final class WebSocketEnd {
   private FrameEvent replaced(FrameEvent frame) {
     FrameEvent instead =
         close == null && isNodeStopping.getAsBoolean()
-            ? FrameEvent.closeFrame(GOING_AWAY, "the node stops", Option.empty())
+            ? FrameEvent.closeFrame(GOING_AWAY, "the node is stopping", Option.empty())
             : close;
     boolean closes = frame instanceof FrameStart start && start.header().opcode().code() == CLOSE;
     return instead != null && closes ? instead : frame;

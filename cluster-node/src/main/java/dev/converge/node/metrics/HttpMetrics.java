@@ -29,7 +29,7 @@ public final class HttpMetrics {
         Histogram.builder()
             .name("converge_http_request_duration")
             .unit(Unit.SECONDS)
-            .help("Time from a request to the begin of its answer, by the pattern of its route.")
+            .help("Time from receiving a request to the start of its response, by route pattern.")
             .labelNames("method", "route", "status")
             .classicOnly()
             .classicUpperBounds(
@@ -38,39 +38,39 @@ public final class HttpMetrics {
     this.underWay =
         Gauge.builder()
             .name("converge_http_requests_under_way")
-            .help("Requests that wait for their answer now; streams that have begun not counted.")
+            .help("Requests in flight, excluding established streams.")
             .register(registry);
     this.connections =
         Gauge.builder()
             .name("converge_http_connections")
-            .help("Open connections, idle ones and streams too.")
+            .help("Open HTTP connections, including idle connections and streams.")
             .register(registry);
     this.streams =
         Gauge.builder()
             .name("converge_http_streams")
-            .help("Open streams of changes: Server-Sent Events and WebSockets.")
+            .help("Open change streams: Server-Sent Events and WebSockets.")
             .register(registry);
     this.admitted =
         Counter.builder()
             .name("converge_admission_admitted")
-            .help("Requests for data that admission control let in.")
+            .help("Data requests accepted by admission control.")
             .register(registry);
     this.overloaded =
         Counter.builder()
             .name("converge_admission_refused")
-            .help("Requests refused with 429 because the node was overloaded, by the limit.")
+            .help("Requests rejected with 429 because the node was overloaded, by reason.")
             .labelNames("reason")
             .register(registry);
     List.of("queue-time", "memory", "requests").forEach(overloaded::initLabelValues);
     GaugeWithCallback.builder()
         .name("converge_admission_backlog")
-        .help("Commands and reads that are queued or running, without waits for other nodes.")
+        .help("Queued or running commands and reads, excluding those waiting for other nodes.")
         .callback(value -> value.call((double) backlog.getAsLong()))
         .register(registry);
     GaugeWithCallback.builder()
         .name("converge_admission_body")
         .unit(Unit.BYTES)
-        .help("Estimated heap of the request bodies in flight.")
+        .help("Estimated heap used by in-flight request bodies.")
         .callback(value -> value.call((double) bodyBytes.getAsLong()))
         .register(registry);
   }

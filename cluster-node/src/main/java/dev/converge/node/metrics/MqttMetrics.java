@@ -14,7 +14,7 @@ public final class MqttMetrics {
     connected =
         Gauge.builder()
             .name("converge_sync_mqtt_connected")
-            .help("1 while this node is subscribed at its MQTT broker.")
+            .help("1 while this node is subscribed to its MQTT broker.")
             .register(registry);
     links =
         Gauge.builder()
@@ -24,7 +24,7 @@ public final class MqttMetrics {
     dropped =
         Counter.builder()
             .name("converge_sync_mqtt_dropped")
-            .help("MQTT packets that were dropped: malformed, refused by the broker, or unsent.")
+            .help("MQTT packets that were dropped: malformed, rejected by the broker, or unsent.")
             .labelNames("reason")
             .register(registry);
   }

@@ -44,17 +44,17 @@ final class NodeFamilies {
   private void tls(NodeTls.State tls) {
     gauges(
         "converge_tls_certificate_expires_seconds",
-        "When the node's certificate ends, in seconds since 1970.",
+        "Expiry time of the node's certificate, in Unix seconds.",
         "file",
         Map.of(tls.certificate().toString(), (double) tls.expires().getEpochSecond()));
     counter(
         "converge_tls_reload_failures",
-        "How often changed files of converge.security.tls were not taken over.",
+        "Failed reloads of the files configured in converge.security.tls.",
         tls.reloadFailures());
   }
 
   private void health(Health health) {
-    gauge("converge_node_ready", "1 if the health check says ready.", bit(health.isReady()));
+    gauge("converge_node_ready", "1 if the readiness check passes.", bit(health.isReady()));
     gauge(
         "converge_replica_accepts_writes",
         "1 if entities and the store can commit.",
@@ -63,52 +63,52 @@ final class NodeFamilies {
     for (Cause cause : Cause.values()) {
       causes.put(cause.code(), bit(health.causes().containsKey(cause)));
     }
-    gauges("converge_node_not_ready", "1 for each cause that applies.", "cause", causes);
+    gauges("converge_node_not_ready", "1 for each current reason why the node is not ready.", "cause", causes);
     health
         .disk()
         .ifPresent(
             disk -> {
-              gauge("converge_disk_free_bytes", "Usable space for the data folder.", disk.free());
-              gauge("converge_disk_size_bytes", "Size of its file system.", disk.total());
-              gauge("converge_disk_low", "1 if that space is running out.", bit(disk.isLow()));
+              gauge("converge_disk_free_bytes", "Usable space for the data directory.", disk.free());
+              gauge("converge_disk_size_bytes", "Size of the data directory's file system.", disk.total());
+              gauge("converge_disk_low", "1 if the data directory's disk is almost full.", bit(disk.isLow()));
             });
   }
 
   private void node(NodeState state) {
     gauge(
         "converge_cluster_members",
-        "Nodes that this one has as members of its cluster or talks to, itself included.",
+        "Cluster members and connected peers as seen by this node, including itself.",
         state.cluster().members().size());
     gauge(
         "converge_cluster_unreachable_members",
-        "Those of them that do not answer this node.",
+        "Cluster members that are unreachable from this node.",
         state.cluster().members().stream().filter(member -> !member.reachable()).count());
     gauge(
         "converge_cluster_absent_nodes",
-        "Configured nodes that are not among them.",
+        "Configured nodes that are neither cluster members nor connected peers.",
         state.cluster().absent().size());
-    gauge("converge_store_keys", "Keys that the store shows.", state.storeKeys());
+    gauge("converge_store_keys", "Keys in the store, excluding deleted keys.", state.storeKeys());
     counter(
         "converge_log_rows_written",
-        "Rows of this replica's own log in the journal: its events, and few others.",
+        "Rows written to this replica's own log: its events and a few control records.",
         state.held().get(state.self()));
     counter(
         "converge_log_rows_replicated",
-        "Rows of other replicas' logs in the journal.",
+        "Rows replicated into the journal from the logs of other replicas.",
         state.rowsOfOthers());
   }
 
   private void entities(NodeState state) {
     EntitiesStatus entities = state.entities();
     gauge("converge_entities_live", "Entities in memory.", entities.live());
-    gauge("converge_entities_live_limit", "How many may be.", entities.maxLive());
+    gauge("converge_entities_live_limit", "Maximum number of entities in memory.", entities.maxLive());
     gauge(
         "converge_entities_unsettled",
-        "Entities in memory with events that are not final, or not known to be everywhere.",
+        "Entities in memory with events that are not final, or not known to be on all replicas.",
         entities.notSettled());
     gauge(
         "converge_entities_damaged",
-        "Entities that do not answer until they are repaired.",
+        "Entities that are unavailable until they are repaired.",
         entities.damaged().size());
     gauge(
         "converge_entities_incompatible",
@@ -120,7 +120,7 @@ final class NodeFamilies {
         state.types().differences().size());
     gauge(
         "converge_entities_parked",
-        "Entities in memory with events of a newer schema than this node knows.",
+        "Entities in memory with events whose schema version is too new for this node.",
         entities.parked().size());
     gauge(
         "converge_entities_differing",
@@ -128,43 +128,44 @@ final class NodeFamilies {
         entities.differing().size());
     gauge(
         "converge_entities_too_late",
-        "Entities in memory with events that came behind what was final.",
+        "Entities in memory with late events, which are ordered before events that"
+            + " were already final.",
         entities.cameTooLate().size());
     gauge(
         "converge_final_hooks_waiting",
-        "Own events that wait for their finality, or for their hook.",
+        "Locally written events that are waiting to become final or for their hook to run.",
         entities.hooksWaiting());
     gauge(
         "converge_final_hooks_failing",
-        "Entities whose hook failed or timed out last time.",
+        "Entities whose latest hook call failed or timed out.",
         entities.hookFailures().size());
     gauge(
         "converge_conflicts_open",
-        "Entities with a conflict that waits for a person's decision.",
+        "Entities with a conflict that requires manual resolution.",
         state.conflicts());
   }
 
   private void peers(NodeState state) {
     Collection<PeerStatus> peers = new TreeMap<>(state.peers()).values();
-    perPeer("converge_peer_up", "1 if the peer link stands.", peers, peer -> bit(peer.isUp()));
+    perPeer("converge_peer_up", "1 if the link to the peer is up.", peers, peer -> bit(peer.isUp()));
     perPeer(
         "converge_peer_rows_behind",
-        "Rows of this replica's log that the peer has not confirmed.",
+        "Rows of this replica's log that the peer has not acknowledged.",
         peers,
         state::rowsBehind);
     perPeer(
         "converge_peer_rows_missing",
-        "Rows of any log that the peer said it has, and that are not here yet.",
+        "Rows of any log that the peer has reported and this node has not received yet.",
         peers,
         state::rowsMissing);
     perPeer(
         "converge_peer_converged_timestamp_seconds",
-        "When this node and the peer had the same for the last time; 0 if not since the start.",
+        "Unix time when this node and the peer were last in sync; 0 if not since startup.",
         peers,
         peer -> peer.convergedMillis() / MILLIS);
     perPeer(
         "converge_peer_round_trip_seconds",
-        "From a push to its confirmation, the commit at the peer included; smoothed.",
+        "Smoothed time from sending rows to their acknowledgement, including the peer's commit.",
         peers,
         peer -> peer.roundTripMillis() < 0 ? Double.NaN : peer.roundTripMillis() / MILLIS);
     perPeer(
@@ -174,22 +175,22 @@ final class NodeFamilies {
         peer -> peer.clockSkewMillis() / MILLIS);
     perPeer(
         "converge_peer_clock_off",
-        "1 if that is more than is allowed.",
+        "1 if the peer's clock skew exceeds the allowed maximum.",
         peers,
         peer -> bit(peer.clockIsOff()));
     perPeerTotal(
         "converge_peer_rows_sent",
-        "Rows sent to the peer since the start, repetitions included.",
+        "Rows sent to the peer since startup, including retransmissions.",
         peers,
         PeerStatus::rowsSent);
     perPeerTotal(
         "converge_peer_rows_received",
-        "Rows that came from the peer since the start, repetitions included.",
+        "Rows received from the peer since startup, including retransmissions.",
         peers,
         PeerStatus::rowsReceived);
     perPeerTotal(
         "converge_peer_resends",
-        "How often rows had to be sent again since the start.",
+        "Retransmissions to the peer since startup.",
         peers,
         PeerStatus::resends);
     Map<String, Double> reports = new LinkedHashMap<>();
@@ -199,21 +200,22 @@ final class NodeFamilies {
     }
     gauges(
         "converge_link_reports",
-        "What does not mend itself between this node and others, by kind.",
+        "Replication faults between this node and its peers that do not resolve"
+            + " automatically, by kind.",
         "kind",
         reports);
   }
 
   private void replicas(ReplicasStatus status, NodeState state) {
-    gauge("converge_replicas_epoch", "The epoch of the set of replicas.", status.epoch());
-    gauge("converge_replicas_members", "Members of that set.", status.members().size());
+    gauge("converge_replicas_epoch", "Epoch of the replica set.", status.epoch());
+    gauge("converge_replicas_members", "Members of the replica set.", status.members().size());
     gauge(
         "converge_replicas_undecided",
-        "Changes of the set that are wanted and not decided yet.",
+        "Proposed membership changes that are not decided yet.",
         status.open().size());
     gauge(
         "converge_finality_lag_seconds",
-        "How far the oldest thing here that is not final lies back; 0 if all is final.",
+        "Age of the oldest data on this node that is not final; 0 if everything is final.",
         status.finalityLagMillis() / MILLIS);
     Map<String, Double> ages = new LinkedHashMap<>();
     Map<String, Double> behind = new LinkedHashMap<>();
@@ -229,12 +231,12 @@ final class NodeFamilies {
     }
     gauges(
         "converge_replica_promise_age_seconds",
-        "How old the newest promise of the replica is that is known here; finality waits for it.",
+        "Age of the replica's latest watermark known to this node; finality depends on it.",
         "replica",
         ages);
     gauges(
         "converge_replica_rows_behind",
-        "Rows, of all logs, that are known to exist and that the replica has not confirmed.",
+        "Known rows of all logs that the replica has not acknowledged.",
         "replica",
         behind);
   }

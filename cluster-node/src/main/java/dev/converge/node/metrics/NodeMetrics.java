@@ -92,7 +92,7 @@ public final class NodeMetrics {
     try {
       writer.write(out, all);
     } catch (IOException e) {
-      throw new UncheckedIOException("a buffer in memory cannot be written", e);
+      throw new UncheckedIOException("cannot write the metrics to a buffer", e);
     }
     return new Scrape(writer.getContentType(), out.toString(StandardCharsets.UTF_8));
   }

@@ -51,68 +51,69 @@ public final class SyncMetrics {
     this.sessions =
         Gauge.builder()
             .name("converge_sync_sessions")
-            .help("Sessions of devices that this node knows.")
+            .help("Device sessions on this node.")
             .register(registry);
     this.verdicts =
         Counter.builder()
             .name("converge_sync_verdicts")
-            .help("Writes of devices, by what has become of them.")
+            .help("Device writes, by outcome.")
             .labelNames("is")
             .register(registry);
     this.deferred =
         Counter.builder()
             .name("converge_sync_deferred")
-            .help("Writes, requests for states and sessions that a busy gateway has put off.")
+            .help("Writes, reads and sessions that the gateway deferred because of overload.")
             .labelNames("what")
             .register(registry);
     List.of("writes", "reads", "sessions").forEach(deferred::initLabelValues);
     GaugeWithCallback.builder()
         .name("converge_sync_in_flight")
-        .help("Writes and reads of devices that are queued or running.")
+        .help("Queued or running device writes and reads.")
         .callback(value -> value.call((double) inFlight.getAsLong()))
         .register(registry);
     GaugeWithCallback.builder()
         .name("converge_sync_session")
         .unit(Unit.BYTES)
-        .help("Estimated heap of the sessions of devices, without their connections.")
+        .help("Estimated heap used by device sessions, excluding their connections.")
         .callback(value -> value.call((double) sessionBytes.getAsLong()))
         .register(registry);
     this.problems =
         Counter.builder()
             .name("converge_sync_problems")
-            .help("Messages of devices that were not answered as they wished, by the reason.")
+            .help("Device messages that resulted in an error, by error code.")
             .labelNames("code")
             .register(registry);
     this.latency =
         Histogram.builder()
             .name("converge_sync_latency")
             .unit(Unit.SECONDS)
-            .help("Time from a write on the device to its commit here, by the device's clock.")
+            .help("Time from a write on the device to its commit on this node, based on the"
+                + " device's clock.")
             .classicOnly()
             .classicUpperBounds(0.01, 0.1, 0.5, 1, 5, 30, 60, 600, 3_600, 86_400, 604_800)
             .register(registry);
     this.failures =
         Counter.builder()
             .name("converge_sync_failures")
-            .help("Writes of devices that were refused, or failed at this node.")
+            .help("Device writes that were rejected or failed on this node.")
             .register(registry);
     this.bytes =
         Counter.builder()
             .name("converge_sync_bytes")
-            .help("Bytes of messages up and down, as JSON (raw) and after compression (sent).")
+            .help("Size of sync messages by direction, as JSON (raw) and after compression (sent).")
             .labelNames("direction", "stage")
             .register(registry);
     this.lookups =
         Counter.builder()
             .name("converge_sync_lookups")
-            .help("Searches for changed entities, by what answered: memory, index or scan.")
+            .help("Lookups of changed entities, by source: memory, index or scan.")
             .labelNames("source")
             .register(registry);
     this.indexLag =
         Gauge.builder()
             .name("converge_sync_index_lag")
             .unit(Unit.SECONDS)
-            .help("For how long the scope index has failed to catch up with the journal.")
+            .help("Time for which the scope index has been behind the journal.")
             .register(registry);
     this.apply =
         Histogram.builder()
@@ -125,26 +126,27 @@ public final class SyncMetrics {
     this.behind =
         Histogram.builder()
             .name("converge_sync_behind_rows")
-            .help("Rows of the journal that a device's checkpoint lacks when it asks for changes.")
+            .help("Journal rows by which a device's sync cursor is behind when it requests"
+                + " changes.")
             .classicOnly()
             .classicUpperBounds(0, 10, 100, 1_000, 10_000, 100_000, 1_000_000)
             .register(registry);
     byTenant(
         registry,
         "converge_sync_devices_online",
-        "Devices that are online at this node.",
+        "Online devices connected to this node.",
         one -> 1,
         Double::sum);
     byTenant(
         registry,
         "converge_sync_backlog_writes",
-        "Writes that wait on devices that are online.",
+        "Pending writes queued on online devices.",
         one -> (double) one.writes(),
         Double::sum);
     byTenant(
         registry,
         "converge_sync_backlog_oldest_seconds",
-        "Age of the oldest write that waits on a device that is online.",
+        "Age of the oldest pending write on an online device.",
         one -> one.oldestMillis() / 1_000.0,
         Math::max);
   }

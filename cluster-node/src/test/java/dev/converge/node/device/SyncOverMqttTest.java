@@ -167,7 +167,7 @@ class SyncOverMqttTest {
   @Test
   void eachRefusalSaysWhoRefusedAndWhy() throws Exception {
     assertRefused(cluster.device("ann").credential(""), "needs a token");
-    assertRefused(cluster.device("ann").credential("wrong"), "does not know the token");
+    assertRefused(cluster.device("ann").credential("wrong"), "unknown token");
     assertRefused(cluster.device("ann").credential("long".repeat(500)), "no room");
     assertRefused(cluster.device("ann").gateway(cluster.url("nobody")), "NOT_AUTHORIZED");
     assertRefused(cluster.device("ann").gateway(cluster.url("bob")), "NOT_AUTHORIZED");

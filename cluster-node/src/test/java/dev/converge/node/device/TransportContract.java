@@ -108,7 +108,7 @@ abstract class TransportContract {
     try (EdgeClient ann =
         EdgeClient.open(device("ann").credential(() -> requireNonNull(token.get()).get()))) {
       note(ann, "renewed").patch(Map.of("a", 1));
-      awaitFailure(ann, "unauthenticated", "does not know the token");
+      awaitFailure(ann, "unauthenticated", "unknown token");
 
       token.set(
           () -> {

@@ -117,7 +117,7 @@ class AdmissionControlTest {
     HttpResponse<String> refusal = afterASecond();
     assertThat(refusal.statusCode()).isEqualTo(429);
     assertThat(refusal.headers().firstValue("Retry-After")).hasValue("5");
-    assertThat(refusal.body()).contains("/problems/overloaded", "nothing was done");
+    assertThat(refusal.body()).contains("/problems/overloaded", "the request was not executed");
     int before = handled.get();
     assertThat(post(QUICK, 900_000).statusCode()).isEqualTo(429);
     assertThat(handled).hasValue(before);

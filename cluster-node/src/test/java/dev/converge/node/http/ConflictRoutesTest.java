@@ -142,7 +142,7 @@ class ConflictRoutesTest {
       assertThat(entities.asked).containsExactly("conflicts counter/c/1");
     }
     assertThat(decide("'node-1:4'").detail())
-        .contains("node-1:3", "node-2~2:1", "as-it-is", "a command");
+        .contains("node-1:3", "node-2~2:1", "as-it-is", "a replacement command");
   }
 
   @Test
@@ -151,7 +151,7 @@ class ConflictRoutesTest {
     entities.conflicts = List.of();
     Answer settled = requests.call("POST", "/v1/conflicts/" + id, "{'choose':'as-it-is'}");
     assertThat(settled.status()).isEqualTo(409);
-    assertThat(settled.detail()).contains("does not wait any more");
+    assertThat(settled.detail()).contains("the conflict is not open");
     for (String unknown : List.of("x", "a%20b", new ConflictId("none", "c", ONE).text(), "YS9i")) {
       assertThat(
               requests.call("POST", "/v1/conflicts/" + unknown, "{'choose':'as-it-is'}").status())
@@ -204,7 +204,7 @@ class ConflictRoutesTest {
     Answer answer = requests.call("POST", "/v1/conflicts/" + foreign, "{'choose':'as-it-is'}");
     assertThat(answer.status()).isEqualTo(403);
     assertThat(answer.detail())
-        .isEqualTo("'shop' may write entities of counter:c/, and this is counter d");
+        .isEqualTo("'shop' may write only entities in the scope counter:c/, but requested counter d");
     assertThat(decide("'as-it-is'").status()).isEqualTo(200);
   }
 }

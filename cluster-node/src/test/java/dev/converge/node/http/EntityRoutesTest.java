@@ -110,7 +110,7 @@ class EntityRoutesTest {
     for (String bad : List.of("0", "-1", "all", "2.5", "")) {
       Answer answer = post("?write=" + bad);
       assertThat(answer.status()).as(bad).isEqualTo(400);
-      assertThat(answer.detail()).contains("local, majority, or a number of replicas");
+      assertThat(answer.detail()).contains("local, majority, or a positive number of replicas");
     }
     assertThat(post("?timeout=2h").status()).isEqualTo(400);
   }
@@ -122,7 +122,7 @@ class EntityRoutesTest {
     Answer answer = post("?write=2");
     assertThat(answer.status()).isEqualTo(503);
     assertThat(answer.detail())
-        .isEqualTo("the write stands locally and will spread: 1 of 2 replicas");
+        .isEqualTo("the write is committed locally and will be replicated: 1 of 2 replicas");
     assertThat(answer.body().get("stands").booleanValue()).isTrue();
     assertThat(answer.headers())
         .doesNotContainKey("Retry-After")

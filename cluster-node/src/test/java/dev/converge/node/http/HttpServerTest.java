@@ -176,6 +176,6 @@ class HttpServerTest {
   void aQueryParameterThatIsThereTwiceIsAnError() throws Exception {
     HttpResponse<String> twice = server.send("GET", "/thing?prefix=c&prefix=d", "");
     assertProblem(twice, ProblemType.BAD_REQUEST);
-    assertThat(twice.body()).contains("'prefix' is there 2 times");
+    assertThat(twice.body()).contains("'prefix' must be given once, but appears 2 times");
   }
 }

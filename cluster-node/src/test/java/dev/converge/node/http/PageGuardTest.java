@@ -74,7 +74,7 @@ class PageGuardTest {
       assertRefused(
           LOCAL,
           request(method, "Host", "localhost:8551", "Origin", "https://example.test"),
-          "a page of https://example.test may not do this; if it is yours, name it in"
+          "the origin https://example.test is not allowed; if you trust it, add it to"
               + " converge.http.origins");
     }
     for (String origin : new String[] {"null", "http://localhost:3000", "https://localhost"}) {
@@ -155,7 +155,7 @@ class PageGuardTest {
     assertRefused(
         LOCAL,
         request("GET", "Host", "rebind.example.test:8551"),
-        "this node is not known as rebind.example.test; name it in converge.http.names");
+        "the host name rebind.example.test is not allowed; add it to converge.http.names");
     guard(HttpAccess.DEFAULT, "0.0.0.0").check(request("GET", "Host", "node-1.example"));
   }
 }

@@ -36,7 +36,7 @@ class ProblemTest {
     Problem late = Problem.levelNotReached("1 of 2 nodes have it; the write stands");
     assertThat(late.json())
         .hasToString(
-            "{\"type\":\"/problems/level-not-reached\",\"title\":\"Not available now\","
+            "{\"type\":\"/problems/level-not-reached\",\"title\":\"Consistency level not reached\","
                 + "\"status\":503,\"detail\":\"1 of 2 nodes have it; the write stands\","
                 + "\"stands\":true}");
     assertThat(late.response().getHeader("Retry-After")).isEmpty();

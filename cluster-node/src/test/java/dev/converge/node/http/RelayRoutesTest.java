@@ -83,7 +83,7 @@ class RelayRoutesTest {
     assertThat(post("b/replicas/introduce").status()).isEqualTo(404);
     assertThat(post("b/data/..").status()).isEqualTo(400);
     assertThat(post("b/data/k?write=all").status()).isEqualTo(400);
-    assertThat(post("b/data/k", "Idempotency-Key", "once").detail()).contains("is not relayed");
+    assertThat(post("b/data/k", "Idempotency-Key", "once").detail()).contains("cannot be relayed");
     assertThat(asked).isEmpty();
   }
 

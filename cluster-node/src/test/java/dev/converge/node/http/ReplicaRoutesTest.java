@@ -135,7 +135,7 @@ class ReplicaRoutesTest {
     assertThat(unknown.detail()).contains("node-7", "[node-1, node-2~2]");
     Answer self = retire("{'replicas':['node-1']}");
     assertThat(self.status()).isEqualTo(409);
-    assertThat(self.detail()).contains("one of those that stay");
+    assertThat(self.detail()).contains("one of the remaining nodes");
     for (String bad :
         List.of(
             "{}",

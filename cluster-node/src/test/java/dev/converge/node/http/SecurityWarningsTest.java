@@ -40,7 +40,7 @@ class SecurityWarningsTest {
           """
           converge.security.jwt.require-scopes = off                             | require-scopes is off
           converge.security.idempotency-per-caller = off                         | per-caller is off
-          converge.security.jwt.issuer = "http://id.example"                     | has no TLS
+          converge.security.jwt.issuer = "http://id.example"                     | does not use TLS
           converge.link.previous-secret = none                                   | without a secret
           converge.link.previous-secret = hunter2-hunter2-hunter2                | with the old secret
           converge.edge.enrollers = [factory]                                    | jwt:factory

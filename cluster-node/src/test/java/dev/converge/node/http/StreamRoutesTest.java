@@ -111,10 +111,10 @@ class StreamRoutesTest {
               socket.sendBinary(ByteBuffer.wrap(new byte[3]), true).join();
             });
     assertThat(binary.poll(10, TimeUnit.SECONDS)).contains("\"subscription\":\"k\"");
-    assertThat(binary.poll(10, TimeUnit.SECONDS)).isEqualTo("1003 messages are texts");
+    assertThat(binary.poll(10, TimeUnit.SECONDS)).isEqualTo("1003 only text messages are supported");
 
     String tooLong = " ".repeat(16_384) + subscribe;
-    String reason = "1009 a message has at most 16384 characters";
+    String reason = "1009 a message must have at most 16384 characters";
     assertThat(told(socket -> socket.sendText(tooLong, true).join()).poll(10, TimeUnit.SECONDS))
         .isEqualTo(reason);
     BlockingQueue<String> inParts =

@@ -74,7 +74,7 @@ class PlugInTest {
           .cause()
           .isInstanceOfSatisfying(NodeException.class, no -> assertThat(no.status()).isEqualTo(404))
           .hasMessageContaining(
-              "no entity type 'hall'; this node has [cart, converge.telemetry, counter, list, text, value]");
+              "entity type 'hall' not found; available types: [cart, converge.telemetry, counter, list, text, value]");
       node.post("/v1/entities/counter/c", Map.of("command", "increment")).join();
       assertThat(
               Await.until(

@@ -101,7 +101,7 @@ class EntityContractTest extends HttpContract {
     Answer tooFew =
         one.post("/v1/entities/counter/levels?write=9&timeout=300ms", "{'command':'increment'}");
     assertThat(tooFew.status()).isEqualTo(503);
-    assertThat(tooFew.detail()).contains("stands locally");
+    assertThat(tooFew.detail()).contains("committed locally");
     assertThat(tooFew.body().path("type").asText()).isEqualTo("/problems/level-not-reached");
     assertThat(tooFew.body().path("stands").asBoolean()).isTrue();
     // Whoever obeyed it would write twice.
@@ -113,7 +113,7 @@ class EntityContractTest extends HttpContract {
     // leveled.write = 9: more than there are, so it is said that the write stands only here.
     Answer tooFew =
         one.post("/v1/entities/leveled/l?timeout=300ms", "{'command':'patch','fields':{'a':1}}");
-    assertProblem(tooFew, 503, "stands locally");
+    assertProblem(tooFew, 503, "committed locally");
     assertThat(
             one.post("/v1/entities/leveled/l?write=local", "{'command':'patch','fields':{'a':2}}")
                 .status())

@@ -157,8 +157,8 @@ class HttpContractTest extends HttpContract {
       String body = method.equals("POST") ? "{}" : "";
       Answer refused = one.call(method, asked + "?no-such-parameter=1", body);
       assertThat(refused.status()).as(method + " " + path).isEqualTo(400);
-      String known = refused.detail().substring(refused.detail().indexOf("known here: "));
-      assertThat(known).as(method + " " + path).isEqualTo("known here: " + query);
+      String known = refused.detail().substring(refused.detail().indexOf("supported parameters: "));
+      assertThat(known).as(method + " " + path).isEqualTo("supported parameters: " + query);
     }
   }
 }

@@ -59,7 +59,7 @@ class HttpFuzzTest {
     assertThat(node.get("/health/live").status()).isEqualTo(200);
     assertThat(node.get("/v1/entities/counter/up").body().at("/state/value").asInt()).isPositive();
     assertThat(String.join("\n", cluster.node(1).output(100_000)))
-        .doesNotContain("OutOfMemoryError", "nobody planned for");
+        .doesNotContain("OutOfMemoryError", "unexpected error while handling a request");
     System.out.printf(
         "%d requests in %d s; answers by status (0: the connection was closed): %s; heap after a"
             + " fifth %d KiB, after all %d KiB%n",

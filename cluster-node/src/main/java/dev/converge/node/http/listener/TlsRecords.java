@@ -110,7 +110,7 @@ final class TlsRecords {
   private static ByteString produced(SSLEngineResult result, ByteBuffer scratch)
       throws SSLException {
     if (result.getStatus() == Status.BUFFER_OVERFLOW) {
-      throw new SSLException("a record is larger than TLS allows");
+      throw new SSLException("a TLS record exceeds the maximum size");
     }
     return ByteString.fromByteBuffer(scratch.flip());
   }

@@ -148,7 +148,7 @@ final class TlsStage
     }
 
     private void giveUp(SSLException why) {
-      LOG.debug("A TLS connection ends: {}", why.toString());
+      LOG.debug("Closing a TLS connection after an error: {}", why.toString());
       records.close();
       fail(toHttp, why);
       cancel(fromHttp);

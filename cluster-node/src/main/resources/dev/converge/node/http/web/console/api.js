@@ -19,7 +19,9 @@ export async function ask(method, path, { body, headers, signal } = {}) {
     body: JSON.stringify(body),
     signal: AbortSignal.any([AbortSignal.timeout(TIMEOUT_MILLIS), ...(signal ? [signal] : [])]),
   }).catch(() => {
-    throw new Error(`No answer from ${location.host}.${method === 'GET' ? '' : ' Look before you repeat this.'}`);
+    throw new Error(
+      `No response from ${location.host}.${method === 'GET' ? '' : ' Check whether the request took effect before you retry.'}`,
+    );
   });
   const text = await response.text();
   const answer = response.headers.get('Content-Type')?.includes('json') ? parse(text) : {};

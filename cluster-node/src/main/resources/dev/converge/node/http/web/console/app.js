@@ -52,11 +52,11 @@ function Console({ visit }) {
       { class: 'page stack', tabIndex: -1, ref: main },
       problem(
         lost
-          ? `${cluster.self} serves this page and is not available, so what you see may be old. Trying again…`
+          ? `${cluster.self}, which serves this page, is unavailable. The data shown may be stale. Retrying…`
           : error,
       ),
       !hasExactNumbers &&
-        problem('This browser rounds numbers of more than 15 digits. A newer one shows them exactly.'),
+        problem('This browser rounds numbers with more than 15 digits. Update it to see exact values.'),
       h(PAGES.get(page) ?? ClusterPage, { params }),
     ),
     h(
@@ -78,7 +78,7 @@ const SignIn = ({ error, enter }) =>
     'form',
     { id: 'sign-in', class: 'card stack', onSubmit: submits(({ token }) => enter(token)) },
     h('h1', null, 'Sign in'),
-    h('p', { class: 'muted' }, 'This node asks for a token. ', manualLink('security.html#tokens', 'How to get one')),
+    h('p', { class: 'muted' }, 'This node requires a token. ', manualLink('security.html#tokens', 'Create a token')),
     field(
       'Your token',
       h('input', { id: 'token', name: 'token', type: 'password', autocomplete: 'off', required: true }),

@@ -43,8 +43,8 @@ function Picker({ subject }) {
     ),
     h('input', {
       name: 'id',
-      'aria-label': 'Id or key to watch',
-      placeholder: 'Id or key',
+      'aria-label': 'ID or key to watch',
+      placeholder: 'ID or key',
       required: true,
       autocomplete: 'off',
       autocapitalize: 'off',
@@ -57,12 +57,12 @@ function Picker({ subject }) {
 function headline({ nodes, findings }) {
   const [worst] = findings;
   if (worst) {
-    const more = findings.length > 1 ? `, and ${count(findings.length - 1, 'more finding')}` : '';
+    const more = findings.length > 1 ? `, and ${count(findings.length - 1, 'more issue')}` : '';
     return h('a', { class: `headline ${worst.tone}`, href: href('health') }, worst.title + more);
   }
   return nodes.every(({ status }) => status)
-    ? h('span', { class: 'headline good' }, `${count(nodes.length, 'node')}, and nothing needs attention`)
-    : 'Asking the nodes…';
+    ? h('span', { class: 'headline good' }, `${count(nodes.length, 'node')}, no issues`)
+    : 'Loading node status…';
 }
 
 /** @param {{params: Params}} props */
@@ -110,15 +110,15 @@ export function ClusterPage({ params }) {
 export function SubjectPage({ params }) {
   const subject = subjectOf(params);
   const copies = useCopies(subject);
-  if (!subject) return pageHead('Nothing to show', 'This address names no entity or key.');
-  const state = h(Copies, { subject, copies, title: 'At each node' });
+  if (!subject) return pageHead('Nothing to show', 'The URL does not specify an entity or key.');
+  const state = h(Copies, { subject, copies, title: 'State on each node' });
   return h(
     Fragment,
     { key: JSON.stringify(subject) },
     pageHead(
       subject.id,
-      `${subject.kind === 'key' ? 'Key of the store' : 'Entity'}, of type ${subject.type}`,
-      h('a', { class: 'button', href: href('', paramsOf(subject)) }, 'Watch beside the cluster'),
+      `${subject.kind === 'key' ? 'Store key' : 'Entity'} of type ${subject.type}`,
+      h('a', { class: 'button', href: href('', paramsOf(subject)) }, 'Open in cluster view'),
     ),
     subject.kind === 'entity' ? h(History, { subject, params }, state) : state,
   );

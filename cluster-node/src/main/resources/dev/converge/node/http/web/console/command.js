@@ -11,14 +11,14 @@ const SCHEMA_INTERVAL_MILLIS = 60_000;
 /** Keeps the names of a type's fields apart from those of the form's buttons. */
 const PREFIX = 'field.';
 /** For commands that their type does not describe, or not in full. */
-const AS_JSON = 'any, as JSON';
+const AS_JSON = 'raw JSON';
 /** @type {Schema} */
 const WHOLE_BODY = { properties: { body: { type: 'object' } }, required: ['body'] };
 
 /** @type {Record<string, string>} */
 const EXAMPLES = {
   string: 'text',
-  integer: 'whole number',
+  integer: 'integer',
   number: 'number',
   boolean: 'true or false',
   object: '{"name": "value"}',
@@ -32,7 +32,7 @@ function typed(name, { type }, text) {
     return parse(text);
   } catch {
     if (!type && !/^\s*["[{]/.test(text)) return text;
-    throw new Error(`The field “${name}” cannot be read. Expected: ${EXAMPLES[type ?? ''] ?? 'JSON'}`);
+    throw new Error(`Invalid value for the field “${name}”. Expected: ${EXAMPLES[type ?? ''] ?? 'JSON'}`);
   }
 }
 

@@ -19,8 +19,8 @@ import { Value } from './value.js';
 function outcomeOf(type, side) {
   if (type !== 'cart') return '';
   return summaryOf(side)[0] === 'checkedOut'
-    ? 'The cart stays checked out, with what this checkout had seen.'
-    : 'The cart opens again, and keeps this change.';
+    ? 'The cart stays checked out with the items that this checkout had seen.'
+    : 'The cart is reopened and keeps this change.';
 }
 
 /** @param {{subject: Subject, conflict: Conflict, events: EntityEvent[], waiting: number, onDecided: () => void}} props */
@@ -47,7 +47,7 @@ function Decision({ subject, conflict, events, waiting, onDecided }) {
         'div',
         { class: 'row spread' },
         h('h3', null, h(NodeName, { name: side.side })),
-        !side.open && badge('plain', 'settled'),
+        !side.open && badge('plain', 'resolved'),
         h('span', { class: 'muted small' }, originOf(side)),
       ),
       h('div', { class: 'side-body' }, h(Value, { value: side.event }), h(Knowledge, { event: side, events: known })),
@@ -62,12 +62,12 @@ function Decision({ subject, conflict, events, waiting, onDecided }) {
 
   return panel(
     'conflict',
-    ['A conflict waits for a person ', waiting > 1 && badge('bad', `1 of ${waiting}`)],
+    ['Conflict requires manual resolution ', waiting > 1 && badge('bad', `1 of ${waiting}`)],
     manualLink('operations.html#conflicts-that-wait-for-a-person', 'What each choice does'),
     h(
       'p',
       { class: 'notice warn' },
-      `Reason: ${readable(cluster, conflict.reason)}. Until the decision, the later event is ${conflict.applied ? 'applied' : 'held back'}.`,
+      `Reason: ${readable(cluster, conflict.reason)}. Until the conflict is resolved, the later event is ${conflict.applied ? 'applied' : 'not applied'}.`,
     ),
     h('div', { class: 'sides' }, sides.map(card)),
     problem(error),
@@ -75,16 +75,16 @@ function Decision({ subject, conflict, events, waiting, onDecided }) {
       h(
         'div',
         { class: 'alternatives' },
-        button('Leave it as it is', !busy, () => decide(() => 'as-it-is')),
+        button('Keep the current state', !busy, () => decide(() => 'as-it-is')),
         h(
           'details',
           null,
-          h('summary', null, 'Write something else instead'),
+          h('summary', null, 'Run a different command instead'),
           h(
             'form',
             { class: 'stack tight', onSubmit: submits((fields) => decide(() => command.body(fields))) },
             command.controls,
-            h('p', null, h('button', { type: 'submit' }, 'Decide with this command')),
+            h('p', null, h('button', { type: 'submit' }, 'Resolve with this command')),
           ),
         ),
       ),
@@ -112,7 +112,7 @@ export function OpenConflicts({ subject, events }) {
     h(
       'p',
       { ref: receipt, role: 'status', tabIndex: -1, class: isDecided ? 'notice good' : 'visually-hidden' },
-      isDecided && 'Your decision is in the history, and spreads like any other event.',
+      isDecided && 'Your decision is recorded in the history and replicates like any other event.',
     ),
     conflict && h(Decision, { key: conflict.id, subject, conflict, events, waiting: conflicts.length, onDecided }),
   );

@@ -44,7 +44,7 @@ function verdictOn(copies) {
 
 /** @param {Copy} copy */
 function progressOf(copy) {
-  if (!copy.known) return copy.error ? badge('bad', 'no answer') : 'asking…';
+  if (!copy.known) return copy.error ? badge('bad', 'no response') : 'loading…';
   if (!copy.version) return '';
   return eventsIn(copy) === 0
     ? 'no events yet'
@@ -86,7 +86,7 @@ function Comparison({ copies }) {
     { class: 'stack tight' },
     h(
       'div',
-      { class: 'scroller', role: 'group', tabIndex: 0, 'aria-label': 'The state at each node' },
+      { class: 'scroller', role: 'group', tabIndex: 0, 'aria-label': 'State on each node' },
       h(
         'table',
         { class: 'comparison', style: { '--nodes': copies.length } },
@@ -118,7 +118,7 @@ function Composer({ subject }) {
     h(
       'div',
       { class: 'field' },
-      h('span', null, 'Write at'),
+      h('span', null, 'Write to'),
       h(
         'div',
         { class: 'row' },
@@ -130,7 +130,7 @@ function Composer({ subject }) {
               type: 'submit',
               name: 'node',
               value: name,
-              'aria-label': `Write at ${name}`,
+              'aria-label': `Write to ${name}`,
               style: colourOf(cluster, name),
             },
             name,

@@ -47,7 +47,7 @@ export const Legend = () =>
     h('li', null, mark('applied', 'final'), 'final'),
     h('li', null, mark('applied', 'tentative'), 'tentative: may still be reordered'),
     Object.keys(GLYPHS).map((decision) => h('li', null, mark(decision, 'final'), decision)),
-    h('li', null, '→ was seen by'),
+    h('li', null, '→ happened before'),
   );
 
 /** @param {{events: EntityEvent[], selected: EntityEvent, choose: (event: EntityEvent) => void}} props */
@@ -138,7 +138,7 @@ export function Diagram({ events, selected, choose }) {
 
   return h(
     'div',
-    { class: 'diagram', role: 'group', 'aria-label': 'Space-time diagram. The arrow keys move between events.' },
+    { class: 'diagram', role: 'group', 'aria-label': 'Space-time diagram. Use the arrow keys to move between events.' },
     h(
       'div',
       { class: 'lane-names', style: { paddingTop: `${TOP - LANE / 2}px`, gridAutoRows: `${LANE}px` } },

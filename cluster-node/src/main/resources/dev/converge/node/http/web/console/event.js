@@ -71,14 +71,14 @@ export function Knowledge({ event, events }) {
   return h(
     'dl',
     { class: 'knowledge' },
-    h('dt', null, 'Had seen'),
+    h('dt', null, 'Causal history'),
     h(
       'dd',
       { class: 'seen' },
-      total === 0 && 'Nothing',
+      total === 0 && 'None',
       eventList(seen),
       total > Math.min(seen.length, MOST_LISTED) &&
-        h('p', { class: 'muted' }, `${count(total, 'event')} in all: ${shortened(names, 200)}`),
+        h('p', { class: 'muted' }, `${count(total, 'event')} in total: ${shortened(names, 200)}`),
     ),
     unseen.length > 0 && [
       h('dt', null, 'Concurrent with'),
@@ -107,7 +107,7 @@ export function EventDetails({ event, events }) {
       h('span', { class: 'muted small' }, originOf(event)),
     ),
     event.reason && h('p', null, readable(cluster, event.reason)),
-    event.duplicateOf && h('p', null, `A repetition of ${nameOf(event.duplicateOf)}.`),
+    event.duplicateOf && h('p', null, `Duplicate of ${nameOf(event.duplicateOf)}.`),
     h(Value, {
       value: event.replacement === undefined ? event.event : { written: event.event, replacement: event.replacement },
     }),

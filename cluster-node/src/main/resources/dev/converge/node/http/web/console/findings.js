@@ -13,15 +13,15 @@ const CERTIFICATE_WARNING_MILLIS = 7 * 86_400_000;
 const ALARMS = {
   damaged: ['is damaged', 'operations.html#damage-one-entity-answers-503-entity-damaged-at-this-node'],
   incompatible: ['cannot be rebuilt by the deployed code', 'changing-types.html#an-entity-responds-with-503'],
-  differing: ['has the same events as a peer, but another state', 'operations.html#nodes-differ'],
-  'too-late': ['got events behind final ones', 'operations.html#nodes-differ'],
-  parked: ['has events that are too new', 'operations.html#upgrading'],
-  'journal-growing': ['The journal grows', 'operations.html#the-journal-grows-while-a-node-is-away'],
-  hook: ['A hook of final events fails', 'operations.html#a-hook-fails'],
-  'link-contradiction': ['contradicts the log', 'operations.html#a-link-reports-a-fault'],
-  'link-damaged': ['sent a row that arrived damaged', 'operations.html#a-link-reports-a-fault'],
-  'link-compacted': ['needs rows that are compacted', 'operations.html#a-link-reports-a-fault'],
-  'link-incompatible': ['speaks a version that is unknown', 'operations.html#upgrading'],
+  differing: ['has diverged from a peer with the same events', 'operations.html#nodes-differ'],
+  'too-late': ['received late events ordered before final ones', 'operations.html#nodes-differ'],
+  parked: ['has events with a newer schema version', 'operations.html#upgrading'],
+  'journal-growing': ['The journal is growing', 'operations.html#the-journal-grows-while-a-node-is-away'],
+  hook: ['A final-event hook is failing', 'operations.html#a-hook-fails'],
+  'link-contradiction': ['has rows that contradict the log', 'operations.html#a-link-reports-a-fault'],
+  'link-damaged': ['sent a corrupt row', 'operations.html#a-link-reports-a-fault'],
+  'link-compacted': ['needs rows that were compacted', 'operations.html#a-link-reports-a-fault'],
+  'link-incompatible': ['uses a protocol version that is unsupported', 'operations.html#upgrading'],
 };
 
 /**
@@ -31,7 +31,7 @@ const ALARMS = {
 export const CAUSES = {
   'disk-full': ['its disk is full', 'operations.html#the-disk-is-full'],
   'database-unavailable': ['its database is unavailable', 'operations.html#the-database-is-gone-for-a-while'],
-  checking: ['it is checking its journal', 'operations.html#after-a-machine-crash'],
+  checking: ['it is verifying its journal', 'operations.html#after-a-machine-crash'],
   joining: ['it is joining', 'operations.html#a-new-node-join'],
   fenced: ['it is fenced', 'operations.html#health'],
   'memory-exhausted': ['its memory is exhausted', 'operations.html#health'],
@@ -54,11 +54,11 @@ const warning = (title, detail, manual) => ({ tone: 'warn', title, detail, manua
 /** @type {(node: string, alarm: Alarm) => Finding} */
 function ofAlarm(node, { kind, detail, type, id, peer }) {
   const cause = CAUSES[kind];
-  if (cause) return fault(`${node} refuses writes: ${cause[0]}`, detail, cause[1]);
+  if (cause) return fault(`${node} rejects writes: ${cause[0]}`, detail, cause[1]);
   if (kind === 'disk-low')
     return warning(`The disk of ${node} is almost full`, detail, 'operations.html#the-disk-is-full');
   const [what, manual] = ALARMS[kind] ?? [kind, 'operations.html#logs'];
-  const title = [type, id, peer, what, 'at', node].filter(Boolean).join(' ');
+  const title = [type, id, peer, what, 'on', node].filter(Boolean).join(' ');
   const finding = kind === 'parked' ? warning(title, `Parked events: ${detail}`, manual) : fault(title, detail, manual);
   return type && id ? { ...finding, subject: { kind: 'entity', type, id } } : finding;
 }
@@ -71,17 +71,17 @@ function* ofNode(name, { ready, notReady, replicas, alarms, peers, certificateEx
     if (!(notReady in CAUSES)) yield warning(`${name} is not ready`, `It is ${notReady}.`, 'operations.html#health');
   } else if (replicas?.refusesWrites) {
     // Nodes of an older version name no cause.
-    yield fault(`${name} takes no commands`, replicas.refusesWrites, manual);
+    yield fault(`${name} rejects commands`, replicas.refusesWrites, manual);
   } else if (!ready) yield warning(`${name} is not ready`, 'It is starting or stopping.', manual);
   if (replicas?.notes.length)
-    yield warning(`${name} has a note on the set of replicas`, replicas.notes.join('; '), manual);
+    yield warning(`${name} reports a replica set warning`, replicas.notes.join('; '), manual);
   for (const { node, clockSkewMillis: skew } of peers.filter((peer) => peer.clockOff)) {
     const title = `The clock of ${node} is ${skew > 0 ? 'ahead of' : 'behind'} ${name}`;
-    yield warning(title, `They differ by ${duration(Math.abs(skew))}.`, 'operations.html#clocks');
+    yield warning(title, `The clock skew is ${duration(Math.abs(skew))}.`, 'operations.html#clocks');
   }
   if (certificateExpires && Date.parse(certificateExpires) - now < CERTIFICATE_WARNING_MILLIS) {
     yield fault(
-      `The certificate of ${name} ends`,
+      `The certificate of ${name} needs renewal`,
       `It is valid until ${certificateExpires}.`,
       'operations.html#a-certificate-ends',
     );
@@ -102,7 +102,7 @@ function ofConfiguration(nodes) {
 /** @type {(link: Link) => Generator<Finding>} */
 function* ofLink({ a, b, state, waiting }) {
   const title = `The link between ${a} and ${b} is ${state}`;
-  const detail = waiting.map(({ from, to, rows }) => `${to} waits for ${count(rows, 'row')} of ${from}.`).join(' ');
+  const detail = waiting.map(({ from, to, rows }) => `${to} is ${count(rows, 'row')} behind ${from}.`).join(' ');
   if (state === 'cut') yield warning(title, detail, 'console.html#cut-and-heal');
   if (state === 'down') yield fault(title, detail, 'operations.html#a-region-is-cut-off');
 }
@@ -113,10 +113,10 @@ export function* ofFinality(nodes) {
     const { finalityLagMillis = 0, heldBackBy = [] } = status?.replicas ?? {};
     const whom = list(heldBackBy) || 'the other replicas';
     return finalityLagMillis > SLOW_FINALITY_MILLIS
-      ? [`${name} waits for ${whom} (${duration(finalityLagMillis)}).`]
+      ? [`${name} is waiting for ${whom} (${duration(finalityLagMillis)}).`]
       : [];
   });
-  if (waits.length > 0) yield warning('Events do not become final', waits.join(' '), 'operations.html#status');
+  if (waits.length > 0) yield warning('Finality is delayed', waits.join(' '), 'operations.html#status');
 }
 
 /**
@@ -127,7 +127,7 @@ export function findingsOf(nodes, links, now, laggingSince) {
   const conflicts = Math.max(0, ...nodes.map(({ status }) => status?.conflicts ?? 0));
   const all = [
     ...nodes.flatMap(({ name, error }) =>
-      error ? [fault(`${name} does not answer`, error, 'console.html#a-node-does-not-answer')] : [],
+      error ? [fault(`${name} is not responding`, error, 'console.html#a-node-does-not-answer')] : [],
     ),
     ...nodes.flatMap(({ name, status }) => (status ? [...ofNode(name, status, now)] : [])),
     ...ofConfiguration(nodes),
@@ -136,7 +136,7 @@ export function findingsOf(nodes, links, now, laggingSince) {
   ];
   if (conflicts > 0) {
     const detail = `${count(conflicts, 'entity needs', 'entities need')} a decision.`;
-    all.push(warning('Conflicts wait for a person', detail, 'operations.html#conflicts-that-wait-for-a-person'));
+    all.push(warning('Conflicts need manual resolution', detail, 'operations.html#conflicts-that-wait-for-a-person'));
   }
   return [...all.filter(({ tone }) => tone === 'bad'), ...all.filter(({ tone }) => tone === 'warn')];
 }

@@ -27,7 +27,7 @@ export function Header({ page, session, signOut }) {
   return h(
     'header',
     { class: 'topbar' },
-    button('Skip to the content', true, () => document.querySelector('main')?.focus(), 'skip'),
+    button('Skip to content', true, () => document.querySelector('main')?.focus(), 'skip'),
     h('a', { class: 'brand', href: href('') }, 'Converge'),
     h(
       'nav',
@@ -47,8 +47,8 @@ export function Header({ page, session, signOut }) {
         required: true,
         autocomplete: 'off',
         autocapitalize: 'off',
-        'aria-label': 'Search keys, ids, devices',
-        placeholder: 'Search keys, ids, devices',
+        'aria-label': 'Search keys, IDs, devices',
+        placeholder: 'Search keys, IDs, devices',
       }),
     ),
     h(
@@ -62,7 +62,7 @@ export function Header({ page, session, signOut }) {
       ),
       h(
         'button',
-        { type: 'button', class: 'quiet', title: 'Light or dark', 'aria-label': 'Light or dark', onClick: toggleTheme },
+        { type: 'button', class: 'quiet', title: 'Toggle theme', 'aria-label': 'Toggle theme', onClick: toggleTheme },
         icon('theme'),
       ),
     ),

@@ -16,7 +16,7 @@ const item = ({ tone, title, detail, manual, subject }) =>
   h(
     'li',
     { key: title },
-    badge(tone, tone === 'bad' ? 'fault' : 'warning'),
+    badge(tone, tone === 'bad' ? 'error' : 'warning'),
     h('div', null, h('h3', null, subject ? subjectLink(subject, title) : title), h('p', { class: 'muted' }, detail)),
     manualLink(manual, 'What to do'),
   );
@@ -28,9 +28,9 @@ export function Findings() {
         'p',
         { class: 'notice good' },
         icon('check'),
-        ' Nothing. All nodes answer, and none reports a lost link, damage or a conflict.',
+        ' No issues. All nodes are responding, and none reports a failed link, damaged data or a conflict.',
       )
-    : empty('Asking the nodes…');
+    : empty('Loading node status…');
   return panel(
     'findings',
     'Needs attention',
@@ -68,14 +68,14 @@ export function HealthPage() {
   return h(
     Fragment,
     null,
-    pageHead('Health', 'What waits for whom, and what is damaged or differs, as all nodes report it.'),
+    pageHead('Health', 'Alarms, replication lag and link status, as reported by each node.'),
     h(Findings, null),
     panel(
       'nodes',
       'Nodes',
-      manualLink('console.html#terms', 'What the terms mean'),
+      manualLink('console.html#terms', 'Column definitions'),
       table(
-        ['Node', 'Condition', 'Phase', 'Not final for', 'Waits for', 'Log rows', 'Keys'],
+        ['Node', 'Status', 'Phase', 'Finality lag', 'Waiting for', 'Log rows', 'Keys'],
         nodes.map((node) => ({ key: node.name, cells: nodeCells(node, links) })),
       ),
     ),
@@ -85,7 +85,7 @@ export function HealthPage() {
         'Links',
         null,
         table(
-          ['Link', 'State', 'Round trip', 'Waiting'],
+          ['Link', 'State', 'Round trip', 'Backlog'],
           links.map((link) => ({ key: `${link.a} ${link.b}`, cells: linkCells(link) })),
         ),
       ),

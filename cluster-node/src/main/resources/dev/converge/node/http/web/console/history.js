@@ -100,7 +100,7 @@ export function History({ subject, params, children }) {
       h(
         'label',
         { class: 'row muted' },
-        'As known to',
+        'As seen by',
         select(
           nodes.map(({ name }) => name),
           node,
@@ -117,13 +117,13 @@ export function History({ subject, params, children }) {
               h('div', { class: 'stack tight' }, h(Diagram, { events, selected, choose }), h(Legend, null)),
               h(EventDetails, { event: selected, events }),
             ),
-            h('details', null, h('summary', null, 'These events as a table'), h(EventTable, { events, selected })),
+            h('details', null, h('summary', null, 'Show as a table'), h(EventTable, { events, selected })),
           ]
         : page &&
             empty(
               page.total === 0
-                ? 'No events yet. Each write will appear here as a dot in the lane of its node.'
-                : 'The journal has no events at this place.',
+                ? 'No events yet. Each event will appear here in the lane of the node that wrote it.'
+                : 'The journal has no events at this offset.',
             ),
     ),
   );

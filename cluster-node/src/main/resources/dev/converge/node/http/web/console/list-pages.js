@@ -36,7 +36,7 @@ const prefixFilter = (label, { prefix = '' }) =>
 /** @type {<T extends {next?: string | null}>(answer: Answer<T>, params: Params, show: (page: T) => ComponentChild, ...ifNone: ComponentChild[]) => ComponentChildren} */
 const paged = ({ data, error }, { after, prefix }, show, ...ifNone) => [
   problem(error),
-  data && (show(data) || empty(after ? 'There are no more.' : prefix ? `Nothing begins with “${prefix}”.` : ifNone)),
+  data && (show(data) || empty(after ? 'No more results.' : prefix ? `No results for “${prefix}”.` : ifNone)),
   (after || data?.next) &&
     h(
       'div',
@@ -52,11 +52,11 @@ function DataList({ params }) {
   /** @type {Answer<Keys | Ids>} */
   const answer = useAnswer(dataPath(type, { prefix, after, limit: PAGE }));
   const first = href('show', type ? { type, id: 'first' } : { type: 'pncounter', key: 'visits' });
-  const invitation = useCluster().mayWrite && h('a', { href: first }, 'Write the first');
+  const invitation = useCluster().mayWrite && h('a', { href: first }, 'Create one');
   return panel(
     'list',
-    type ? `Entities of type ${type}` : 'Keys of the store',
-    prefixFilter(type ? 'Id begins with' : 'Key begins with', params),
+    type ? `Entities of type ${type}` : 'Store keys',
+    prefixFilter(type ? 'Filter by ID prefix' : 'Filter by key prefix', params),
     paged(
       answer,
       params,
@@ -73,10 +73,10 @@ export function DataPage({ params }) {
   return h(
     Fragment,
     null,
-    pageHead('Data', `As ${self} has it. Open a key or an entity to compare it across the nodes.`),
+    pageHead('Data', `The data on ${self}. Open a key or an entity to compare it across nodes.`),
     h(
       'nav',
-      { class: 'tabs', 'aria-label': 'Kinds of data' },
+      { class: 'tabs', 'aria-label': 'Data types' },
       [undefined, ...types.entities].map((type) =>
         h('a', { href: href('data', { type }), 'aria-current': type === params.type && 'page' }, type ?? 'Store'),
       ),
@@ -95,13 +95,13 @@ export function ConflictsPage({ params }) {
     null,
     pageHead(
       'Conflicts',
-      'Concurrent writes that their type leaves to a person. Open one to see its sides, and to decide.',
+      'Concurrent writes that require manual resolution. Open a conflict to compare its events and resolve it.',
     ),
     panel(
       'list',
-      'Waiting for a decision',
+      'Open conflicts',
       manualLink('operations.html#conflicts-that-wait-for-a-person', 'What to do'),
-      paged(answer, params, (page) => conflictList(cluster, page), 'No conflict waits.'),
+      paged(answer, params, (page) => conflictList(cluster, page), 'No open conflicts.'),
     ),
   );
 }
@@ -119,13 +119,13 @@ export function DevicesPage({ params }) {
     null,
     pageHead(
       'Devices',
-      'Phones, tills and browsers that sync with any node.',
-      manualLink('fleets.html#a-device-is-stuck', 'What to do about a device'),
+      'Edge devices and browsers that sync with the cluster.',
+      manualLink('fleets.html#a-device-is-stuck', 'Troubleshoot a device'),
     ),
     panel(
       'list',
       data ? `${count(data.online, 'device')} online` : 'All devices',
-      prefixFilter('Name begins with', params),
+      prefixFilter('Filter by name prefix', params),
       paged(answer, params, deviceList, 'No device has synced yet.'),
     ),
   );
@@ -137,7 +137,7 @@ export function SearchPage({ params: { q: prefix = '' } }) {
   const query = { prefix, limit: HITS };
   const sources = ['', ...types.entities].map((type) => ({
     type,
-    title: type ? `Entities of type ${type}` : 'Keys of the store',
+    title: type ? `Entities of type ${type}` : 'Store keys',
     path: dataPath(type, query),
     all: href('data', { type, prefix }),
   }));
@@ -164,12 +164,12 @@ export function SearchPage({ params: { q: prefix = '' } }) {
   return h(
     Fragment,
     null,
-    pageHead('Search', `Keys, ids and devices that begin with “${prefix}”.`),
+    pageHead('Search', `Keys, IDs and devices that start with “${prefix}”.`),
     groups,
     h(
       'div',
       { role: 'status' },
-      !groups.some(Boolean) && empty(isDone ? 'Nothing found. Capital letters count.' : 'Searching…'),
+      !groups.some(Boolean) && empty(isDone ? 'No results. The search is case-sensitive.' : 'Searching…'),
     ),
   );
 }

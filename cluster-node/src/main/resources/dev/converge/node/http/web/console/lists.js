@@ -57,7 +57,7 @@ const deviceCells = ({ device, node, client, lastSeen, pending, oldestMillis, be
 export const deviceList = ({ devices }) =>
   devices.length > 0 &&
   table(
-    ['Device', 'State', 'Node', 'Last seen', 'Pending writes', 'Rows behind', 'Refused writes'],
+    ['Device', 'State', 'Node', 'Last seen', 'Pending writes', 'Rows behind', 'Rejected writes'],
     devices.map((device) => ({ key: device.device, cells: deviceCells(device) })),
   );
 
@@ -65,7 +65,7 @@ export const deviceList = ({ devices }) =>
 export const conflictList = (cluster, { conflicts }) =>
   conflicts.length > 0 &&
   table(
-    ['Entity', 'Sides', 'Reason'],
+    ['Entity', 'Conflicting events', 'Reason'],
     conflicts.map(({ id, type, entity, sides, reason }) => ({
       key: id,
       cells: [

@@ -33,9 +33,9 @@ function place(position, total) {
 
 /** @type {(node: ClusterNode, links: Link[]) => [Tone, string]} */
 export function conditionOf({ name, status, error }, links) {
-  if (!status) return error ? ['bad', 'no answer'] : ['plain', 'unknown'];
+  if (!status) return error ? ['bad', 'no response'] : ['plain', 'unknown'];
   if (status.notReady) return [status.notReady in CAUSES ? 'bad' : 'warn', status.notReady.replace('-', ' ')];
-  if (status.replicas?.refusesWrites) return ['bad', 'no commands'];
+  if (status.replicas?.refusesWrites) return ['bad', 'rejects commands'];
   if (!status.ready) return ['warn', 'not ready'];
   const rows = rowsBehind(name, links);
   return rows > 0 ? ['warn', `${count(rows, 'row')} behind`] : ['good', 'ready'];
