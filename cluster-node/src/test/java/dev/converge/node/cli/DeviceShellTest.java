@@ -58,10 +58,10 @@ class DeviceShellTest {
       assertThat(say(shell, "patch note n1")).contains("which fields?");
       assertThat(say(shell, "patch note")).contains("which");
       assertThat(say(shell, "patch note n1 title")).contains("FIELD=VALUE");
-      assertThat(say(shell, "patch poem n1 a=1")).contains("does not know", "note");
+      assertThat(say(shell, "patch poem n1 a=1")).contains("is not registered", "note");
       assertThat(say(shell, "do cart ada {\"command\":\"fly\"}")).contains("no command 'fly'");
       assertThat(say(shell, "do cart ada nonsense")).contains("not JSON");
-      assertThat(say(shell, "want poem")).contains("does not know", "note");
+      assertThat(say(shell, "want poem")).contains("is not registered", "note");
       assertThat(say(shell, "want note north/")).contains("next sync");
       assertThat(say(shell, "drop")).contains("which write?");
       assertThat(say(shell, "drop 7")).contains("not in the queue");

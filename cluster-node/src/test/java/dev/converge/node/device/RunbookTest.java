@@ -77,7 +77,7 @@ class RunbookTest {
     EdgeConfig narrow = enrolVan("'types':['note']");
     try (EdgeClient van = EdgeClient.open(replaced)) {
       van.entity("counter", "stops").write(INCREMENT);
-      awaitError(van, "answers 401");
+      awaitError(van, "returned 401");
     }
     assertThat(listed("van")).doesNotContain("lastSeen");
     try (EdgeClient van = EdgeClient.open(narrow)) {

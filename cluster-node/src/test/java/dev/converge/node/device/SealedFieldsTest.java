@@ -277,6 +277,6 @@ class SealedFieldsTest {
     assertThatThrownBy(() -> unaware("x").sealed("patient", KEYS, "chart.note"))
         .hasMessageContaining("top-level");
     assertThatThrownBy(() -> offline(unaware("x").sealed("text", KEYS, "*")))
-        .hasMessageContaining("only documents");
+        .hasMessageContaining("require a document type");
   }
 }

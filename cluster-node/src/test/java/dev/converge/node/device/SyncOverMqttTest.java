@@ -168,7 +168,7 @@ class SyncOverMqttTest {
   void eachRefusalSaysWhoRefusedAndWhy() throws Exception {
     assertRefused(cluster.device("ann").credential(""), "needs a token");
     assertRefused(cluster.device("ann").credential("wrong"), "unknown token");
-    assertRefused(cluster.device("ann").credential("long".repeat(500)), "no room");
+    assertRefused(cluster.device("ann").credential("long".repeat(500)), "too small for the topic");
     assertRefused(cluster.device("ann").gateway(cluster.url("nobody")), "NOT_AUTHORIZED");
     assertRefused(cluster.device("ann").gateway(cluster.url("bob")), "NOT_AUTHORIZED");
   }
@@ -264,6 +264,6 @@ class SyncOverMqttTest {
       assertTaken(note.patch(Map.of("a", 2)));
       cluster.stopNode(1 - gateway);
     }
-    assertRefused(cluster.device("bob"), "no gateway listens");
+    assertRefused(cluster.device("bob"), "no gateway is subscribed");
   }
 }

@@ -10,8 +10,7 @@ import javax.crypto.KeyGenerator;
 import javax.crypto.SecretKey;
 
 /**
- * Keys for {@link dev.converge.edge.client.EdgeConfig#storageKey} that never leave Android's
- * Keystore.
+ * Provides keys for {@link dev.converge.edge.client.EdgeConfig#storageKey} that never leave the Android Keystore.
  */
 public final class AndroidKeys {
   private static final String PROVIDER = "AndroidKeyStore";
@@ -20,10 +19,9 @@ public final class AndroidKeys {
   private AndroidKeys() {}
 
   /**
-   * Returns the app's key of this alias, which the first call generates. It needs no unlocked
-   * screen, so that the app can sync in the background.
+   * Returns the application's key with the given alias, and generates it on the first call. The key is usable while the screen is locked, so the application can sync in the background.
    *
-   * @throws StoreException if the Keystore fails
+   * @throws StoreException if the Keystore cannot load or generate the key
    */
   public static synchronized SecretKey getOrCreate(String alias) {
     try {
@@ -33,7 +31,7 @@ public final class AndroidKeys {
         return key;
       }
       if (store.containsAlias(alias)) {
-        throw new GeneralSecurityException("the alias is taken by something that is no AES key");
+        throw new GeneralSecurityException("the alias is in use by an entry that is not an AES key");
       }
       KeyGenerator generator = KeyGenerator.getInstance(KeyProperties.KEY_ALGORITHM_AES, PROVIDER);
       generator.init(
@@ -46,7 +44,7 @@ public final class AndroidKeys {
       return generator.generateKey();
     } catch (GeneralSecurityException | IOException e) {
       throw new StoreException(
-          "the Keystore cannot give the key '" + alias + "': " + e.getMessage(), e);
+          "cannot load or generate the Keystore key '" + alias + "': " + e.getMessage(), e);
     }
   }
 }

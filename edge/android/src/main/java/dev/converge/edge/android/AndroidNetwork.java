@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A watcher that tells a client when the default network comes, goes or changes its quality. */
+/** Notifies a client when the default network becomes available, is lost, or changes in quality. */
 public final class AndroidNetwork implements AutoCloseable {
   private static final int POOR_BELOW_KBPS = 150;
   private static final int LIMITED_BELOW_KBPS = 2_000;
@@ -28,7 +28,9 @@ public final class AndroidNetwork implements AutoCloseable {
     connectivity.registerDefaultNetworkCallback(callback);
   }
 
-  /** Watches until the result is closed. Needs the permission {@code ACCESS_NETWORK_STATE}. */
+  /**
+   * Monitors the network until the returned object is closed. Requires the {@code ACCESS_NETWORK_STATE} permission.
+   */
   public static AndroidNetwork watch(Context context, EdgeClient client) {
     return new AndroidNetwork(context, client::networkChanged, () -> client.networkChanged(false));
   }

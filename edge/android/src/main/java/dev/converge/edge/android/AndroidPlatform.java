@@ -8,11 +8,12 @@ import dev.converge.edge.client.Platform;
 import dev.converge.edge.client.store.SqlDatabase;
 import java.io.File;
 
-/** Android's own SQLite, and a clock that runs while the device sleeps. */
+/**
+ * The Android platform: the system's SQLite library, and a monotonic clock that keeps running while the device sleeps.
+ */
 public final class AndroidPlatform implements Platform {
   /**
-   * Returns a configuration for Android. Its folder is outside the app's backups, which would give
-   * a second phone the same name, and data without its key.
+   * Returns a configuration for Android. Its data directory is excluded from application backups, because a backup restored to a second phone would duplicate the device name and lack the encryption key.
    */
   public static EdgeConfig config(Context context) {
     return EdgeConfig.in(new File(context.getNoBackupFilesDir(), "converge"))

@@ -1,4 +1,6 @@
-/** The edge client on Android 8 (API 26) and newer: its SQLite, clock, network and Keystore. */
+/**
+ * Support for the edge client on Android 8 (API 26) and later: SQLite, clock, network monitoring and Keystore.
+ */
 @NullMarked
 package dev.converge.edge.android;
 

@@ -95,7 +95,7 @@ public class AndroidPlatformTest {
   public void a_second_client_is_kept_out() {
     try (EdgeClient phone = SampleApp.offline(config)) {
       assertThatThrownBy(() -> SampleApp.offline(config))
-          .hasMessageContaining("used by another process");
+          .hasMessageContaining("in use by another process");
       assertThat(phone.document("note", "n").set("a", 1).number()).isEqualTo(1);
     }
   }

@@ -8,15 +8,16 @@ import java.math.BigInteger;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A rule that makes one command of two consecutive ones to an entity, before either was sent. */
+/** Merges two consecutive, unsent commands for the same entity into one. */
 public interface Coalescer {
   /**
-   * Returns a command with the effect of both, or null to keep them apart. Must not change its
-   * arguments.
+   * Returns a command that has the effect of both commands, or null to keep them separate. Must not modify its arguments.
    */
   @Nullable JsonNode merge(JsonNode earlier, JsonNode later);
 
-  /** Returns the rule for documents and counters: it merges commands of the same name. */
+  /**
+   * Returns the built-in coalescer for documents and counters, which merges commands with the same name.
+   */
   static Coalescer readyMade() {
     return Coalescer::sameKind;
   }

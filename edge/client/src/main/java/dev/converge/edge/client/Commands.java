@@ -43,7 +43,7 @@ final class Commands {
     try {
       Numbers.check(value);
       Json.read(FrameCodec.bytes(value));
-      return Json.isWellFormed(value) ? null : "a string has half of a surrogate pair";
+      return Json.isWellFormed(value) ? null : "a string contains an unpaired surrogate";
     } catch (BadInputException | IllegalArgumentException | IllegalStateException e) {
       return String.valueOf(e.getMessage());
     }
@@ -80,7 +80,7 @@ final class Commands {
   /** Returns why no gateway could read a message with a stored command, or null. */
   static @Nullable String unsendable(JsonNode command) {
     if (!command.isObject()) {
-      return "the stored command is damaged";
+      return "the stored command is corrupt";
     }
     JsonNode framed = command;
     for (int level = 0; level < 4; level++) { // message, frame, items, item
@@ -90,7 +90,7 @@ final class Commands {
       FrameCodec.json(FrameCodec.bytes(framed));
       return null;
     } catch (FrameProblem | IllegalStateException e) {
-      return "the stored command exceeds the limits of the protocol: " + e.getMessage();
+      return "the stored command exceeds the protocol limits: " + e.getMessage();
     }
   }
 }

@@ -73,7 +73,7 @@ final class ConfigFile {
       List<SecretKey> keys = new ArrayList<>();
       storage.texts("keys").forEach(name -> keys.add(key(file, name)));
       if (keys.isEmpty()) {
-        throw new BadInputException("'keys' names at least one file", "keys");
+        throw new BadInputException("'keys' must list at least one file", "keys");
       }
       config = config.storageKey(keys.remove(0), keys.toArray(new SecretKey[0]));
     }
@@ -134,7 +134,7 @@ final class ConfigFile {
     } catch (IOException | IllegalArgumentException e) {
       throw new IllegalArgumentException(
           keyFile
-              + " must be a readable file with 32 bytes in Base64, as from 'openssl rand -base64 32'",
+              + " must be a readable file with 32 Base64-encoded bytes;" + " generate one with 'openssl rand -base64 32'",
           e);
     }
   }
@@ -170,8 +170,8 @@ final class ConfigFile {
   private static EdgeConfig type(EdgeConfig before, String name, Fields type) {
     if (READY_MADE_OR_DOCUMENT.contains(name) && !type.has("readyMade")) {
       LOG.warn(
-          "The type '{}' is configured as a document type, which hides the ready-made type of that"
-              + " name. Set \"readyMade\" to true for the ready-made type, or to false.",
+          "The type '{}' is configured as a document type, which hides the built-in type of that"
+              + " name. Set \"readyMade\" to true to use the built-in type, or to false to keep the" + " document type.",
           name);
     }
     EdgeConfig config =
@@ -211,7 +211,7 @@ final class ConfigFile {
     Matcher time = TIME.matcher(text);
     if (!time.matches()) {
       throw new BadInputException(
-          "'" + field + "' is a time such as 250ms, 30s, 5m, 2h or 1d, not '" + text + "'", field);
+          "'" + field + "' must be a duration such as 250ms, 30s, 5m, 2h or 1d, but was '" + text + "'", field);
     }
     Duration unit = UNITS.getOrDefault(time.group(2), Duration.ZERO);
     return unit.multipliedBy(Long.parseLong(time.group(1))).toMillis();

@@ -3,15 +3,14 @@ package dev.converge.edge.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import org.jspecify.annotations.Nullable;
 
-/** Decides conflicts of a device's writes, so that nobody has to be asked. */
+/** Resolves conflicts that involve this device's writes automatically, without user interaction. */
 public interface ConflictRule {
   /**
-   * Decides one. Has five seconds.
+   * Resolves one conflict. The sync waits up to five seconds for the result.
    *
-   * @param write the device's own write
-   * @param now the entity with what others have written
-   * @return {@link dev.converge.edge.protocol.Decision#AS_IT_IS}, or a command that takes the place
-   *     of all that is in conflict; null: a person decides
+   * @param write this device's conflicting write
+   * @param now the current view of the entity, including concurrent writes
+   * @return {@link dev.converge.edge.protocol.Decision#AS_IT_IS} to keep the current state, a command that replaces all conflicting writes, or null to leave the conflict for manual resolution
    */
   @Nullable JsonNode decide(QueuedWrite write, View now);
 }

@@ -31,9 +31,7 @@ final class DeviceTypes {
     for (String name : sealed.keySet()) {
       if (!(all.get(name) instanceof DocumentType)) {
         throw new IllegalArgumentException(
-            "only documents have sealed fields, and '"
-                + name
-                + "' is not among EdgeConfig.documents");
+            "sealed fields require a document type; register '" + name + "' with EdgeConfig.documents");
       }
     }
   }
@@ -57,7 +55,7 @@ final class DeviceTypes {
     EngineView<?, ?, ?> view = types.get(name);
     if (view == null) {
       throw new IllegalArgumentException(
-          "this device does not know the entity type '" + name + "'; it knows " + types.keySet());
+          "entity type '" + name + "' is not registered on this device; registered types: " + types.keySet());
     }
     return view;
   }

@@ -38,8 +38,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entities on a device. Writes are stored there and shown at once; they reach the cluster over
- * whichever node answers, each counting once, and what others write comes back. Thread-safe.
+ * An offline-first client that stores entities on a device. Writes are stored locally and are visible immediately. The client uploads them through any reachable node, the cluster deduplicates them, and the client downloads changes made elsewhere. Thread-safe.
  *
  * <pre>{@code
  * try (EdgeClient phone =
@@ -96,16 +95,15 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Opens the device's data and begins to sync in the background.
+   * Opens the local database and starts syncing in the background.
    *
-   * @throws StoreException if the data cannot be read, its key is wrong, it belongs to a device of
-   *     another name, or another process uses it
+   * @throws StoreException if the database cannot be read, the storage key is wrong, the database belongs to a device with a different name, or another process is using it
    */
   public static EdgeClient open(EdgeConfig config) {
     return open(config, config.transport());
   }
 
-  /** Works like {@link #open(EdgeConfig)} with a custom transport. */
+  /** Opens a client like {@link #open(EdgeConfig)}, but with a custom transport. */
   public static EdgeClient open(EdgeConfig config, Transport transport) {
     DeviceStore store = openStore(config);
     try {
@@ -114,7 +112,7 @@ public final class EdgeClient implements AutoCloseable {
       if (config.device() != null && !config.device().equals(client.device())) {
         throw new StoreException(
             (config.folder() + " belongs to the device '" + client.device() + "', not '")
-                + (config.device() + "'; use another folder, or open it as that one and sign out"),
+                + (config.device() + "'; use another directory, or open it as its owner and sign out"),
             null);
       }
       client.loop.take(new Input.Wake(true));
@@ -132,7 +130,7 @@ public final class EdgeClient implements AutoCloseable {
       return new MemoryStore(device);
     }
     if (!folder.isDirectory() && !folder.mkdirs()) {
-      throw new IllegalArgumentException("cannot make the folder " + folder);
+      throw new IllegalArgumentException("cannot create the directory " + folder);
     }
     return SqliteStore.open(
         new SqliteStore.Options(
@@ -150,7 +148,9 @@ public final class EdgeClient implements AutoCloseable {
     return new BigInteger(NAME_BITS, new SecureRandom()).toString(NAME_BASE);
   }
 
-  /** Returns the cluster's time in milliseconds since 1970, while the device has a session. */
+  /**
+   * Returns the cluster time in milliseconds since the Unix epoch, or an empty value if the device has no session.
+   */
   public OptionalLong clusterTime() {
     return loop.state().clusterTime(loop.now());
   }
@@ -160,37 +160,35 @@ public final class EdgeClient implements AutoCloseable {
     return loop.state().self().device();
   }
 
-  /** Opens an entity, which the device syncs from now on. */
+  /** Opens an entity and subscribes the device to it. */
   public EdgeEntity entity(String type, String id) {
     return new EdgeEntity(this, subscriptions.wanted(type, id), types.handling(type));
   }
 
-  /** Opens a document, which the device syncs from now on. */
+  /** Opens a document and subscribes the device to it. */
   public EdgeDocument document(String type, String id) {
     return new EdgeDocument(this, subscriptions.wanted(type, id), types.handling(type));
   }
 
-  /** A text; from now on the device wants to have it. */
+  /** Opens a collaborative text and subscribes the device to it. */
   public EdgeText text(String id) {
     return new EdgeText(this, subscriptions.wanted("text", id), types.handling("text"));
   }
 
-  /** A list; from now on the device wants to have it. */
+  /** Opens a collaborative list and subscribes the device to it. */
   public EdgeList list(String id) {
     return new EdgeList(this, subscriptions.wanted("list", id), types.handling("list"));
   }
 
   /**
-   * A value of a kind such as {@code orset} or {@code pncounter}; from now on the device wants to
-   * have it.
+   * Opens a CRDT value of the given kind, such as {@code orset} or {@code pncounter}, and subscribes the device to it.
    */
   public EdgeValue value(String kind, String id) {
     return new EdgeValue(this, subscriptions.wanted("value", id), types.handling("value"), kind);
   }
 
   /**
-   * Makes an id for a new entity, also offline. It is final: no other device makes the same, so the
-   * cluster keeps it and references to it stay as they are.
+   * Generates an id for a new entity, without contacting the cluster. No other device generates the same id, so the id is permanent and references to it remain valid after the sync.
    */
   public String newId(String prefix) {
     return prefix + author() + "." + ids.incrementAndGet();
@@ -202,47 +200,46 @@ public final class EdgeClient implements AutoCloseable {
     return self.device() + "." + self.run();
   }
 
-  /** Stops syncing an entity and deletes its state. Its pending writes still reach the cluster. */
+  /**
+   * Unsubscribes from an entity and deletes its local state. Its pending writes are still uploaded.
+   */
   public void leave(String type, String id) {
     loop.subscribe(new Input.Leave(Set.of(new EntityName(type, id))));
   }
 
   /**
-   * Syncs all entities of a type whose ids begin with {@code prefix}, including those that others
-   * create later. Lasts over restarts.
+   * Subscribes to all entities of a type whose ids start with {@code prefix}, including entities that are created later. The subscription persists across restarts.
    *
-   * @param prefix the empty text for all of the type
+   * @param prefix the id prefix; the empty string selects all entities of the type
    */
   public void want(String type, String prefix) {
     want(type, prefix, Map.of());
   }
 
   /**
-   * As {@link #want(String, String)}, but only while their states meet conditions. An entity that
-   * stops meeting them leaves the device, unless it was opened.
+   * Subscribes like {@link #want(String, String)}, but only to entities whose state matches the conditions. An entity that no longer matches is removed from the device, unless the application has opened it.
    *
-   * @param where for paths such as {@code fields.state}, a value or a list of the values allowed
+   * @param where maps a path, such as {@code fields.state}, to an allowed value or a list of allowed values
    */
   public void want(String type, String prefix, Map<String, ?> where) {
     subscriptions.want(type, prefix, where);
   }
 
   /**
-   * Reverses {@link #want}: the device forgets these entities, also those that were opened one by
-   * one. Pending writes still reach the cluster.
+   * Cancels a subscription created with {@link #want} and deletes the local state of its entities, including those that were opened individually. Pending writes are still uploaded.
    */
   public void leaveAll(String type, String prefix) {
     subscriptions.leaveAll(type, prefix);
   }
 
-  /** Returns all entities that the device has, or wants to have, in order. */
+  /** Returns the sorted names of all entities that the device stores or has subscribed to. */
   public SortedSet<EntityName> entities() {
     SortedSet<EntityName> names = new TreeSet<>();
     loop.state().entities().forEach((name, known) -> names.add(name));
     return names;
   }
 
-  /** Returns those of {@link #entities()} whose ids begin with {@code prefix}. */
+  /** Returns the subset of {@link #entities()} that has the given type and id prefix. */
   public SortedSet<EntityName> entities(String type, String prefix) {
     SortedSet<EntityName> names = entities();
     names.removeIf(name -> !new Area(type, prefix).has(name));
@@ -250,23 +247,21 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Selects among the entities that are here, also offline. Reads each within the query's prefix.
+   * Runs a query against the local entities, without contacting the cluster. Reads every entity that matches the query's prefix.
    */
   public List<Query.Row> query(Query query) {
     return queries.query(query);
   }
 
   /**
-   * Calls with the rows of a query, now and after changes within its prefix, on a thread of the
-   * client's, until the result is run.
+   * Calls {@code watcher} on a client thread with the query result, initially and after changes to entities that match the query's prefix. Run the returned {@code Runnable} to stop watching.
    */
   public Runnable watchQuery(Query query, Consumer<List<Query.Row>> watcher) {
     return queries.watchQuery(query, watcher);
   }
 
   /**
-   * Returns the damage found in the device's data on opening. In that case a new database holds the
-   * readable writes, and states are fetched again automatically.
+   * Returns the database corruption that was detected at startup, if any. After corruption, the client copies the readable writes to a new database and downloads entity states again automatically.
    */
   public Optional<Damage> damage() {
     return Optional.ofNullable(damage);
@@ -279,7 +274,9 @@ public final class EdgeClient implements AutoCloseable {
     }
   }
 
-  /** Calls with all that happens, on a thread of the client's, until the result is run. */
+  /**
+   * Registers a listener for all client events. It is called on a client thread. Run the returned {@code Runnable} to remove the listener.
+   */
   public Runnable listen(Consumer<News> listener) {
     return listeners.add(listener);
   }
@@ -301,18 +298,16 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Syncs all that was wanted or written before this call. The result says what came of it, or why
-   * it did not get through; it fails only if the client is closed first. What was set aside is in
-   * {@link #status} and {@link EdgeQueue#refused}.
+   * Syncs all subscriptions and writes that were made before this call. The future completes with the counts of the sync, and with an error if the sync failed. It completes exceptionally only if the client is closed first. Entities that are excluded from syncing are listed in {@link #status}, and failed writes in {@link EdgeQueue#refused}.
    *
-   * @throws IllegalStateException if the device is paused, stopped or closed
+   * @throws IllegalStateException if the client is paused, stopped or closed
    */
   public CompletableFuture<News.Synced> sync() {
     synchronized (loop) {
       loop.requireOpen();
       Phase phase = loop.state().phase();
       if (phase == Phase.PAUSED || phase == Phase.STOPPED) {
-        throw new IllegalStateException("the device is " + phase + ": resume it first");
+        throw new IllegalStateException("the device is " + phase + "; call resume() first");
       }
       CompletableFuture<News.Synced> done = syncs.add(loop.state());
       loop.take(new Input.Wake(true));
@@ -320,15 +315,16 @@ public final class EdgeClient implements AutoCloseable {
     }
   }
 
-  /** Returns the phase of the sync, its last error, and what does not sync. */
+  /**
+   * Returns the current sync phase, the last error, and the entities that are excluded from syncing.
+   */
   public SyncStatus status() {
     DeviceState state = loop.state();
     return new SyncStatus(state.phase(), state.error(), state.setAside(), state.facts().user());
   }
 
   /**
-   * Calls with the status, now and when it has changed, on a thread of the client's, until the
-   * result is run.
+   * Calls {@code watcher} on a client thread with the status, initially and after each change. Run the returned {@code Runnable} to stop watching.
    */
   public Runnable watchStatus(Consumer<SyncStatus> watcher) {
     AtomicReference<@Nullable SyncStatus> last = new AtomicReference<>();
@@ -342,61 +338,58 @@ public final class EdgeClient implements AutoCloseable {
         });
   }
 
-  /** Has a rule decide conflicts of the device's writes to entities of a type. */
+  /** Sets the rule that resolves conflicts involving this device's writes to entities of a type. */
   public void decide(String type, ConflictRule rule) {
     writes.decide(type, rule);
   }
 
-  /** Returns the device's writes, those with problems too. */
+  /** Returns the device's write queue, which includes failed writes. */
   public EdgeQueue queue() {
     return new EdgeQueue(this, loop);
   }
 
-  /** Suspends syncing until {@link #resume}. */
+  /** Suspends syncing until {@link #resume} is called. */
   public void pause() {
     loop.take(new Input.Pause());
   }
 
-  /** Syncs again, also after it was stopped. */
+  /** Resumes syncing after the client was paused or stopped. */
   public void resume() {
     loop.take(new Input.Resume());
   }
 
-  /** Reports that the platform has gained or lost its network. */
+  /** Notifies the client that network connectivity has been gained or lost. */
   public void networkChanged(boolean isThere) {
     loop.take(
         isThere
             ? new Input.Wake(true)
-            : new Input.Lost(loop.state().link(), "there is no network", 0));
+            : new Input.Lost(loop.state().link(), "the network is unavailable", 0));
   }
 
-  /** The platform says that there is a network of this quality now. */
+  /** Notifies the client that a network of the given quality is available. */
   public void networkChanged(NetworkQuality quality) {
     loop.take(new Input.Network(quality));
     networkChanged(true);
   }
 
   /**
-   * Says why the device has stopped, if it has: it was revoked, its program is too old, or its
-   * token is of another user. Its writes are kept.
+   * Returns the reason why the client has stopped syncing, if it has: the device was revoked, the application must be upgraded, or the token belongs to a different user. Queued writes are retained.
    */
   public Optional<Frame.Problem> stopped() {
     return loop.state().phase() == Phase.STOPPED ? Optional.ofNullable(stopped) : Optional.empty();
   }
 
   /**
-   * Gives the data and the unsent writes to the user of the current token, and syncs again unless
-   * paused. This is for a token that replaces one of another name; people {@link #signOut}.
+   * Transfers the local data and the unsent writes to the user of the current token, and resumes syncing unless the client is paused. Use this when a token is replaced by one with a different name. When a different person takes over the device, use {@link #signOut} instead.
    */
   public void acceptNewUser() {
     loop.request(new Input.AcceptNewUser(), null);
   }
 
   /**
-   * Closes the client and deletes its data, including telemetry, so that another user can have the
-   * folder. Call {@link #sync} and {@link EdgeQueue#unsent} first to learn what that would lose.
+   * Closes the client and deletes its data, including telemetry, so that another user can use the directory. Call {@link #sync} and {@link EdgeQueue#unsent} first to check which writes would be lost.
    *
-   * @return the writes that no majority of nodes had
+   * @return the writes that a majority of nodes had not acknowledged
    * @throws IllegalStateException if the client is closed
    * @throws StoreException if a file cannot be deleted
    */
@@ -416,8 +409,7 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Ends the sync. What is pending stays on the disk. Open futures fail with an {@link
-   * EdgeException} of the code {@code closed}.
+   * Stops syncing and closes the database. Pending writes remain on disk. Incomplete futures fail with an {@link EdgeException} that has the code {@code closed}.
    */
   @Override
   public void close() {

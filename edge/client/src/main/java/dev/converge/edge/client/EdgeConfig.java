@@ -27,27 +27,23 @@ import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a device is set up.
+ * The configuration of an {@link EdgeClient}.
  *
- * @param folder where it keeps its data; null: in memory, for as long as the process lives
- * @param device its name, 1 to 40 characters of {@code [A-Za-z0-9-]}; null: one by chance, kept in
- *     the folder
- * @param gateways the addresses of nodes, such as {@code https://node-1.example}, or of MQTT
- *     brokers; each will do
- * @param credential sent to them as a bearer token; or null
- * @param authorities whose certificates are taken, as a PEM file; null for those of the JVM
- * @param survivesPowerLoss whether a write waits until the disk itself has it. Otherwise it
- *     survives the death of the process, and may be lost with the power
- * @param types the entity types that it knows; those of the cluster
- * @param levels by type, how new a value has to be where a read does not say; {@link
- *     ReadLevel#session} for all others
- * @param client the name and version of the program, for logs
- * @param settings times and sizes
- * @param writes by type, how writes are treated; {@link WritePolicy#DEFAULT} for all others
- * @param triesWebSocket whether a WebSocket is tried before plain HTTP
- * @param platform the JVM, or Android
- * @param storageKeys the key that encrypts the folder, then earlier ones; none for plain data
- * @param sealed by document type, the fields that nodes cannot read
+ * @param folder the data directory; null keeps the data in memory until the process exits
+ * @param device the device name, 1 to 40 characters of {@code [A-Za-z0-9-]}; null generates a random name, which is stored in the data directory
+ * @param gateways the addresses of nodes, such as {@code https://node-1.example}, or of MQTT brokers; the client may use any of them
+ * @param credential the bearer token that is sent to gateways, or null
+ * @param authorities a PEM file with the trusted CA certificates; null uses the JVM's trust store
+ * @param survivesPowerLoss whether each write is flushed to disk (fsync) before it returns. If false, a write survives a process crash but may be lost in a power failure
+ * @param types the entity types that the device uses, which must match those of the cluster
+ * @param levels the default consistency level of reads, by entity type; other types use {@link ReadLevel#session}
+ * @param client the application's name and version, for logs
+ * @param settings timeouts, intervals and batch sizes
+ * @param writes the write policy by entity type; other types use {@link WritePolicy#DEFAULT}
+ * @param triesWebSocket whether to try a WebSocket before falling back to HTTP requests
+ * @param platform the runtime platform: the JVM or Android
+ * @param storageKeys the key that encrypts the data directory, followed by previous keys; empty disables encryption
+ * @param sealed the end-to-end encrypted fields, by document type
  */
 public record EdgeConfig(
     @Nullable File folder,
@@ -106,7 +102,7 @@ public record EdgeConfig(
         Map.of());
   }
 
-  /** With the default policy for all writes. */
+  /** Creates a configuration that uses the default write policy for all types. */
   public EdgeConfig(
       @Nullable File folder,
       @Nullable String device,
@@ -133,7 +129,7 @@ public record EdgeConfig(
         true);
   }
 
-  /** Creates a configuration that trusts the JVM's certificate authorities. */
+  /** Creates a configuration that uses the JVM's trust store. */
   public EdgeConfig(
       @Nullable File folder,
       @Nullable String device,
@@ -157,7 +153,9 @@ public record EdgeConfig(
         settings);
   }
 
-  /** Returns a configuration with its data in {@code folder}, and the counter and cart types. */
+  /**
+   * Returns a configuration that stores its data in the directory {@code folder} and includes the built-in counter and cart types.
+   */
   public static EdgeConfig in(File folder) {
     return new EdgeConfig(
         folder,
@@ -173,25 +171,25 @@ public record EdgeConfig(
   }
 
   /**
-   * Reads a JSON configuration file; {@code docs/devices.md} has its fields.
+   * Reads a JSON configuration file. See {@code docs/devices.md} for its fields.
    *
-   * @throws IllegalArgumentException if it cannot be read or something in it is wrong, saying what
+   * @throws IllegalArgumentException if the file cannot be read or is invalid
    */
   public static EdgeConfig read(File file) {
     return ConfigFile.read(file);
   }
 
-  /** Returns a copy with these gateway addresses, any of which may be used. */
+  /** Returns a copy with the given gateway addresses. The client may use any of them. */
   public EdgeConfig gateway(String... addresses) {
     return with(next -> next.gateways = List.of(addresses));
   }
 
-  /** Returns a copy with the device's name. */
+  /** Returns a copy with the given device name. */
   public EdgeConfig device(String name) {
     return with(next -> next.device = name);
   }
 
-  /** Returns a copy with a bearer token. */
+  /** Returns a copy with a fixed bearer token. */
   public EdgeConfig credential(String token) {
     return with(
         next -> {
@@ -201,11 +199,9 @@ public record EdgeConfig(
   }
 
   /**
-   * Returns a copy with a bearer token that changes, such as one of an identity provider.
+   * Returns a copy that obtains its bearer token from a supplier, for tokens that expire, such as those of an OIDC identity provider.
    *
-   * @param token called on a background thread for each request or connection, so it should cache.
-   *     It may block. If it throws, the attempt fails with the code {@code unauthenticated} and is
-   *     repeated after the back-off
+   * @param token called on a background thread for each request or connection, so it should cache the token. It may block. If it throws, the attempt fails with the code {@code unauthenticated} and is retried with backoff
    */
   public EdgeConfig credential(Supplier<String> token) {
     Platform base = CredentialPlatform.baseOf(platform);
@@ -216,17 +212,19 @@ public record EdgeConfig(
         });
   }
 
-  /** Takes certificates of the authorities in that PEM file, and no others. */
+  /** Returns a copy that trusts only the CA certificates in the given PEM file. */
   public EdgeConfig trust(File pem) {
     return with(next -> next.authorities = pem);
   }
 
-  /** Returns a copy with writes that survive a loss of power, and take longer. */
+  /**
+   * Returns a copy that flushes each write to disk (fsync). Writes are slower, but survive a power failure.
+   */
   public EdgeConfig survivingPowerLoss() {
     return with(next -> next.survivesPowerLoss = true);
   }
 
-  /** Returns a copy with a type of documents that the cluster has by this name. */
+  /** Returns a copy that includes the cluster's document type with the given name. */
   public EdgeConfig documents(String name) {
     // How conflicts are judged is the cluster's business: own writes have none among themselves.
     return type(
@@ -238,37 +236,37 @@ public record EdgeConfig(
                 DocumentPolicy.OnCreateCreate.MERGE)));
   }
 
-  /** Returns a copy with one more type. */
+  /** Returns a copy that includes an additional entity type. */
   public EdgeConfig type(HostedType<?, ?, ?> more) {
     return with(next -> next.types.add(more));
   }
 
-  /** Returns a copy with a default read level for a type. */
+  /** Returns a copy with a default consistency level for reads of an entity type. */
   public EdgeConfig read(String type, ReadLevel level) {
     return with(next -> next.levels.put(type, level));
   }
 
-  /** With a policy for the writes to a type. */
+  /** Returns a copy with a write policy for an entity type. */
   public EdgeConfig write(String type, WritePolicy policy) {
     return with(next -> next.writes.put(type, policy));
   }
 
-  /** Without WebSockets: each message is a request. */
+  /** Returns a copy that never uses WebSockets and sends each message as an HTTP request. */
   public EdgeConfig httpOnly() {
     return with(next -> next.triesWebSocket = false);
   }
 
-  /** Returns a copy with other times and sizes. */
+  /** Returns a copy with the given timeouts, intervals and batch sizes. */
   public EdgeConfig settings(Settings other) {
     return with(next -> next.settings = other);
   }
 
-  /** Returns a copy with the program's name and version, such as {@code till/1.2}. */
+  /** Returns a copy with the application's name and version, such as {@code till/1.2}. */
   public EdgeConfig client(String nameAndVersion) {
     return with(next -> next.client = nameAndVersion);
   }
 
-  /** Returns a copy for another platform than the JVM. */
+  /** Returns a copy for the given platform. The default is the JVM. */
   public EdgeConfig platform(Platform other) {
     Platform kept =
         platform instanceof CredentialPlatform with
@@ -278,11 +276,10 @@ public record EdgeConfig(
   }
 
   /**
-   * Returns a copy that encrypts the states, writes and telemetry in its folder, also those that
-   * are there already.
+   * Returns a copy that encrypts states, writes and telemetry at rest. Existing data in the directory is encrypted as well.
    *
-   * @param key of AES
-   * @param earlier keys that the folder may still have; opening it changes over to {@code key}
+   * @param key an AES key
+   * @param earlier previous keys with which the directory may still be encrypted; opening the client rotates it to {@code key}
    */
   public EdgeConfig storageKey(SecretKey key, SecretKey... earlier) {
     List<SecretKey> keys = new ArrayList<>(List.of(earlier));
@@ -291,15 +288,14 @@ public record EdgeConfig(
   }
 
   /**
-   * Returns a copy that encrypts fields of a {@linkplain #documents document type} before they
-   * leave the device. Call it once for each type.
+   * Returns a copy that encrypts fields of a {@linkplain #documents document type} end to end, before they leave the device. Call this method once per type.
    *
-   * @param fields those that the nodes list as {@code sealed}; {@code *} for all
+   * @param fields the fields that the nodes' configuration lists as {@code sealed}, or {@code *} for all fields
    */
   public EdgeConfig sealed(String type, Keyring keys, String... fields) {
     if (fields.length == 0 || sealed.containsKey(type)) {
       throw new IllegalArgumentException(
-          "name all sealed fields of '" + type + "' at once, or \"*\" for every field");
+          "list all sealed fields of '" + type + "' in a single call, or \"*\" for every field");
     }
     Sealing sealing = new Sealing(new SealedFields(Set.copyOf(List.of(fields))), keys);
     return with(next -> next.sealed.put(type, sealing));
@@ -355,7 +351,7 @@ public record EdgeConfig(
     final Map<String, WritePolicy> writes = new HashMap<>(writes());
   }
 
-  /** Omits the credential, and the secrets in brokers' addresses. */
+  /** Returns a description without the credential and without secrets in broker addresses. */
   @Override
   public String toString() {
     List<String> shown = new ArrayList<>(gateways);

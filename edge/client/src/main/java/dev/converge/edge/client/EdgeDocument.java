@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A document on a device. */
+/** A JSON document stored on a device. */
 public final class EdgeDocument extends EdgeEntity {
   EdgeDocument(EdgeClient client, EntityName name, Handling handling) {
     super(client, name, handling);
@@ -34,17 +34,17 @@ public final class EdgeDocument extends EdgeEntity {
     return new EdgeDocument(client, name, super.after(needed).handling);
   }
 
-  /** Sets these fields, removes those whose value is null, and leaves the others. */
+  /** Sets the given fields and removes those whose value is null. Other fields are unchanged. */
   public Written patch(Map<String, ? extends @Nullable Object> fields) {
     return write(command("patch", fields));
   }
 
-  /** Lets the document have just these fields. */
+  /** Replaces all fields of the document with the given fields. */
   public Written replace(Map<String, ? extends @Nullable Object> fields) {
     return write(command("replace", fields));
   }
 
-  /** Assigns a value at a path such as {@code address.city}, and leaves all beside it. */
+  /** Sets the value at a path such as {@code address.city}. Sibling fields are unchanged. */
   public Written set(String path, Object value) {
     return editAt(PathEdit.Op.SET, path, Commands.tree(value));
   }
@@ -54,36 +54,34 @@ public final class EdgeDocument extends EdgeEntity {
     return editAt(PathEdit.Op.UNSET, path, NullNode.instance);
   }
 
-  /** Adds to the number at a path. Concurrent increments add up. */
+  /** Increments the number at a path. Concurrent increments are summed. */
   public Written increment(String path, Number by) {
     return editAt(PathEdit.Op.INCREMENT, path, Commands.tree(by));
   }
 
   /**
-   * Adds an element to the array at a path, in which elements are unique by value or by their
-   * {@code id}.
+   * Adds an element to the array at a path. Elements are unique by value, or by their {@code id} field.
    */
   public Written push(String path, Object element) {
     return editAt(PathEdit.Op.PUSH, path, Commands.tree(element));
   }
 
-  /** Removes an element from the array at a path, by value or by its {@code id}. */
+  /**
+   * Removes an element from the array at a path. Elements are matched by value, or by their {@code id} field.
+   */
   public Written pull(String path, Object element) {
     return editAt(PathEdit.Op.PULL, path, Commands.tree(element));
   }
 
-  /** Makes several edits as one write. */
+  /** Applies several edits as a single write. */
   public Written edit(List<PathEdit> edits) {
     return write(Json.object().put("command", "edit").set("edits", Commands.tree(edits)));
   }
 
   /**
-   * Lets {@code change} alter a copy of the fields, and writes the difference as edits by path, if
-   * there is one.
+   * Passes a copy of the fields to {@code change}, and writes the resulting difference as path edits. Returns an empty value if nothing changed.
    *
-   * @throws RefusedException with the code {@code not-loaded} if the document is not {@linkplain
-   *     View#isKnown known} yet, unless its id is from {@link EdgeClient#newId}, or the device has
-   *     written to it and the change replaces no array or object
+   * @throws RefusedException with the code {@code not-loaded} if the document has not been {@linkplain View#isKnown loaded} yet. This does not apply if its id comes from {@link EdgeClient#newId}, or if the device has already written to it and the change replaces no array or object
    */
   public Optional<Written> update(Consumer<ObjectNode> change) {
     return client.locked(
@@ -116,16 +114,14 @@ public final class EdgeDocument extends EdgeEntity {
   }
 
   /**
-   * Encrypts with the current key the fields that have another, if there are any. This is a write
-   * like others, so it may overwrite a concurrent one to the same field.
+   * Re-encrypts with the current key all fields that are encrypted with a different key. Returns an empty value if there are none. This is a regular write, so it may overwrite a concurrent write to the same field.
    */
   public Optional<Written> reseal() {
     return rewrite(SealedDocument::underOtherKeys);
   }
 
   /**
-   * Accepts the plaintext in fields that were written before they were sealed, and encrypts it as
-   * {@link #reseal} does.
+   * Encrypts sealed fields that still contain plaintext because they were written before they were sealed. The plaintext is accepted as authentic. Like {@link #reseal}, this is a regular write.
    */
   public Optional<Written> sealPlaintext() {
     return rewrite(SealedDocument::notEncrypted);

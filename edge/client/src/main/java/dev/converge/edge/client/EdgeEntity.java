@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** An entity on a device. Thread-safe. */
+/** A handle to an entity stored on a device. Thread-safe. */
 public class EdgeEntity {
   final EdgeClient client;
   final EntityName name;
@@ -24,20 +24,19 @@ public class EdgeEntity {
     this.handling = handling;
   }
 
-  /** Returns its id. */
+  /** Returns the entity id. */
   public String id() {
     return name.id();
   }
 
-  /** Returns a handle on the same entity whose writes have this priority. */
+  /** Returns a handle to the same entity whose writes have the given priority. */
   public EdgeEntity priority(Priority priority) {
     return new EdgeEntity(
         client, name, new Handling(priority, handling.coalesces(), handling.needs()));
   }
 
   /**
-   * Returns a handle on the same entity whose writes wait until a node has taken {@code needed},
-   * and are refused if that is.
+   * Returns a handle to the same entity whose writes depend on {@code needed}. They are sent only after a node has accepted that write, and are refused if it is refused.
    */
   public EdgeEntity after(Written needed) {
     return new EdgeEntity(
@@ -45,21 +44,21 @@ public class EdgeEntity {
   }
 
   /**
-   * Stores a command and shows it at once; it reaches the cluster when that can be reached.
+   * Stores a command and applies it to the local view immediately. The command is uploaded when the cluster is reachable.
    *
-   * @param command as {@code POST /v1/entities/{type}/{id}} takes it
-   * @throws RefusedException if it breaks a rule of the type, or a limit of size or of values
-   * @throws dev.converge.edge.client.store.StoreException if it cannot be stored
+   * @param command the command, in the format of {@code POST /v1/entities/{type}/{id}}
+   * @throws RefusedException if the command violates a rule of the entity type, is too large, or contains an invalid value
+   * @throws dev.converge.edge.client.store.StoreException if the command cannot be stored
    */
   public Written write(JsonNode command) {
     return client.writes.write(name, handling, command);
   }
 
   /**
-   * Joins the room of this entity: see who else has it open, and where their cursors are.
+   * Joins this entity's presence room, whose members share transient state such as cursor positions.
    *
-   * @param state anything for the others to see, of at most 1,024 bytes as JSON
-   * @param watcher called with all others whenever they change, on a thread of the client's
+   * @param state the state to share with the other members, at most 1,024 bytes as JSON
+   * @param watcher called on a client thread with all other members whenever they change
    */
   public EdgeRoom join(Object state, Consumer<List<Frame.Peer>> watcher) {
     JsonNode first = EdgeRoom.checked(state);
@@ -83,28 +82,28 @@ public class EdgeEntity {
   }
 
   /**
-   * Returns why this entity does not sync: it is denied or erased, its latest state is unreadable,
-   * or the gateway does not know its type.
+   * Returns the reason why this entity does not sync, if any: access is denied, the entity was erased, its latest state cannot be decoded, or the gateway does not support its type.
    */
   public Optional<SyncError> error() {
     return Optional.ofNullable(client.reads.error(name));
   }
 
-  /** Reads at the level configured for this type; see {@link EdgeConfig#read}. */
+  /**
+   * Reads the entity at the consistency level configured for its type. See {@link EdgeConfig#read}.
+   */
   public CompletableFuture<View> read() {
     return client.reads.read(name);
   }
 
   /**
-   * Reads at the given level. Fails with an {@link OfflineException} if the level cannot be met.
+   * Reads the entity at the given consistency level. The future fails with an {@link OfflineException} if the level cannot be met.
    */
   public CompletableFuture<View> read(ReadLevel level) {
     return client.reads.read(name, level);
   }
 
   /**
-   * Calls with each new view, on a thread of the client's, until the result is run. Views that come
-   * in quick succession may be told as one.
+   * Calls {@code watcher} on a client thread with the new view after each change. Changes in quick succession may be combined. Run the returned {@code Runnable} to stop watching.
    */
   public Runnable watch(Consumer<View> watcher) {
     return client.listen(
@@ -115,7 +114,9 @@ public class EdgeEntity {
         });
   }
 
-  /** Returns the token of the confirmed state, for {@link ReadLevel#causal} elsewhere. */
+  /**
+   * Returns the session token of the confirmed state. Pass it to {@link ReadLevel#causal} on another client.
+   */
   public String token() {
     return client.reads.token(name);
   }

@@ -2,7 +2,7 @@ package dev.converge.edge.client;
 
 import dev.converge.edge.client.core.SyncError;
 
-/** A failure of the device client, with a code that programs can test. */
+/** An error of the edge client, with a machine-readable code. */
 public class EdgeException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -17,7 +17,9 @@ public class EdgeException extends RuntimeException {
     return new EdgeException(SyncError.CLOSED, "the device is closed");
   }
 
-  /** Returns a code of {@link SyncError} or {@link RefusedException}, or one from a gateway. */
+  /**
+   * Returns the error code: a constant of {@link SyncError} or {@link RefusedException}, or a code sent by a gateway.
+   */
   public String code() {
     return code;
   }

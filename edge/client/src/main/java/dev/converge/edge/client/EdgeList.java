@@ -6,13 +6,13 @@ import dev.converge.edge.client.core.Handling;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A list of JSON values that several people edit, also offline. */
+/** A list of JSON values that several users can edit concurrently, online or offline. */
 public final class EdgeList extends EdgeEntity {
   EdgeList(EdgeClient client, EntityName name, Handling handling) {
     super(client, name, handling);
   }
 
-  /** Returns the elements with the device's own edits. */
+  /** Returns the elements, including this device's pending edits. */
   public List<JsonNode> elements() {
     List<JsonNode> elements = new ArrayList<>();
     view().value().path("elements").forEach(elements::add);
@@ -20,9 +20,7 @@ public final class EdgeList extends EdgeEntity {
   }
 
   /**
-   * Replaces {@code delete} elements from {@code index} on. Throws {@link IllegalArgumentException}
-   * beyond the end. An insertion beyond the size of a write becomes several writes, of which the
-   * last is returned.
+   * Replaces {@code delete} elements, starting at {@code index}, with {@code insert}. An edit that exceeds the write size limit is split into several writes, and the last one is returned. Throws {@link IllegalArgumentException} if the range extends beyond the end of the list.
    */
   public Written splice(int index, int delete, List<?> insert) {
     JsonNode elements = Commands.checked(Commands.tree(insert));

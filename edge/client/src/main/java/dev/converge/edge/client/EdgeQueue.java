@@ -19,8 +19,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * The writes of a device, for people to look at. Those that were refused, or are uncertain, stay
- * here until somebody decides.
+ * Inspects and manages a device's write queue. Writes that were refused, or whose outcome is unknown, remain in the queue until the application drops, edits or retries them.
  */
 public final class EdgeQueue {
   private final EdgeClient client;
@@ -31,7 +30,7 @@ public final class EdgeQueue {
     this.loop = loop;
   }
 
-  /** Returns all remembered writes in creation order. */
+  /** Returns all retained writes in creation order. */
   public List<QueuedWrite> all() {
     return select(write -> true);
   }
@@ -50,38 +49,40 @@ public final class EdgeQueue {
     }
   }
 
-  /** Returns the writes that await a decision: refused or uncertain ones. */
+  /**
+   * Returns the failed writes, which the application must handle: those that were refused and those whose outcome is unknown.
+   */
   public List<QueuedWrite> refused() {
     return select(write -> write.status().isLeft());
   }
 
-  /** Returns the writes that no majority of nodes has, and that a sign-out would therefore lose. */
+  /**
+   * Returns the writes that a majority of nodes has not acknowledged. Signing out can lose these writes.
+   */
   public List<QueuedWrite> unsent() {
     return select(write -> write.status() != Status.SAFE);
   }
 
-  /** Those whose conflict waits for a person: see {@link #decide}. */
+  /** Returns the writes that have an unresolved conflict. See {@link #decide}. */
   public List<QueuedWrite> conflicts() {
     return select(write -> write.conflict() != null);
   }
 
-  /** Forgets a write that waits for a decision. */
+  /** Removes a {@linkplain #refused failed} write from the queue. */
   public void drop(long number) {
     left(number);
     loop.request(new Input.Drop(number), null);
   }
 
   /**
-   * Sends a write that waits for a decision once more. One that was held with the rule {@code
-   * stale-context} or {@code not-loaded} then counts as made from the state that the device has
-   * now.
+   * Retries a {@linkplain #refused failed} write. A write that was refused with the rule {@code stale-context} or {@code not-loaded} is resent as if it were based on the device's current state.
    */
   public void again(long number) {
     client.writes.requireNotErased(left(number).entity());
     loop.request(new Input.Again(number), null);
   }
 
-  /** Writes something else in place of a write that waits for a decision. */
+  /** Replaces a {@linkplain #refused failed} write with a new command. */
   public Written edit(long number, JsonNode command) {
     Queued write = left(number);
     Written written = client.entity(write.entity().type(), write.entity().id()).write(command);
@@ -90,16 +91,15 @@ public final class EdgeQueue {
   }
 
   /**
-   * Settles the {@linkplain QueuedWrite#conflict conflict} of a write. That is a write itself.
+   * Resolves the {@linkplain QueuedWrite#conflict conflict} of a write. The resolution is itself a write.
    *
-   * @param choice {@link Decision#AS_IT_IS}, or a command that takes the place of all that is in
-   *     conflict
+   * @param choice {@link Decision#AS_IT_IS} to keep the current state, or a command that replaces all conflicting writes
    */
   public Written decide(long number, JsonNode choice) {
     Queued write = loop.state().queue().get(number);
     String conflict = write == null ? null : write.conflict();
     if (write == null || conflict == null) {
-      throw new IllegalArgumentException("write " + number + " has no conflict to be decided");
+      throw new IllegalArgumentException("write " + number + " has no unresolved conflict");
     }
     Written written =
         client
@@ -117,13 +117,13 @@ public final class EdgeQueue {
               + number
               + (write == null
                   ? " is not in the queue"
-                  : " is " + write.status().word() + ": it needs no decision"));
+                  : " is " + write.status().word() + "; only a failed write can be dropped, edited or retried"));
     }
     return write;
   }
 
   /**
-   * Exports as JSON the writes that no majority of nodes has, to keep or to send by other means.
+   * Exports the {@linkplain #unsent unsent} writes as JSON, so that they can be archived or delivered by other means.
    */
   public ArrayNode export() {
     ArrayNode all = JsonNodeFactory.instance.arrayNode();

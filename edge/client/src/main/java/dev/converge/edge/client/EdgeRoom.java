@@ -8,7 +8,9 @@ import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.node.json.Json;
 import org.jspecify.annotations.Nullable;
 
-/** The device's membership in the room of an entity. Outlasts connections, not the process. */
+/**
+ * The device's membership in an entity's presence room. It survives reconnects, but not a process restart.
+ */
 public final class EdgeRoom implements AutoCloseable {
   private final Loop loop;
   private final EntityName name;
@@ -21,8 +23,7 @@ public final class EdgeRoom implements AutoCloseable {
   }
 
   /**
-   * Shows the others a new state, such as a cursor. Throws {@link IllegalArgumentException} beyond
-   * 1,024 bytes of JSON.
+   * Publishes a new state, such as a cursor position, to the other members. Throws {@link IllegalArgumentException} if the state exceeds 1,024 bytes as JSON.
    */
   public void update(Object state) {
     announce(checked(state));
@@ -33,11 +34,11 @@ public final class EdgeRoom implements AutoCloseable {
     int size = FrameCodec.bytes(json).length;
     if (size > Frame.Presence.MAX_STATE) {
       throw new IllegalArgumentException(
-          "a state in a room has at most " + Frame.Presence.MAX_STATE + " bytes, not " + size);
+          "a presence state must be at most " + Frame.Presence.MAX_STATE + " bytes, but was " + size);
     }
     if (depth(json) > Frame.Presence.MAX_DEPTH) {
       throw new IllegalArgumentException(
-          "a state in a room is nested at most " + Frame.Presence.MAX_DEPTH + " deep");
+          "a presence state must be nested at most " + Frame.Presence.MAX_DEPTH + " levels deep");
     }
     return json;
   }

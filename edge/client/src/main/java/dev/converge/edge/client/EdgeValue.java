@@ -6,7 +6,9 @@ import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
 import java.util.Map;
 
-/** A counter, set, register, flag or map that several devices change, also offline. */
+/**
+ * A CRDT counter, set, register, flag or map that several devices can update concurrently, online or offline.
+ */
 public final class EdgeValue extends EdgeEntity {
   private final String kind;
 
@@ -15,14 +17,13 @@ public final class EdgeValue extends EdgeEntity {
     this.kind = kind;
   }
 
-  /** Returns the value with the device's own changes. */
+  /** Returns the value, including this device's pending updates. */
   public JsonNode value() {
     return view().value().path("value");
   }
 
   /**
-   * Applies an operation of {@code /v1/data}, such as {@code apply("add", Map.of("element",
-   * "ada"))}.
+   * Applies an operation of the {@code /v1/data} API, for example {@code apply("add", Map.of("element", "ada"))}.
    */
   public Written apply(String operation, Map<String, ?> arguments) {
     ObjectNode command = (ObjectNode) Commands.tree(arguments);

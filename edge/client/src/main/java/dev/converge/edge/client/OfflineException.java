@@ -1,6 +1,8 @@
 package dev.converge.edge.client;
 
-/** The requested data is not on the device, and no gateway has provided it. */
+/**
+ * Thrown when the local state does not satisfy a read and no gateway could provide the requested state.
+ */
 public final class OfflineException extends EdgeException {
   private static final long serialVersionUID = 1L;
 

@@ -10,23 +10,22 @@ public interface Platform {
   /** The JVM, with sqlite-jdbc. */
   Platform JVM = JdbcDatabase::new;
 
-  /** Opens or creates a file of SQLite. */
+  /** Opens or creates an SQLite database file. */
   SqlDatabase openDatabase(File file);
 
   /**
-   * Reads a clock that nobody can set. Writes are dated by it, so it should run while the device
-   * sleeps.
+   * Returns the time of a monotonic clock, in milliseconds. Writes are timestamped with this clock, so it should keep running while the device sleeps.
    */
   default long steadyMillis() {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 
-  /** Returns whether the app may connect to a host without TLS. */
+  /** Returns whether the application may connect to a host without TLS. */
   default boolean allowsCleartext(String host) {
     return true;
   }
 
-  /** Reads the device's wall clock, in milliseconds since the epoch. */
+  /** Returns the device's wall-clock time, in milliseconds since the Unix epoch. */
   default long wallMillis() {
     return System.currentTimeMillis();
   }

@@ -16,10 +16,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A selection among the entities on a device, with its pending writes. Immutable. Paths lead
- * through {@link View#value} with dots, such as {@code fields.price}. Numbers compare by value,
- * texts by UTF-16 units unless sorted by a collator; a value of another kind, or a missing one,
- * meets no condition. Deleted documents and erased entities are never selected.
+ * An immutable query over the entities stored on a device, including its pending writes.
+ *
+ * <p>Paths are dot-separated and relative to {@link View#value}, for example {@code fields.price}. Numbers are compared by value. Strings are compared by UTF-16 code units, unless a collator is given for sorting. A missing value, or a value of a different JSON type, matches no condition. Deleted documents and erased entities are never returned.
  *
  * <pre>{@code
  * Query.of("order").prefix("north/").equal("fields.state", "open").orderBy("fields.due").limit(20)
@@ -31,7 +30,7 @@ public final class Query {
   private final Comparator<JsonNode> order;
   private final int limit;
 
-  /** A selected entity. */
+  /** An entity in a query result. */
   public record Row(String id, View view) {}
 
   private Query(Area area, Predicate<JsonNode> condition, Comparator<JsonNode> order, int limit) {
@@ -41,7 +40,7 @@ public final class Query {
     this.limit = limit;
   }
 
-  /** Selects all entities of a type, in the order of their ids. */
+  /** Selects all entities of a type, ordered by id. */
   public static Query of(String type) {
     return new Query(
         new Area(type, ""),
@@ -50,29 +49,31 @@ public final class Query {
         Integer.MAX_VALUE);
   }
 
-  /** Keeps the entities whose ids begin with {@code prefix}; the others are not even read. */
+  /**
+   * Restricts the query to entities whose ids start with {@code prefix}. Other entities are not read.
+   */
   public Query prefix(String prefix) {
     return new Query(new Area(area.type(), prefix), condition, order, limit);
   }
 
-  /** Keeps the entities that have this value at a path. */
+  /** Restricts the query to entities whose value at a path equals {@code value}. */
   public Query equal(String path, Object value) {
     return in(path, List.of(value));
   }
 
-  /** Keeps the entities that have one of these values at a path. */
+  /** Restricts the query to entities whose value at a path is one of {@code values}. */
   public Query in(String path, Collection<?> values) {
     Set<String> allowed = new HashSet<>();
     values.forEach(value -> allowed.add(CanonicalJson.text(Json.tree(value))));
     return where(value -> allowed.contains(CanonicalJson.text(at(value, path))));
   }
 
-  /** Keeps the entities whose value at a path is below {@code bound}. */
+  /** Restricts the query to entities whose value at a path is less than {@code bound}. */
   public Query lessThan(String path, Object bound) {
     return beyond(path, Json.tree(bound), -1);
   }
 
-  /** Keeps the entities whose value at a path is above {@code bound}. */
+  /** Restricts the query to entities whose value at a path is greater than {@code bound}. */
   public Query greaterThan(String path, Object bound) {
     return beyond(path, Json.tree(bound), 1);
   }
@@ -90,22 +91,20 @@ public final class Query {
         });
   }
 
-  /** Keeps the entities whose whole value passes a test. */
+  /** Restricts the query to entities whose value matches a predicate. */
   public Query where(Predicate<JsonNode> test) {
     return new Query(area, condition.and(test), order, limit);
   }
 
   /**
-   * Sorts by the value at a path, smallest first, where earlier orders leave a tie. Missing values
-   * and nulls come last in either direction.
+   * Sorts by the value at a path in ascending order. Sort keys that were added earlier take precedence. Missing values and nulls are sorted last in both directions.
    */
   public Query orderBy(String path) {
     return sorted(path, Query::compare);
   }
 
   /**
-   * Sorts as {@link #orderBy(String)} does, but strings in the given order, such as that of a
-   * {@link java.text.Collator} or its reverse.
+   * Sorts like {@link #orderBy(String)}, but compares strings with the given comparator, such as a {@link java.text.Collator} or its reverse.
    */
   public Query orderBy(String path, Comparator<? super String> strings) {
     return sorted(
@@ -124,15 +123,15 @@ public final class Query {
         area, condition, order.thenComparing(value -> at(value, path), absentLast), limit);
   }
 
-  /** Sorts as {@link #orderBy(String)} does, largest first. */
+  /** Sorts like {@link #orderBy(String)}, but in descending order. */
   public Query orderByDescending(String path) {
     return sorted(path, (a, b) -> compare(b, a));
   }
 
-  /** Keeps the first {@code rows}, 1 or more. */
+  /** Limits the result to the first {@code rows} rows. The limit must be positive. */
   public Query limit(int rows) {
     if (rows < 1) {
-      throw new IllegalArgumentException("a limit is 1 or more, not " + rows);
+      throw new IllegalArgumentException("limit must be positive, but was " + rows);
     }
     return new Query(area, condition, order, rows);
   }

@@ -6,16 +6,16 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A device's sync status.
+ * Statistics of a device's write queue.
  *
- * @param phase what it is doing
- * @param pending writes that no gateway has taken
- * @param sending writes that were sent and have no verdict
- * @param synced writes that a gateway has
- * @param failed writes that wait for the application: refused, or uncertain
- * @param total all writes that are remembered
- * @param oldest the age of the oldest that no gateway has taken; null if there is none
- * @param lastSync when everything was last through; null for never
+ * @param phase the current sync phase
+ * @param pending the number of writes that no gateway has accepted and that are not in flight
+ * @param sending the number of writes that were sent and have no verdict yet
+ * @param synced the number of writes that a gateway has accepted
+ * @param failed the number of writes that were refused or whose outcome is unknown
+ * @param total the number of retained writes
+ * @param oldest the age of the oldest pending or sending write, or null if there is none
+ * @param lastSync the time of the last successful sync, or null if there has been none
  */
 public record QueueStatistics(
     Phase phase,

@@ -7,20 +7,20 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write in the queue.
+ * A write in a device's queue.
  *
- * @param number its number in the queue
- * @param name its name at the cluster
+ * @param number the sequence number in the queue
+ * @param name the identifier by which the cluster deduplicates the write
  * @param type the entity type
- * @param id the entity
- * @param command what it does
- * @param status how far it has come
- * @param at when it was made, by the device's clock
- * @param lastTry when it was last sent, or null
- * @param tries how often it has failed by itself
- * @param rule by which rule it was refused or overruled, or null
- * @param why why it waits, or was refused; or null
- * @param conflict the conflict that waits for a person, as {@code /v1/conflicts} names it; or null
+ * @param id the entity id
+ * @param command the command
+ * @param status the delivery status
+ * @param at the creation time, according to the device's clock
+ * @param lastTry the time of the last attempt to send the write, or null
+ * @param tries the number of failed attempts that were attributed to this write
+ * @param rule the rule by which the write was refused or overridden, or null
+ * @param why a human-readable reason why the write is waiting or was refused, or null
+ * @param conflict the id of its unresolved conflict, as listed by {@code /v1/conflicts}, or null
  */
 public record QueuedWrite(
     long number,

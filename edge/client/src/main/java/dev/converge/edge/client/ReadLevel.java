@@ -4,46 +4,49 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The freshness that a read requires.
+ * The consistency level of a read.
  *
  * @param kind the level
- * @param after for {@link Kind#CAUSAL} the token that it has to cover
- * @param maxStaleness for {@link Kind#EVENTUAL} how old it may be
+ * @param after for {@link Kind#CAUSAL}, the session token that the state must cover
+ * @param maxStaleness for {@link Kind#EVENTUAL}, the maximum age of the state
  */
 public record ReadLevel(Kind kind, @Nullable String after, @Nullable Duration maxStaleness) {
-  /** Levels, from the strongest. */
+  /** The consistency levels, from strongest to weakest. */
   public enum Kind {
     /**
-     * The state that a majority of nodes has, for data such as money. Fails if no gateway answers.
+     * Reads from a majority of nodes, for data such as account balances. Fails if no gateway responds.
      */
     STRONG,
     /**
-     * A state that includes all that another client has seen. Fails if that is not here and no
-     * gateway answers.
+     * Returns a state that includes everything covered by another client's session token. Fails if the local state does not include it and no gateway responds.
      */
     CAUSAL,
-    /** Own writes, and never older than what this device has shown. Always at hand. */
+    /** Returns the local state, with read-your-writes and monotonic reads. Always available. */
     SESSION,
-    /** A state no older than the given bound if a gateway answers; otherwise the local state. */
+    /**
+     * Returns a state within the staleness bound if a gateway responds, and the local state otherwise.
+     */
     EVENTUAL
   }
 
-  /** Requires the state that a majority of nodes has. */
+  /** Returns the level that reads from a majority of nodes. */
   public static ReadLevel strong() {
     return new ReadLevel(Kind.STRONG, null, null);
   }
 
-  /** Requires a state that covers the given token. */
+  /** Returns the level that requires a state covering the given session token. */
   public static ReadLevel causal(String after) {
     return new ReadLevel(Kind.CAUSAL, after, null);
   }
 
-  /** Accepts the local state. */
+  /** Returns the level that reads the local state. */
   public static ReadLevel session() {
     return new ReadLevel(Kind.SESSION, null, null);
   }
 
-  /** Requests a state no older than {@code maxStaleness}, if a gateway answers. */
+  /**
+   * Returns the level that reads a state no older than {@code maxStaleness}, and falls back to the local state if no gateway responds.
+   */
   public static ReadLevel eventual(Duration maxStaleness) {
     return new ReadLevel(Kind.EVENTUAL, null, maxStaleness);
   }

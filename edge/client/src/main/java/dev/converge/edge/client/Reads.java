@@ -150,7 +150,7 @@ final class Reads {
       if (answered.state() == null && read.level().kind() != ReadLevel.Kind.EVENTUAL) {
         SyncError error = SyncError.parse(String.valueOf(answered.problem()));
         throw new OfflineException(
-            error.code(), "no gateway can say what " + read.name() + " is: " + error);
+            error.code(), "cannot read " + read.name() + " from a gateway: " + error);
       }
       read.result().complete(view(read.name()));
     } catch (RuntimeException e) {

@@ -1,17 +1,17 @@
 package dev.converge.edge.client;
 
-/** The device can tell that a command is not acceptable. Nothing was stored. */
+/** Thrown when a command fails validation on the device. The command is not stored. */
 public final class RefusedException extends EdgeException {
-  /** The command breaks a rule of its entity type. */
+  /** The command violates a rule of its entity type. */
   public static final String COMMAND = "command";
 
-  /** A value has no JSON form, or exceeds the limits of numbers or of nesting. */
+  /** A value cannot be represented as JSON, or exceeds the limits on numbers or nesting depth. */
   public static final String INVALID_VALUE = "invalid-value";
 
-  /** The command is larger than the cluster accepts. */
+  /** The command exceeds the cluster's write size limit. */
   public static final String TOO_LARGE = "too-large";
 
-  /** The write that it depends on was refused. */
+  /** The command depends on a write that was refused. */
   public static final String NEEDS = "needs";
 
   /** The command is derived from a document that the device has not loaded. */

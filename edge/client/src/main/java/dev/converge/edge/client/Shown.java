@@ -70,7 +70,7 @@ final class Shown {
         problem = stack.add(command);
       } catch (RuntimeException e) {
         // It succeeded on an earlier state. The entity stays usable, and a gateway decides.
-        problem = "write " + seq + " cannot be shown: " + e;
+        problem = "write " + seq + " cannot be applied locally: " + e;
       }
       if (problem != null) {
         problems.add(problem);
@@ -118,7 +118,7 @@ final class Shown {
     } catch (WireException e) {
       loop.take(new Input.Outdated(name, true));
       One empty = new One(loop.state().entities().get(name), null, type.stack(name.id(), null));
-      empty.problems.add("the stored state cannot be read and is reloaded: " + e.getMessage());
+      empty.problems.add("the stored state cannot be read and will be reloaded: " + e.getMessage());
       return empty;
     }
     if (stack.isOutdated() && refetched.add(name)) {

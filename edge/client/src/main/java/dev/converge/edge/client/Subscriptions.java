@@ -51,7 +51,7 @@ final class Subscriptions {
     loop.state().areas().forEach((other, isLacking) -> all.add(other));
     if (all.size() > MAX_AREAS) {
       throw new IllegalArgumentException(
-          "a device wants at most " + MAX_AREAS + " prefixes; use shorter ones, or leave some");
+          "a device can subscribe to at most " + MAX_AREAS + " prefixes; use shorter prefixes, or remove some with leaveAll");
     }
     if (all.stream()
             .flatMap(one -> one.filter().where().values().stream())
@@ -59,7 +59,7 @@ final class Subscriptions {
             .sum()
         > Filter.MAX_VALUES) {
       throw new IllegalArgumentException(
-          "the conditions of a device have at most " + Filter.MAX_VALUES + " values in all");
+          "subscription conditions must have at most " + Filter.MAX_VALUES + " values in total");
     }
     loop.subscribe(new Input.WantAll(area));
   }
@@ -70,7 +70,7 @@ final class Subscriptions {
     String[] names = path.split("\\.", -1);
     if (sealing != null && names.length > 1 && sealing.fields().contains(names[1])) {
       throw new IllegalArgumentException(
-          "nodes cannot select by '" + path + "', which is sealed: use a query on the device");
+          "nodes cannot filter by the sealed field '" + path + "'; use a query on the device");
     }
   }
 

@@ -28,7 +28,7 @@ final class SyncLog {
       LOG.debug("{} connected", this);
     } else if (frame instanceof Frame.Reset reset) {
       LOG.warn(
-          "{} reloads all states: {}",
+          "{} is reloading all states: {}",
           this,
           reset.kept() == null ? "they differ from the cluster's" : "the cluster has lost history");
     }

@@ -7,12 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a device's sync.
+ * The sync status of a device.
  *
- * @param phase what it is doing
- * @param error why the last attempt failed; null once a sync has succeeded
- * @param setAside the entities, prefixes and types that do not sync, as of the last session
- * @param user the user that the device's data belongs to; null until a gateway has named one
+ * @param phase the current sync phase
+ * @param error the cause of the last failed attempt; null after a successful sync
+ * @param setAside the entities, prefixes and types that were excluded from syncing in the last session
+ * @param user the user who owns the device's data; null until a gateway has reported one
  */
 public record SyncStatus(
     Phase phase, @Nullable SyncError error, List<SetAside> setAside, @Nullable String user) {

@@ -8,18 +8,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entity as this device sees it: the newest confirmed state that it has, with its own writes on
- * top.
+ * The local view of an entity: the latest confirmed state on the device, with the device's pending writes applied to it.
  *
- * @param value as HTTP shows it; a JSON null if the entity is denied or erased
- * @param pending how many of the device's writes are not in the confirmed state
- * @param isKnown whether the cluster has been asked for it
- * @param isFinal whether nothing can change it any more but events to come: own writes are in it,
- *     and no other can turn up that is ordered before what is there
- * @param age how long ago the device was in step with the cluster; null if it never was
- * @param problems why some of the pending writes will probably be refused, or the {@linkplain
- *     EdgeEntity#error error} of the entity
- * @param unreadable the encrypted fields that are left out of the value, each with the reason
+ * @param value the state in the JSON format of the HTTP API; JSON null if access is denied or the entity was erased
+ * @param pending the number of this device's writes that the confirmed state does not include yet
+ * @param isKnown whether the entity has been loaded from the cluster, even if it has no state there
+ * @param isFinal whether the state is final: it includes all of this device's writes, and no event can still arrive that is ordered before the events that it includes
+ * @param age the time since the last successful sync, or null if there has been none
+ * @param problems the reasons why pending writes are likely to be refused, and the entity's {@linkplain EdgeEntity#error error}, if any
+ * @param unreadable the encrypted fields that are omitted from the value, each with the reason
  */
 public record View(
     JsonNode value,
@@ -34,7 +31,7 @@ public record View(
     unreadable = Map.copyOf(unreadable);
   }
 
-  /** Creates a view of which everything is readable. */
+  /** Creates a view without unreadable fields. */
   public View(
       JsonNode value,
       int pending,

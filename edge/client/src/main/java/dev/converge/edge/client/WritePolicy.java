@@ -4,30 +4,31 @@ import dev.converge.edge.client.core.Priority;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The treatment of writes to a type. A write is stored and shown at once under every policy.
+ * Controls how writes to an entity type are sent and acknowledged. With every policy, a write is stored locally and is visible immediately.
  *
- * @param awaitsMajority whether {@link Written#verdict} waits until a majority of nodes has the
- *     write, instead of one node
- * @param priority their place in the order of sending
- * @param coalescer merges writes that were not sent yet; null keeps each
+ * @param awaitsMajority whether {@link Written#verdict} waits for a majority of nodes instead of one node
+ * @param priority the upload priority
+ * @param coalescer merges unsent writes; null disables merging
  */
 public record WritePolicy(
     boolean awaitsMajority, Priority priority, @Nullable Coalescer coalescer) {
-  /** Confirmed by one node, of normal priority, never merged. */
+  /** The default policy: acknowledgment by one node, normal priority, and no merging. */
   public static final WritePolicy DEFAULT = new WritePolicy(false, Priority.NORMAL, null);
 
-  /** Confirms a write only when the loss of a node cannot undo it. */
+  /**
+   * Returns a copy that waits for a majority of nodes, so that the loss of one node cannot undo an acknowledged write.
+   */
   public WritePolicy majority() {
     return new WritePolicy(true, priority, coalescer);
   }
 
-  /** Sets the priority. */
+  /** Returns a copy with the given priority. */
   public WritePolicy priority(Priority other) {
     return new WritePolicy(awaitsMajority, other, coalescer);
   }
 
   /**
-   * Merges writes that wait: the history then has one event for them, with the time of the last.
+   * Returns a copy that merges unsent writes. The entity's history records merged writes as one event, with the timestamp of the last write.
    */
   public WritePolicy coalescing(Coalescer rule) {
     return new WritePolicy(awaitsMajority, priority, rule);

@@ -57,7 +57,7 @@ class ConfigFileTest {
           .startsWith("sealed:1:k1:");
     }
     Files.writeString(folder.resolve("a.key"), "password");
-    assertThatThrownBy(() -> read(json)).hasMessageContaining("32 bytes in Base64");
+    assertThatThrownBy(() -> read(json)).hasMessageContaining("32 Base64-encoded bytes");
   }
 
   @Test

@@ -194,7 +194,7 @@ class EncryptedFolderTest {
     Map<Path, String> before = files();
     assertThatThrownBy(() -> sensor(plain().storageKey(OTHER)))
         .isInstanceOf(StorageKeyException.class)
-        .hasMessageContaining("another key");
+        .hasMessageContaining("different key");
     assertThatThrownBy(() -> sensor(plain()))
         .isInstanceOf(StorageKeyException.class)
         .hasMessageContaining("EdgeConfig.storageKey");
@@ -212,7 +212,7 @@ class EncryptedFolderTest {
     assertThatThrownBy(() -> offline(config)).hasMessageContaining("cannot read " + keyFile);
     offline(EdgeConfig.in(other.toFile()).storageKey(KEY)).close();
     Files.copy(other.resolve("edge.key"), keyFile);
-    assertThatThrownBy(() -> offline(config)).hasMessageContaining("does not belong");
+    assertThatThrownBy(() -> offline(config)).hasMessageContaining("does not match the data");
     own[20] ^= 1;
     Files.write(keyFile, own);
     assertWhole(config);

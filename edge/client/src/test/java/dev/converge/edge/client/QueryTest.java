@@ -68,7 +68,7 @@ class QueryTest {
     Query priced = ORDERS.greaterThan("fields.price", 0).limit(2);
     assertThat(ids(priced.orderBy("fields.price"))).containsExactly("north/2", "north/1");
     assertThat(ids(priced.orderByDescending("fields.price"))).containsExactly("south/1", "north/1");
-    assertThatThrownBy(() -> ORDERS.limit(0)).hasMessageContaining("1 or more");
+    assertThatThrownBy(() -> ORDERS.limit(0)).hasMessageContaining("must be positive");
   }
 
   @Test

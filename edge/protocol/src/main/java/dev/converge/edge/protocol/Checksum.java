@@ -37,7 +37,7 @@ public final class Checksum {
     try {
       hash = MessageDigest.getInstance("SHA-256").digest(content);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("each JDK has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < length; i++) {

@@ -56,13 +56,13 @@ public final class Compression {
         if (read > limit - plain.size()) {
           throw new FrameProblem(
               Frame.Problem.TOO_LARGE,
-              "a message has at most " + limit + " bytes when unpacked",
+              "the decompressed message exceeds the limit of " + limit + " bytes",
               null);
         }
         plain.write(buffer, 0, read);
       }
     } catch (IOException e) {
-      throw FrameProblem.bad("the message is damaged gzip: " + e.getMessage(), null);
+      throw FrameProblem.bad("the message is not valid gzip: " + e.getMessage(), null);
     }
     return plain.toByteArray();
   }

@@ -6,8 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
 /**
- * A command that entities of every type take: it settles a conflict. So a decision is a write like
- * others, made offline as well, and counts once.
+ * The command that resolves a conflict, accepted by entities of every type. A decision is a regular write: it can be made offline and is deduplicated.
  */
 public final class Decision {
   /** The choice, for {@link #of}, that keeps the current state. */
@@ -20,8 +19,8 @@ public final class Decision {
   /**
    * Builds a decision command.
    *
-   * @param conflict as {@link Verdict#conflict} names it
-   * @param choose {@link #AS_IT_IS}, the name of a side, or a command that stands in place of all
+   * @param conflict the conflict id from {@link Verdict#conflict}
+   * @param choose {@link #AS_IT_IS}, the name of a side, or a command that replaces all conflicting writes
    */
   public static ObjectNode of(String conflict, JsonNode choose) {
     ObjectNode command = JsonNodeFactory.instance.objectNode();
@@ -34,7 +33,7 @@ public final class Decision {
     return command.path("command").asText().equals(COMMAND);
   }
 
-  /** Returns the conflict that a decision settles. */
+  /** Returns the id of the conflict that a decision resolves. */
   public static String conflict(JsonNode command) {
     return command.path("conflict").asText();
   }

@@ -87,19 +87,19 @@ public final class Deltas {
       if (first >= COPY) {
         message.write(first);
       } else if (at + 2 > delta.length) {
-        throw FrameProblem.bad("a delta-encoded message ends within a copy", null);
+        throw FrameProblem.bad("the delta-encoded message ends inside a copy instruction", null);
       } else {
         int offset = first << 8 | (delta[at++] & 0xff);
         int length = delta[at++] & 0xff;
         if (offset + length > base.length) {
-          throw FrameProblem.bad("a delta-encoded message copies from beyond its base", null);
+          throw FrameProblem.bad("the delta-encoded message copies from outside its base", null);
         }
         message.write(base, offset, length);
       }
       if (message.size() > LARGEST) {
         throw new FrameProblem(
             Frame.Problem.TOO_LARGE,
-            "a delta-encoded message has at most " + LARGEST + " bytes when decoded",
+            "the delta-encoded message exceeds the limit of " + LARGEST + " bytes when decoded",
             null);
       }
     }

@@ -22,7 +22,7 @@ public record Digest(int part, int parts, long sum) {
   public Digest {
     if (part < 0 || part >= parts || sum < 0 || sum > MASK) {
       throw new IllegalArgumentException(
-          "a digest is [part, parts, sum], with part below parts and a sum of 32 bits");
+          "a digest must be [part, parts, sum], with 0 <= part < parts and a 32-bit sum");
     }
   }
 

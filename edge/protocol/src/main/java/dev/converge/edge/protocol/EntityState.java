@@ -96,7 +96,7 @@ public record EntityState(
       return this;
     }
     if (base.state == null || base.form != form || !base.seen.equals(patch.base())) {
-      throw new IllegalArgumentException("the patch was made against another state");
+      throw new IllegalArgumentException("the patch is based on a different state");
     }
     return new EntityState(
         type, id, seen, time, patch.apply(base.state, form), form, version, null);

@@ -39,7 +39,7 @@ public record Filter(
   public Filter {
     ids = Collections.unmodifiableSortedSet(new TreeSet<>(ids));
     if (prefix != null && !ids.isEmpty()) {
-      throw new IllegalArgumentException("a filter has ids or a prefix, not both");
+      throw new IllegalArgumentException("a filter must not have both ids and a prefix");
     }
     Map<String, List<JsonNode>> conditions = new TreeMap<>();
     where.forEach(
@@ -48,7 +48,7 @@ public record Filter(
               || values.isEmpty()
               || !values.stream().allMatch(JsonNode::isValueNode)) {
             throw new IllegalArgumentException(
-                "a condition has a path and a string, number, boolean or null, or a list of those");
+                "a condition must have a path and a string, number, boolean or null value," + " or a non-empty list of such values");
           }
           conditions.put(path, List.copyOf(values));
         });

@@ -220,7 +220,7 @@ public sealed interface Frame {
     }
   }
 
-  /** A member of a room, with the state of its last {@link Presence}. */
+  /** A member of a presence room, with the state from its last {@link Presence} frame. */
   record Peer(String device, String run, JsonNode state) {}
 
   /**
@@ -382,59 +382,59 @@ public sealed interface Frame {
   record Answer(long ask, @Nullable EntityState item, @Nullable Problem problem) implements Frame {}
 
   /**
-   * The gateway's reason for not continuing.
+   * An error reported by a gateway.
    *
-   * @param code one of the constants here, or one that only newer programs know
-   * @param detail in words, for people
-   * @param field the field of the message that is wrong, or null
-   * @param after in how many milliseconds to try again; 0 where that is no use
-   * @param lowest for {@link #UPGRADE_REQUIRED} the lowest protocol that is spoken; else 0
+   * @param code a constant of this class, or a code that a later version has added
+   * @param detail a human-readable description
+   * @param field the invalid field of the message, or null
+   * @param after the delay before a retry, in milliseconds; 0 if the gateway suggests none
+   * @param lowest for {@link #UPGRADE_REQUIRED}, the lowest supported protocol version; otherwise 0
    */
   record Problem(String code, String detail, @Nullable String field, long after, int lowest)
       implements Frame {
-    /** The device's program is too old, or too new for this cluster. */
+    /** The device's application is too old or too new for this cluster. */
     public static final String UPGRADE_REQUIRED = "upgrade-required";
 
-    /** The device may not do this. */
+    /** The device is not authorized for the operation. */
     public static final String NOT_ALLOWED = "not-allowed";
 
-    /** The device was shut out. */
+    /** The device has been revoked. */
     public static final String REVOKED = "revoked";
 
-    /** The code for exceeding the {@link Limits}. */
+    /** A message exceeds the gateway's {@link Limits}. */
     public static final String TOO_LARGE = "too-large";
 
-    /** Too much in too short a time. */
+    /** A rate limit or quota has been exceeded. */
     public static final String TOO_MANY = "too-many";
 
-    /** The message is no list of frames, or a frame lacks something. */
+    /** The message is not an array of frames, or a frame is malformed. */
     public static final String BAD_FRAME = "bad-frame";
 
-    /** A frame that this gateway does not know; it has passed it over. */
+    /** The gateway does not recognize a frame and has ignored it. */
     public static final String UNKNOWN_FRAME = "unknown-frame";
 
-    /** A command is not the one that its checksum was made of. */
+    /** A command does not match its checksum. */
     public static final String BAD_CHECKSUM = "bad-checksum";
 
-    /** A batch came behind its time. */
+    /** A batch arrived after its deadline. */
     public static final String LATE_BATCH = "late-batch";
 
-    /** The gateway does not know the session: begin with {@link Hello}. */
+    /** The session is unknown to the gateway. The device must send {@link Hello} first. */
     public static final String HELLO_FIRST = "hello-first";
 
-    /** The gateway has too much to do. */
+    /** The gateway is overloaded. */
     public static final String OVERLOADED = "overloaded";
 
-    /** The gateway is about to stop: go to another. */
+    /** The gateway is shutting down. The device should fail over to another gateway. */
     public static final String NODE_STOPS = "node-stops";
 
-    /** The version of a write's type is none that the gateway reads. */
+    /** The gateway does not support the schema version of a write. */
     public static final String SCHEMA = "schema";
 
-    /** The gateway has no entity type of that name. */
+    /** The entity type is not registered on the gateway. */
     public static final String UNKNOWN_TYPE = "unknown-type";
 
-    /** The gateway cannot load or encode this entity at present. */
+    /** The gateway is temporarily unable to load or encode the entity. */
     public static final String UNAVAILABLE = "unavailable";
 
     /** Returns a problem with only a code and a detail. */
@@ -442,12 +442,14 @@ public sealed interface Frame {
       return new Problem(code, detail, null, 0, 0);
     }
 
-    /** Returns a temporary problem. */
+    /** Returns a transient problem, which the device should retry after the given delay. */
     public static Problem passing(String code, String detail, long after) {
       return new Problem(code, detail, null, after, 0);
     }
 
-    /** Returns whether it is of no use to try again with the same program. */
+    /**
+     * Returns whether the problem is permanent, so that retrying with the same application cannot succeed.
+     */
     public boolean isFinal() {
       return code.equals(UPGRADE_REQUIRED) || code.equals(REVOKED);
     }

@@ -49,7 +49,7 @@ public final class FrameCodec {
     try {
       return MAPPER.writeValueAsBytes(value);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a JSON tree that cannot be written", e);
+      throw new IllegalStateException("cannot serialize the JSON value", e);
     }
   }
 
@@ -62,12 +62,12 @@ public final class FrameCodec {
     if (message.length > limits.message()) {
       throw new FrameProblem(
           Frame.Problem.TOO_LARGE,
-          "a message has at most " + limits.message() + " bytes, not " + message.length,
+          "a message must be at most " + limits.message() + " bytes, but was " + message.length,
           null);
     }
     JsonNode frames = json(message);
     if (!frames.isArray()) {
-      throw FrameProblem.bad("a message is a JSON array of frames", null);
+      throw FrameProblem.bad("a message must be a JSON array of frames", null);
     }
     List<Frame> read = new ArrayList<>();
     for (JsonNode frame : frames) {
@@ -85,15 +85,15 @@ public final class FrameCodec {
     try {
       JsonNode node = MAPPER.readTree(bytes);
       if (node == null || node.isMissingNode()) {
-        throw FrameProblem.bad("nothing is there; a JSON value is expected", null);
+        throw FrameProblem.bad("expected a JSON value, but the input is empty", null);
       }
       return node;
     } catch (JsonProcessingException e) {
       String said = e.getOriginalMessage();
       int end = said.indexOf('\n');
-      throw FrameProblem.bad("not JSON: " + (end < 0 ? said : said.substring(0, end)), null);
+      throw FrameProblem.bad("invalid JSON: " + (end < 0 ? said : said.substring(0, end)), null);
     } catch (IOException | NumberFormatException e) {
-      throw FrameProblem.bad("not JSON: " + e.getMessage(), null);
+      throw FrameProblem.bad("invalid JSON: " + e.getMessage(), null);
     }
   }
 }

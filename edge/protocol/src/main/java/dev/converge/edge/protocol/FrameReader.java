@@ -68,7 +68,7 @@ final class FrameReader {
   private static Frame hello(Part part) {
     List<JsonNode> protocol = part.list("protocol");
     if (protocol.size() != 2 || !protocol.get(0).isInt() || !protocol.get(1).isInt()) {
-      throw part.wrong("protocol", "two numbers: the lowest and the highest that are spoken");
+      throw part.wrong("protocol", "two numbers: the lowest and highest supported version");
     }
     Map<String, Integer> types = new TreeMap<>();
     for (Map.Entry<String, JsonNode> type : part.entries("types").properties()) {
@@ -146,7 +146,7 @@ final class FrameReader {
     for (Part one : parts) {
       int s = one.small("s", 0);
       if (s >= seen.size()) {
-        throw one.wrong("s", "an index into 'seen', which has " + seen.size());
+        throw one.wrong("s", "an index into 'seen', whose length is " + seen.size());
       }
       JsonNode command = one.any("c");
       if (!command.isObject()) {
@@ -180,7 +180,7 @@ final class FrameReader {
     for (Map.Entry<String, JsonNode> type : part.entries("types").properties()) {
       JsonNode is = type.getValue();
       if (!is.path(0).isInt() || !is.path(1).isInt()) {
-        throw part.wrong("types", "two numbers for each type: the lowest version and the present");
+        throw part.wrong("types", "two numbers for each type: the lowest and the current version");
       }
       types.put(type.getKey(), new Frame.Versions(is.get(0).intValue(), is.get(1).intValue()));
     }
@@ -254,7 +254,7 @@ final class FrameReader {
         && state.patch() == null
         && state.problem() == null
         && !state.gone()) {
-      throw part.wrong("state", "there, unless there is 'patch', 'gone', 'erased' or 'problem'");
+      throw part.wrong("state", "present unless 'patch', 'gone', 'erased' or 'problem' is set");
     }
     return state;
   }
@@ -313,7 +313,7 @@ final class FrameReader {
       return part.checked(field, name.textValue(), WriteName::parse);
     }
     if (!name.isIntegralNumber() || !name.canConvertToLong()) {
-      throw part.wrong(field, "the number of a write, or run.number");
+      throw part.wrong(field, "a write number or run.number");
     }
     return part.checked(field, name.longValue(), number -> new WriteName(run, number));
   }

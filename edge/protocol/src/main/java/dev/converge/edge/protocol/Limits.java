@@ -19,7 +19,7 @@ public record Limits(int items, int item, int message) {
   public Limits {
     if (items < 1 || item < 1 || message < 1) {
       throw new IllegalArgumentException(
-          "limits are above 0, not " + items + ", " + item + ", " + message);
+          "limits must be positive, but were " + items + ", " + item + ", " + message);
     }
   }
 }

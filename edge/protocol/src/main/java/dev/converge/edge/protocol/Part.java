@@ -15,7 +15,7 @@ final class Part {
     this.where = where;
     this.object = object;
     if (!object.isObject()) {
-      throw FrameProblem.bad(where + " is no JSON object", null);
+      throw FrameProblem.bad(where + " must be a JSON object", null);
     }
   }
 
@@ -26,7 +26,7 @@ final class Part {
   JsonNode any(String field) {
     JsonNode value = object.get(field);
     if (value == null) {
-      throw FrameProblem.bad(where + " has no '" + field + "'", field);
+      throw FrameProblem.bad(where + " is missing the field '" + field + "'", field);
     }
     return value;
   }
@@ -58,7 +58,7 @@ final class Part {
 
   private long number(String field, JsonNode value) {
     if (!value.isIntegralNumber() || !value.canConvertToLong() || value.longValue() < 0) {
-      throw wrong(field, "a whole number from 0 up");
+      throw wrong(field, "a non-negative integer");
     }
     return value.longValue();
   }
@@ -145,7 +145,7 @@ final class Part {
 
   FrameProblem tooLarge(String field, String most) {
     return new FrameProblem(
-        Frame.Problem.TOO_LARGE, "'" + field + "' of " + where + " has more than " + most, field);
+        Frame.Problem.TOO_LARGE, "'" + field + "' of " + where + " exceeds the limit of " + most, field);
   }
 
   FrameProblem wrong(String field, String allowed) {

@@ -30,7 +30,7 @@ public final class Parts {
 
   static String checkSum(String sum) {
     if (!SUM.matcher(sum).matches()) {
-      throw new IllegalArgumentException("SHA-256 has 64 digits of [0-9a-f]");
+      throw new IllegalArgumentException("a SHA-256 checksum must be 64 characters of [0-9a-f]");
     }
     return sum;
   }

@@ -40,7 +40,7 @@ public record StatePatch(String base, JsonNode steps) {
 
   static void require(boolean fits) {
     if (!fits) {
-      throw new IllegalArgumentException("the patch does not fit its base");
+      throw new IllegalArgumentException("the patch does not match its base state");
     }
   }
 }

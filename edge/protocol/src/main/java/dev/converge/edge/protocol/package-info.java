@@ -1,7 +1,5 @@
 /**
- * The protocol {@code converge-sync}, by which devices write to a cluster and read from it: {@link
- * dev.converge.edge.protocol.Frame frames} and their form in JSON. The reference is {@code
- * docs/sync-protocol.md}; {@code edge/vectors} holds it, for clients in any language.
+ * The {@code converge-sync} protocol, which devices use to write to and read from a cluster: its {@link dev.converge.edge.protocol.Frame frames} and their JSON encoding. See {@code docs/sync-protocol.md} for the specification and {@code edge/vectors} for language-independent test vectors.
  */
 @NullMarked
 package dev.converge.edge.protocol;

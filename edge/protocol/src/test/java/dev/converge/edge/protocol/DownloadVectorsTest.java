@@ -103,8 +103,8 @@ class DownloadVectorsTest {
     assertThat(Compression.pack(new byte[255])).hasSize(255);
     byte[] packed = Compression.pack(new byte[256]);
     assertThat(Compression.unpack(packed, 256)).isEqualTo(new byte[256]);
-    assertThatThrownBy(() -> Compression.unpack(packed, 255)).hasMessageContaining("at most 255");
+    assertThatThrownBy(() -> Compression.unpack(packed, 255)).hasMessageContaining("limit of 255");
     assertThatThrownBy(() -> Compression.unpack(Arrays.copyOf(packed, 14), 256))
-        .hasMessageContaining("damaged");
+        .hasMessageContaining("not valid gzip");
   }
 }

@@ -34,7 +34,7 @@ final class Dependencies {
                 write.left(
                     Status.REFUSED,
                     "needs",
-                    "it needs write " + needs + ", which was refused or dropped"));
+                    "the write depends on write " + needs + ", which was refused or dropped"));
           }
         });
   }

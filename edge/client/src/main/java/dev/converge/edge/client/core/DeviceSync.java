@@ -152,7 +152,7 @@ public final class DeviceSync {
       }
       default -> {
         if (turn.now.steady() >= turn.due) {
-          String why = "no answer within " + turn.settings.answer() + " ms";
+          String why = "no response within " + turn.settings.answer() + " ms";
           fail(turn, new SyncError(SyncError.TIMEOUT, why), 0);
         }
       }

@@ -23,7 +23,7 @@ public final class EntityIds {
   public static void check(String id) {
     if (!isValid(id)) {
       throw new IllegalArgumentException(
-          "an entity id has 1 to " + MAX_BYTES + " bytes of valid UTF-8, without U+0000");
+          "an entity id must be 1 to " + MAX_BYTES + " bytes of valid UTF-8, without U+0000");
     }
   }
 

@@ -3,10 +3,10 @@ package dev.converge.edge.client.core;
 import java.util.Comparator;
 
 /**
- * An entity.
+ * Identifies an entity.
  *
- * @param type its type
- * @param id its id
+ * @param type the entity type
+ * @param id the entity id
  */
 public record EntityName(String type, String id) implements Comparable<EntityName> {
   private static final Comparator<EntityName> ORDER =

@@ -1,14 +1,13 @@
 package dev.converge.edge.client.core;
 
 /**
- * The options of one write.
+ * The options of a single write.
  *
- * @param priority its urgency
- * @param coalesces whether later commands may be merged into it until it is sent
- * @param needs the {@link Queued#seq} of an earlier write that it waits for and is refused with; 0
- *     for none
+ * @param priority the upload priority
+ * @param coalesces whether later commands may be merged into the write until it is sent
+ * @param needs the {@link Queued#seq} of an earlier write that this write depends on, or 0 for none. This write waits for that write, and is refused if that write is refused
  */
 public record Handling(Priority priority, boolean coalesces, long needs) {
-  /** An ordinary write. */
+  /** The default options: normal priority, no merging, and no dependency. */
   public static final Handling DEFAULT = new Handling(Priority.NORMAL, false, 0);
 }

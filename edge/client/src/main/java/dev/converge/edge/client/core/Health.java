@@ -28,7 +28,7 @@ record Health(
   static final Health NONE = new Health(null, null, PersistentMap.empty(), false, Long.MIN_VALUE);
 
   private static final SyncError DENIED =
-      new SyncError(SyncError.NOT_ALLOWED, "the token does not permit reading this");
+      new SyncError(SyncError.NOT_ALLOWED, "the token does not grant read access");
 
   /**
    * The problem of one entity.
@@ -102,7 +102,7 @@ record Health(
     if (isUnknown(type)) {
       return new SyncError(
           SyncError.UNKNOWN_TYPE,
-          "the gateway has no entity type '" + type + "'; check the name, or add it to the nodes");
+          "entity type '" + type + "' not found on the gateway; check the name, or add it to the nodes");
     }
     Frame.Versions read = welcome == null ? null : welcome.types().get(type);
     int own = self.types().getOrDefault(type, 1);
@@ -110,7 +110,7 @@ record Health(
         ? null
         : new SyncError(
             SyncError.SCHEMA,
-            ("the gateway does not read version " + own + " of '" + type + "'; upgrade the ")
+            ("the gateway does not support version " + own + " of '" + type + "'; upgrade the ")
                 + (own < read.lowest() ? "application" : "nodes"));
   }
 

@@ -97,8 +97,8 @@ final class Messages {
           turn,
           Frame.Problem.of(
               SyncError.WRONG_USER,
-              ("the data on this device belongs to '" + owner + "', but the token to '")
-                  + (welcome.user() + "'; sign out first, or use a folder for each user")));
+              ("the data on this device belongs to '" + owner + "', but the token belongs to '")
+                  + (welcome.user() + "'; sign out first, or use one directory per user")));
       return;
     }
     Session before = turn.session;

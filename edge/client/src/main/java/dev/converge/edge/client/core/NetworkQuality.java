@@ -1,14 +1,14 @@
 package dev.converge.edge.client.core;
 
 /**
- * The platform's opinion of the network. It bounds the sizes that the device finds by measuring.
+ * The network quality reported by the platform. It caps the batch size, which the client otherwise adapts to measured response times.
  */
 public enum NetworkQuality {
-  /** Wi-Fi, 4G or better: no bound. */
+  /** Wi-Fi, 4G or better: no additional limit. */
   GOOD(Integer.MAX_VALUE),
-  /** 3G, or the user saves data: 50 writes in a message. */
+  /** 3G, or data saver mode: at most 50 writes per message. */
   LIMITED(50),
-  /** 2G or worse: 10 writes in a message. */
+  /** 2G or slower: at most 10 writes per message. */
   POOR(10);
 
   final int items;

@@ -5,37 +5,39 @@ import dev.converge.edge.protocol.Frame;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A notification for the application. */
+/** An event that the client reports to the application. */
 public sealed interface News {
-  /** The device does something else now. */
+  /** The sync phase has changed. */
   record Now(Phase phase) implements News {}
 
-  /** A write has become something else; see its status. */
+  /** A write was added to the queue, or its status has changed. */
   record Moved(Queued write) implements News {}
 
-  /** A request to decide whether a write stands; answered by {@link Input.Resolved}. */
+  /**
+   * A write has a conflict that the application can resolve. The response is {@link Input.Resolved}.
+   */
   record Conflict(Queued write) implements News {}
 
-  /** A possible change in an entity's displayed state. */
+  /** The view of an entity may have changed. */
   record Changed(EntityName entity) implements News {}
 
   /**
-   * A sync is over.
+   * A sync has ended.
    *
-   * @param uploaded writes that have got a verdict
-   * @param downloaded states that have come
-   * @param conflicts writes on which a person has to decide
-   * @param refused writes that were refused
-   * @param error why it did not get through, as {@code code: message}; null if it did
+   * @param uploaded the number of writes that received a verdict
+   * @param downloaded the number of states received
+   * @param conflicts the number of writes that caused a conflict that needs to be resolved
+   * @param refused the number of writes that were refused
+   * @param error the cause of the failure, formatted as {@code code: message}; null if the sync succeeded
    */
   record Synced(int uploaded, int downloaded, int conflicts, int refused, @Nullable String error)
       implements News {
-    /** Returns the {@linkplain SyncError#code code} of the error; null if there is none. */
+    /** Returns the {@linkplain SyncError#code code} of the error, or null if the sync succeeded. */
     public @Nullable String code() {
       return error == null ? null : SyncError.parse(error).code();
     }
 
-    /** Returns the counts of this and a later sync together, with the error of the later one. */
+    /** Returns the summed counts of this sync and a later one, with the error of the later one. */
     public Synced plus(Synced later) {
       return new Synced(
           uploaded + later.uploaded,
@@ -46,13 +48,13 @@ public sealed interface News {
     }
   }
 
-  /** No gateway will have this device as it is. */
+  /** The client has stopped syncing because of an error that retrying cannot fix. */
   record Stopped(Frame.Problem problem) implements News {}
 
-  /** The answer to {@link Input.Ask}: a state, or why there is none. */
+  /** The response to {@link Input.Ask}: either a state or an error. */
   record Answered(long ask, @Nullable EntityState state, @Nullable String problem)
       implements News {}
 
-  /** The other members of a room; none while there is no connection. */
+  /** The other members of a presence room. The list is empty while the device is disconnected. */
   record Peers(EntityName room, List<Frame.Peer> peers) implements News {}
 }

@@ -1,26 +1,28 @@
 package dev.converge.edge.client.core;
 
-/** A device's current activity. */
+/** The current phase of a device's sync. */
 public enum Phase {
-  /** Everything is through; the next sync comes by itself. */
+  /** No sync is in progress. The next one starts automatically. */
   IDLE,
-  /** Waits for a connection. */
+  /** The client is connecting to a gateway. */
   CONNECTING,
-  /** Has said who it is. */
+  /** The client has sent its handshake and is waiting for the response. */
   HANDSHAKE,
-  /** Writes go up, states come down. */
+  /** The client is uploading writes and downloading states. */
   SYNCING,
-  /** The application is asked about conflicts. */
+  /** The client is waiting for the application to resolve conflicts. */
   RESOLVING,
   /** The results of the sync are being stored. */
   FINALIZING,
-  /** No gateway answers; it is tried again. */
+  /** The last attempt failed. The client retries with backoff. */
   OFFLINE,
   /** The device is {@link #OFFLINE} and storing a write. */
   QUEUING,
-  /** The application wants no sync. */
+  /** The application has paused syncing. */
   PAUSED,
-  /** No gateway will have this device as it is: its program is too old, say. */
+  /**
+   * Syncing has stopped because of an error that retrying cannot fix, such as a required upgrade.
+   */
   STOPPED;
 
   /** Returns whether it waits without a time to wake up. */
@@ -28,7 +30,7 @@ public enum Phase {
     return this == PAUSED || this == STOPPED;
   }
 
-  /** Returns whether there is no sync under way. */
+  /** Returns whether no sync is in progress. */
   public boolean isQuiet() {
     return this == IDLE || this == OFFLINE || this == QUEUING || isAtRest();
   }

@@ -1,13 +1,15 @@
 package dev.converge.edge.client.core;
 
-/** The order in which writes are sent. A write takes along the earlier ones that it depends on. */
+/**
+ * The upload priority of a write. Earlier writes that a write depends on are sent with it, regardless of their priority.
+ */
 public enum Priority {
-  /** Sent first, without waiting for other writes or for states. */
+  /** Sent first, without waiting for other writes or for downloads. */
   CRITICAL,
-  /** Sent before ordinary writes. */
+  /** Sent before writes of normal priority. */
   HIGH,
   /** The default. */
   NORMAL,
-  /** Sent when nothing else can be. */
+  /** Sent only when no write of a higher priority can be sent. */
   LOW
 }

@@ -5,28 +5,27 @@ import dev.converge.pekko.SessionToken;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write in the queue, without its command.
+ * The metadata of a queued write, without its command.
  *
- * @param seq its place in the queue
- * @param name its name at the cluster
- * @param entity what it writes
- * @param seen which events were in the confirmed state that it was made from
- * @param schema the version of the type when it was made
- * @param size characters of its command as JSON
- * @param at when it was made, by the device's clock
- * @param steady when it was made, by the steady clock of its run
- * @param status how far it has come
- * @param isIn whether the confirmed state contains it
- * @param place where its event is, once it has one
- * @param tried the latest time, by the cluster's clock, until which a gateway may take it that has
- *     not answered; 0 if there is none
- * @param lastTry when it was last sent, by the device's clock
- * @param tries how often it has failed by itself
- * @param notBefore when it may be sent again, by the steady clock; lasts for this run
- * @param rule by which rule it was refused, or overruled
- * @param why the reason, for people
- * @param conflict the conflict that waits for a person, or null
- * @param handling its options
+ * @param seq the sequence number in the queue
+ * @param name the identifier by which the cluster deduplicates the write
+ * @param entity the target entity
+ * @param seen the session token of the confirmed state on which the write is based
+ * @param schema the schema version of the entity type when the write was created
+ * @param size the length of the command's JSON, in characters
+ * @param at the creation time, according to the device's wall clock
+ * @param steady the creation time, according to the monotonic clock of the run that created it
+ * @param status the delivery status
+ * @param isIn whether the confirmed state includes the write
+ * @param place the log position of the write's event, or null if it has none yet
+ * @param tried the latest cluster time until which a gateway that has not responded may still accept the write, or 0 if there is no such gateway
+ * @param lastTry the time of the last attempt to send the write, according to the device's wall clock
+ * @param tries the number of failed attempts that were attributed to this write
+ * @param notBefore the earliest time for a retry, according to the monotonic clock; not persisted
+ * @param rule the rule by which the write was refused or overridden, or null
+ * @param why a human-readable reason, or null
+ * @param conflict the id of its unresolved conflict, or null
+ * @param handling the options of the write
  */
 public record Queued(
     long seq,
@@ -98,12 +97,12 @@ public record Queued(
     return copy(name, status, isIn, place, until, lastTry, tries, notBefore, rule, why);
   }
 
-  /** Returns whether nothing has to be done for it any more. */
+  /** Returns whether the client has finished processing the write. */
   public boolean isDone() {
     return status.isLeft() || (status == Status.SAFE && isIn);
   }
 
-  /** Returns whether it is to be shown on top of the confirmed state. */
+  /** Returns whether the view applies the write on top of the confirmed state. */
   public boolean isOnTop() {
     return !status.isLeft() && !isIn;
   }

@@ -1,20 +1,19 @@
 package dev.converge.edge.client.core;
 
 /**
- * Numbers that the machine goes by. Times are in milliseconds.
+ * The timeouts, intervals and batch sizes of the sync. Times are in milliseconds.
  *
- * @param firstBackoff how long to wait after the first failure; doubled after each
- * @param longestBackoff the most
- * @param jitter by which part of itself a back-off is longer or shorter by chance
- * @param every how often to sync when nothing happens
- * @param debounce how long a write waits for others before a sync begins
- * @param poll how long the gateway may wait for something new while the device is idle; 0: nothing
- *     comes between two syncs
- * @param answer how long to wait for an answer, or a connection
- * @param batch the most writes in a message
- * @param batchSize the most characters of all commands in a message
- * @param maxTries how often a write may fail by itself
- * @param keepSynced how long writes are remembered that are done
+ * @param firstBackoff the delay after the first failure; it doubles with each further failure
+ * @param longestBackoff the maximum backoff delay
+ * @param jitter the fraction by which a backoff delay is randomly lengthened or shortened
+ * @param every the interval between syncs while the device is idle
+ * @param debounce how long a write waits for further writes before a sync starts
+ * @param poll how long a gateway may hold a long poll while the device is idle; 0 disables live updates between syncs
+ * @param answer the timeout for a connection attempt or a response
+ * @param batch the maximum number of writes per message
+ * @param batchSize the maximum total length of the commands in a message, in characters
+ * @param maxTries the number of failures caused by a write after which it is no longer retried automatically
+ * @param keepSynced how long completed writes are retained
  */
 public record Settings(
     long firstBackoff,
@@ -33,16 +32,16 @@ public record Settings(
       new Settings(1_000, 30_000, 0.25, 30_000, 1_000, 25_000, 10_000, 500, 1 << 18, 5, 86_400_000);
 
   /**
-   * Checks that the settings are in range.
+   * Validates the settings.
    *
-   * @throws IllegalArgumentException if one is out of its range
+   * @throws IllegalArgumentException if a setting is out of range
    */
   public Settings {
-    check(firstBackoff >= 1 && longestBackoff >= firstBackoff, "backoff is 1 ms or longer");
-    check(jitter >= 0 && jitter < 1, "jitter is from 0 to below 1");
-    check(every >= 1 && answer >= 1, "times to wait are 1 ms or longer");
-    check(debounce >= 0 && poll >= 0 && keepSynced >= 0, "times are 0 or longer");
-    check(batch >= 1 && batchSize >= 1 && maxTries >= 1, "numbers of writes are 1 or more");
+    check(firstBackoff >= 1 && longestBackoff >= firstBackoff, "the first backoff must be at least 1 ms and must not exceed the longest backoff");
+    check(jitter >= 0 && jitter < 1, "jitter must be at least 0 and less than 1");
+    check(every >= 1 && answer >= 1, "'every' and 'answer' must be at least 1 ms");
+    check(debounce >= 0 && poll >= 0 && keepSynced >= 0, "debounce, poll and keepSynced must not be negative");
+    check(batch >= 1 && batchSize >= 1 && maxTries >= 1, "batch, batchSize and maxTries must be positive");
   }
 
   private static void check(boolean isRight, String rule) {
@@ -52,8 +51,7 @@ public record Settings(
   }
 
   /**
-   * Returns the delay after a number of failures: {@code first · 2^(failures-1)} up to the maximum,
-   * with jitter so that devices that lost the same gateway do not return at once.
+   * Returns the delay after a number of consecutive failures: {@code first · 2^(failures-1)}, capped at the maximum. Jitter prevents devices that lost the same gateway from reconnecting simultaneously.
    */
   public long backoff(int failures, double chance) {
     long plain = firstBackoff;

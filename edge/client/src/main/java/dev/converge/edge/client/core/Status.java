@@ -2,25 +2,28 @@ package dev.converge.edge.client.core;
 
 import java.util.Locale;
 
-/** The progress of a write. */
+/** The delivery status of a write. */
 public enum Status {
-  /** Stored here, never sent. */
+  /** The write is stored on the device and is waiting to be sent. */
   PENDING,
-  /** Sent, and no verdict has come: a gateway may have taken it. */
+  /** The write was sent and has no verdict yet. A gateway may have accepted it. */
   SENDING,
-  /** A gateway has committed it. It is sent again if that gateway may have lost it. */
+  /** A gateway has committed the write. The client resends it if that gateway may have lost it. */
   APPLIED,
-  /** A majority of nodes has it, or nothing had to be done. It is forgotten after a while. */
+  /**
+   * A majority of nodes has the write, or it had no effect. It is eventually removed from the queue.
+   */
   SAFE,
-  /** A rule has said no, and no gateway has taken it. The application decides. */
+  /**
+   * The write was refused by a rule, and no gateway has accepted it. The application must handle it.
+   */
   REFUSED,
   /**
-   * The write's outcome is unknown: it was sent so long ago that the cluster may have forgotten its
-   * name, or has failed too often. The application decides.
+   * The outcome of the write is unknown: it was sent so long ago that the cluster may no longer deduplicate it, or it has failed too often. The application must handle it.
    */
   ASKED;
 
-  /** Returns whether it waits for the application. */
+  /** Returns whether the write has failed and the application must handle it. */
   public boolean isLeft() {
     return this == REFUSED || this == ASKED;
   }

@@ -3,28 +3,30 @@ package dev.converge.edge.client.core;
 import dev.converge.edge.protocol.Frame;
 
 /**
- * The cause of a failed sync, or of a problem with one entity.
+ * The cause of a failed sync, or of an error that affects a single entity.
  *
- * @param code one of the constants here, or another code of {@link Frame.Problem}
- * @param message the cause, for people
+ * @param code a constant of this class, or another code of {@link Frame.Problem}
+ * @param message a human-readable description
  */
 public record SyncError(String code, String message) {
   /** No gateway is reachable, or the connection was lost. */
   public static final String OFFLINE = "offline";
 
-  /** The gateway did not respond in time. */
+  /** The gateway did not respond within the timeout. */
   public static final String TIMEOUT = "timeout";
 
   /** The token is missing, unknown or expired. */
   public static final String UNAUTHENTICATED = "unauthenticated";
 
-  /** The token does not permit this. */
+  /** The token does not permit the operation. */
   public static final String NOT_ALLOWED = "not-allowed";
 
-  /** The token is of another user than the one that the folder belongs to. The device stops. */
+  /** The token belongs to a different user than the data directory. The client stops syncing. */
   public static final String WRONG_USER = "wrong-user";
 
-  /** The cluster has lost data that the device has seen, and the device is reloading. */
+  /**
+   * The cluster has lost data that the device had received, and the device is reloading its states.
+   */
   public static final String RESET = "reset";
 
   /** The device's disk is full. */
@@ -33,10 +35,10 @@ public record SyncError(String code, String message) {
   /** The device's database cannot be read or written for another reason. */
   public static final String STORAGE_FAILED = "storage-failed";
 
-  /** The result of a sync after which an earlier write still has no verdict. It is sent again. */
+  /** The sync has ended, but an earlier write still has no verdict. The write will be retried. */
   public static final String WAITING = "waiting";
 
-  /** The application has paused the sync. */
+  /** The application has paused syncing. */
   public static final String PAUSED = "paused";
 
   /** The client is closed. */
@@ -48,10 +50,10 @@ public record SyncError(String code, String message) {
   /** This version of the application cannot decode a state or a stored write. */
   public static final String UNREADABLE = "unreadable";
 
-  /** The gateway has no entity type of this name. */
+  /** The entity type is not registered on the gateway. */
   public static final String UNKNOWN_TYPE = "unknown-type";
 
-  /** The gateway does not read this version of the entity type. */
+  /** The gateway does not support this version of the entity type. */
   public static final String SCHEMA = "schema";
 
   /** The rule of a write that an operator removed by restoring the cluster to an earlier time. */

@@ -82,7 +82,7 @@ final class Uploads {
     if (large.upTo() > 0 && gained > 0) {
       turn.failures = 0;
     } else if (large.upTo() >= 0 && gained <= 0 && !isWhole && write != null) {
-      turn.put(Applier.postponed(turn, write, 0, "the gateway has not kept its pieces"));
+      turn.put(Applier.postponed(turn, write, 0, "the gateway has lost the uploaded chunks"));
     }
   }
 

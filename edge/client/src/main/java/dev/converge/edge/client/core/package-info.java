@@ -1,6 +1,5 @@
 /**
- * A device's decisions about its writes, its states and its connection, without a clock, a thread,
- * a socket or chance: {@link dev.converge.edge.client.core.DeviceSync#step}.
+ * The sync state machine, which manages a device's writes, states and connection. It is deterministic and uses no clock, thread, socket or random source of its own. See {@link dev.converge.edge.client.core.DeviceSync#step}.
  */
 @NullMarked
 package dev.converge.edge.client.core;

@@ -13,7 +13,9 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** AES-GCM with a random nonce. A message is the nonce, the ciphertext and the tag. Thread-safe. */
+/**
+ * AES-GCM encryption with a random nonce. An encrypted message consists of the nonce, the ciphertext and the authentication tag. Thread-safe.
+ */
 public final class AesGcm {
   private static final int KEY_BYTES = 32;
   private static final int NONCE_BYTES = 12;
@@ -25,22 +27,26 @@ public final class AesGcm {
 
   private AesGcm() {}
 
-  /** Generates a key of 256 bits. */
+  /** Generates a random 256-bit key. */
   public static SecretKey newKey() {
     byte[] bytes = new byte[KEY_BYTES];
     new SecureRandom().nextBytes(bytes);
     return key(bytes);
   }
 
-  /** Makes a key of 32 random bytes. A password is no key: derive one from it, as by PBKDF2. */
+  /**
+   * Creates a key from 32 random bytes. Do not pass a password; derive a key from it with a function such as PBKDF2.
+   */
   public static SecretKey key(byte[] bytes) {
     if (bytes.length != KEY_BYTES) {
-      throw new IllegalArgumentException("a key has " + KEY_BYTES + " bytes, not " + bytes.length);
+      throw new IllegalArgumentException("a key must be " + KEY_BYTES + " bytes, but was " + bytes.length);
     }
     return new SecretKeySpec(bytes, "AES");
   }
 
-  /** Encrypts bytes so that they can be decrypted in the same context only. */
+  /**
+   * Encrypts bytes. The context is authenticated as associated data, so decryption requires the same context.
+   */
   public static byte[] encrypt(SecretKey key, byte[] plain, List<String> context) {
     try {
       Cipher cipher = Cipher.getInstance(ALGORITHM);
@@ -49,7 +55,7 @@ public final class AesGcm {
       byte[] nonce = cipher.getIV();
       if (nonce.length != NONCE_BYTES) {
         throw new GeneralSecurityException(
-            "its provider makes nonces of " + nonce.length + " bytes");
+            "its provider generates nonces of " + nonce.length + " bytes");
       }
       cipher.updateAAD(associatedData(context));
       return ByteBuffer.allocate(plain.length + OVERHEAD)
@@ -61,7 +67,9 @@ public final class AesGcm {
     }
   }
 
-  /** Decrypts a message; empty if the key or the context is another, or the message was changed. */
+  /**
+   * Decrypts a message. Returns an empty value if the key or the context is wrong, or if the message has been modified.
+   */
   public static Optional<byte[]> decrypt(SecretKey key, byte[] message, List<String> context) {
     if (message.length < OVERHEAD) {
       return Optional.empty();

@@ -8,11 +8,10 @@ import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of encrypted fields by their ids: one that encrypts, and others that only decrypt.
- * Immutable.
+ * The keys for end-to-end encrypted fields, by key id. One key encrypts, and all keys decrypt. Immutable.
  */
 public final class Keyring {
-  /** No key, for a device that works with the other fields alone. */
+  /** An empty keyring, for a device that uses only the unencrypted fields. */
   public static final Keyring EMPTY = new Keyring(null, Map.of());
 
   private final @Nullable String current;
@@ -24,19 +23,21 @@ public final class Keyring {
   }
 
   /**
-   * Returns a keyring that encrypts with this AES key.
+   * Returns a keyring that encrypts with the given AES key.
    *
-   * @param id 1 to 64 characters of {@code [A-Za-z0-9._-]}, the same on all devices; nodes see it
+   * @param id the key id: 1 to 64 characters of {@code [A-Za-z0-9._-]}, identical on all devices. It is visible to nodes
    */
   public static Keyring of(String id, SecretKey key) {
     return new Keyring(id, Map.of()).reading(id, key);
   }
 
-  /** Returns a copy that also decrypts with an earlier key, or with the next one. */
+  /**
+   * Returns a copy with an additional key that is used only for decryption, such as the previous or next key during a key rotation.
+   */
   public Keyring reading(String id, SecretKey key) {
     if (!id.matches(SealedValue.KEY_ID) || keys.containsKey(id)) {
       throw new IllegalArgumentException(
-          "each key has an id of its own, 1 to 64 characters of [A-Za-z0-9._-]");
+          "key ids must be unique and have 1 to 64 characters of [A-Za-z0-9._-]");
     }
     Map<String, SecretKey> more = new HashMap<>(keys);
     more.put(id, Objects.requireNonNull(key, "key"));

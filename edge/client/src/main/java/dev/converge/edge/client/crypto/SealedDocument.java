@@ -156,7 +156,7 @@ public final class SealedDocument {
               + field
               + "' ("
               + unreadable.get(field)
-              + "): set or remove it by name, or leave it alone");
+              + "); set or remove it explicitly, or do not modify it");
     }
   }
 

@@ -1,11 +1,15 @@
 package dev.converge.edge.client.crypto;
 
-/** The reason why a device cannot show an encrypted field. */
+/** The reason why a device cannot read an encrypted field. */
 public enum Unreadable {
-  /** The device has no key of the id that the value names. */
+  /** The keyring has no key with the value's key id. */
   NO_KEY,
-  /** The device's key of that id is another, or the value was changed or copied from elsewhere. */
+  /**
+   * The keyring has a different key under that id, or the value was modified or copied from another field or entity.
+   */
   WRONG_KEY,
-  /** The value is plaintext, which anybody may have written, as before the field was sealed. */
+  /**
+   * The value is unauthenticated plaintext, for example because it was written before the field was sealed.
+   */
   NOT_ENCRYPTED
 }

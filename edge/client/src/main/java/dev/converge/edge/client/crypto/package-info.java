@@ -1,4 +1,4 @@
-/** Encryption on a device: keys, and the fields of documents that nodes cannot read. */
+/** Client-side encryption: keys, and end-to-end encrypted document fields. */
 @NullMarked
 package dev.converge.edge.client.crypto;
 

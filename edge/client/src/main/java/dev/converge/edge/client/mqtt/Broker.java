@@ -44,7 +44,7 @@ public record Broker(
   private static final List<String> OPTIONS =
       List.of("max-packet", "key-store", "key-store-password");
   private static final String FORM =
-      "a broker's address looks like mqtts://user:password@host:8883/prefix, with special characters percent-encoded";
+      "a broker address must have the format mqtts://user:password@host:8883/prefix," + " with special characters percent-encoded";
 
   /** Tells a broker's address from a node's. */
   public static boolean isAddress(String address) {
@@ -82,7 +82,7 @@ public record Broker(
     String prefix = uri.getPath().replaceAll("^/|/$", "");
     Map<String, String> options = options(uri);
     if (!isTls && options.containsKey("key-store")) {
-      throw new IllegalArgumentException("a key-store needs mqtts://");
+      throw new IllegalArgumentException("the key-store option requires mqtts://");
     }
     return new Broker(
         isTls,
@@ -103,7 +103,7 @@ public record Broker(
         String[] pair = option.split("=", 2);
         if (pair.length < 2 || !OPTIONS.contains(pair[0])) {
           throw new IllegalArgumentException(
-              "the options of a broker's address are " + OPTIONS + ", each with a value");
+              "a broker address supports only the options " + OPTIONS + ", each with a value");
         }
         options.put(pair[0], decode(pair[1]));
       }
@@ -115,7 +115,7 @@ public record Broker(
     int size = text.matches("\\d{1,9}") ? Integer.parseInt(text) : 0;
     if (size < SMALLEST_PACKET || size > LARGEST_PACKET) {
       throw new IllegalArgumentException(
-          "max-packet is from " + SMALLEST_PACKET + " to " + LARGEST_PACKET + " bytes");
+          "max-packet must be from " + SMALLEST_PACKET + " to " + LARGEST_PACKET + " bytes");
     }
     return size;
   }

@@ -40,7 +40,7 @@ public final class BrokerClients {
       return refused.getMqttMessage().getReasonCode().name();
     }
     if (error instanceof Mqtt5SubAckException refused) {
-      return "the broker refuses a subscription: " + refused.getMqttMessage().getReasonCodes();
+      return "the broker rejected a subscription: " + refused.getMqttMessage().getReasonCodes();
     }
     if (error instanceof Mqtt5DisconnectException ended) {
       return ended.getMessage() + " " + ended.getMqttMessage().getReasonCode();

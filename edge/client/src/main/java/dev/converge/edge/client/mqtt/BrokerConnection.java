@@ -157,7 +157,7 @@ public final class BrokerConnection {
               for (int i = 0; i < filters.size(); i++) {
                 if (granted.getReasonCodes().get(i).isError()) {
                   throw new IllegalStateException(
-                      "the broker refuses the subscription to "
+                      "the broker rejected the subscription to "
                           + filters.get(i).replaceFirst("^\\$share/[^/]+", "\\$share/GROUP")
                           + ": "
                           + granted.getReasonCodes().get(i));

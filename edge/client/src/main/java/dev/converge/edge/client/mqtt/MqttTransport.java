@@ -53,13 +53,13 @@ public final class MqttTransport implements Transport {
   public MqttTransport(BearerToken token, List<String> brokers, @Nullable File authorities) {
     if (brokers.isEmpty() || !brokers.stream().allMatch(Broker::isAddress)) {
       throw new IllegalArgumentException(
-          "a device's gateways are either all brokers (mqtt://, mqtts://) or all nodes");
+          "gateways must be either all brokers (mqtt://, mqtts://) or all nodes");
     }
     try {
       Class.forName("com.hivemq.client.mqtt.MqttClient");
     } catch (ClassNotFoundException e) {
       throw new IllegalArgumentException(
-          "to sync over MQTT, add com.hivemq:hivemq-mqtt-client to the program's dependencies", e);
+          "to sync over MQTT, add com.hivemq:hivemq-mqtt-client to the application's dependencies", e);
     }
     for (String address : brokers) {
       Broker broker = Broker.parse(address);
@@ -177,7 +177,7 @@ public final class MqttTransport implements Transport {
       if (packet.topic().equals(topics.gone())) {
         if (up.equals(topics.up(device, new String(packet.payload(), UTF_8)))) {
           up = "";
-          lost("the gateway has left the broker");
+          lost("the gateway disconnected from the broker");
         }
       } else if (packet.link().equals(id) && packet.replyTo().startsWith(topics.up(device, ""))) {
         if (up.isEmpty()) {
@@ -209,12 +209,12 @@ public final class MqttTransport implements Transport {
 
     @Override
     public void refused(Packet packet, String why) {
-      lost("the broker refuses " + packet + ": " + why);
+      lost("the broker rejected " + packet + ": " + why);
     }
 
     @Override
     public void unheard(Packet packet) {
-      lost("no gateway listens on " + packet.topic() + "; see converge.edge.mqtt at the nodes");
+      lost("no gateway is subscribed to " + packet.topic() + "; check converge.edge.mqtt on the nodes");
     }
 
     @Override

@@ -41,7 +41,7 @@ public record Packet(
       throw new IllegalArgumentException(
           "packets of "
               + maxPacket
-              + " bytes have no room beside topic and token; allow larger ones");
+              + " bytes are too small for the topic and token; increase the maximum packet size");
     }
     if (payload.length <= room) {
       return List.of(this);

@@ -13,7 +13,7 @@ public record Topics(String prefix) {
   public Topics {
     if (prefix.length() > 64 || !prefix.matches("[\\w.-]+(/[\\w.-]+)*")) {
       throw new IllegalArgumentException(
-          "the topic prefix has at most 64 characters, in levels of [A-Za-z0-9._-]");
+          "the topic prefix must be at most 64 characters, in non-empty levels of [A-Za-z0-9._-]");
     }
   }
 

@@ -23,7 +23,7 @@ public final class Authorities {
       context.init(null, read(file).getTrustManagers(), null);
       return context.getSocketFactory();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this platform has no TLS", e);
+      throw new IllegalStateException("TLS is not available on this platform", e);
     }
   }
 
@@ -38,7 +38,7 @@ public final class Authorities {
           CertificateFactory.getInstance("X.509").generateCertificates(pem);
       if (all.isEmpty()) {
         throw new IllegalArgumentException(
-            file + " has no certificate in PEM (-----BEGIN CERTIFICATE-----)");
+            file + " contains no PEM certificate (-----BEGIN CERTIFICATE-----)");
       }
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
@@ -50,7 +50,7 @@ public final class Authorities {
       trust.init(store);
       return trust;
     } catch (IOException | GeneralSecurityException e) {
-      throw new IllegalArgumentException("the authorities in " + file + " cannot be read: " + e, e);
+      throw new IllegalArgumentException("cannot read the CA certificates in " + file + ": " + e, e);
     }
   }
 }

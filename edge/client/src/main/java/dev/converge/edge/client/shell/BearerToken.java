@@ -29,7 +29,7 @@ public final class BearerToken {
     String trimmed = token == null ? "" : token.trim();
     if (trimmed.chars().anyMatch(c -> c < ' ' || c > '~')) {
       throw new UnavailableException(
-          "the credential contains a control or non-ASCII character; pass the token alone");
+          "the credential contains a control or non-ASCII character; pass only the token");
     }
     return trimmed;
   }

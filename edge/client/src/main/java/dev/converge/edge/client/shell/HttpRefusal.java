@@ -16,7 +16,7 @@ final class HttpRefusal extends Exception {
 
   HttpRefusal(String address, int status, HttpURLConnection response, byte[] body) {
     super(
-        ShownAddress.of(address) + " answers " + status + hint(status) + detail(body),
+        ShownAddress.of(address) + " returned " + status + hint(status) + detail(body),
         null,
         false,
         false);
@@ -48,8 +48,8 @@ final class HttpRefusal extends Exception {
 
   private static String hint(int status) {
     return switch (status) {
-      case 401, 403 -> ": it does not let this device in";
-      case 404, 405 -> ": it is no gateway, or sync is switched off there";
+      case 401, 403 -> ": access denied for this device";
+      case 404, 405 -> ": the address is not a gateway, or sync is disabled on it";
       case 413 -> ": the message exceeds the body limit of the gateway or of a proxy";
       case 431 -> ": the token exceeds the header limit of the gateway or of a proxy";
       default -> "";

@@ -85,14 +85,14 @@ public final class HttpTransport implements Transport {
       }
       if (!isAddress(gateway)) {
         throw new IllegalArgumentException(
-            "a gateway's address begins with http:// or https://, not '"
+            "a gateway address must be an http:// or https:// URL, but was '"
                 + ShownAddress.of(gateway)
                 + "'");
       }
       this.gateways.add(gateway.replaceAll("/+$", ""));
     }
     if (gateways.isEmpty()) {
-      throw new IllegalArgumentException("name a gateway, such as http://127.0.0.1:8551");
+      throw new IllegalArgumentException("no gateway is configured; specify one, such as http://127.0.0.1:8551");
     }
     this.token = token;
     this.tls = authorities == null ? null : Authorities.trusting(authorities);

@@ -4,35 +4,34 @@ import dev.converge.edge.protocol.Frame;
 import java.util.List;
 
 /**
- * Brings messages to gateways and back. It may lose, double and delay them; it never waits in a
- * call. Thread-safe.
+ * Exchanges messages with gateways. Implementations may lose, duplicate or delay messages. They must be thread-safe and must not block.
  */
 public interface Transport extends AutoCloseable {
-  /** A receiver of transport events, called from any thread. */
+  /** Receives transport events. Its methods may be called from any thread. */
   interface Listener {
     /** The code for a token that is missing, unknown or expired. */
     String UNAUTHENTICATED = "unauthenticated";
 
-    /** The code for an address at which no gateway runs. */
+    /** The code for an address that is not a gateway. */
     String NO_GATEWAY = "no-gateway";
 
-    /** Signals an opened connection. */
+    /** Called when a connection has been established. */
     void opened(long link);
 
-    /** Handles a received message. */
+    /** Called when a message has been received. */
     void received(long link, List<Frame> message);
 
-    /** A long message is still arriving, so the gateway is not to be given up. */
+    /** Called while a long message is still arriving, to extend the response timeout. */
     default void progress(long link) {}
 
-    /** Signals a lost connection. */
+    /** Called when a connection has been lost or could not be established. */
     void lost(long link, String why, long after);
 
     /**
-     * Signals a connection that has ended for a known cause.
+     * Called when a connection has ended for a known reason.
      *
      * @param code {@link #UNAUTHENTICATED}, {@link #NO_GATEWAY} or a code of {@link Frame.Problem}
-     * @param after how many milliseconds to wait before the next attempt, at least
+     * @param after the minimum delay before the next attempt, in milliseconds
      */
     default void refused(long link, String code, String why, long after) {
       lost(link, why, after);
@@ -40,22 +39,24 @@ public interface Transport extends AutoCloseable {
   }
 
   /**
-   * Looks for a connection.
+   * Starts connecting to a gateway.
    *
-   * @param link its number from now on
-   * @param gateway which one; goes round those that there are
+   * @param link the number that identifies the new connection
+   * @param gateway the index of the gateway, modulo the number of configured gateways
    */
   void open(long link, long gateway, Listener listener);
 
   /** Sends a message over an open connection. */
   void send(long link, List<Frame> message);
 
-  /** Returns whether the messages of a connection reach one gateway once, in the order sent. */
+  /**
+   * Returns whether a connection delivers its messages to a single gateway, in order and without duplicates.
+   */
   default boolean keepsOrder(long link) {
     return false;
   }
 
-  /** Ends a connection; nothing more is told of it. */
+  /** Closes a connection. No further events are reported for it. */
   void close(long link);
 
   @Override

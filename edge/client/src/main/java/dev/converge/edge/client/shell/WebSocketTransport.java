@@ -76,7 +76,7 @@ public final class WebSocketTransport implements Transport {
     try {
       socket.wire.send(message, socket::send, socket::send);
     } catch (WebsocketNotConnectedException e) {
-      http.run(() -> socket.lost("the connection has ended"));
+      http.run(() -> socket.lost("the connection was closed"));
     }
   }
 
@@ -202,7 +202,7 @@ public final class WebSocketTransport implements Transport {
 
     @Override
     public void onClose(int code, @Nullable String reason, boolean byGateway) {
-      lost(reason == null || reason.isEmpty() ? "the connection has ended" : reason);
+      lost(reason == null || reason.isEmpty() ? "the connection was closed" : reason);
     }
 
     @Override

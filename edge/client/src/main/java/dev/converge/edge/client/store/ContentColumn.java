@@ -53,7 +53,7 @@ final class ContentColumn {
             .orElseThrow(
                 () ->
                     new DamagedStoreException(
-                        "an encrypted value is damaged: " + place(key), null));
+                        "an encrypted value is corrupt: " + place(key), null));
   }
 
   private List<String> place(Object[] key) {

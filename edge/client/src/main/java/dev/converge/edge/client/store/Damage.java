@@ -3,22 +3,19 @@ package dev.converge.edge.client.store;
 import java.io.File;
 
 /**
- * A device's database was damaged when it was opened. It was put aside, and a new one has what
- * could be read of its writes; states come from the cluster again.
+ * Describes corruption that was detected when a device's database was opened. The corrupt file was renamed, and its readable writes were copied to a new database. Entity states are downloaded again.
  *
- * @param file the damaged database
- * @param writes how many writes were taken over
- * @param isWhole whether nothing suggests that there were more
+ * @param file the renamed corrupt database
+ * @param writes the number of recovered writes
+ * @param isWhole true if there is no indication that any write was lost
  */
 public record Damage(File file, int writes, boolean isWhole) {
-  /** Describes the damage for display. */
+  /** Returns a human-readable description. */
   @Override
   public String toString() {
-    return "the device's database was damaged; it is kept as "
-        + file
-        + ", and "
+    return "the device's database was corrupt and was renamed to " + file + "; "
         + writes
-        + " writes were taken over"
-        + (isWhole ? "" : "; others could not be read");
+        + " writes were recovered"
+        + (isWhole ? "" : ", but others could not be read");
   }
 }

@@ -37,7 +37,7 @@ final class KeyFile {
       throw new StorageKeyException(
           "the data in "
               + file.getParent()
-              + " is encrypted: give its key to EdgeConfig.storageKey");
+              + " is encrypted; pass its key to EdgeConfig.storageKey");
     }
     byte[] wrapped = wrapped();
     for (SecretKey appKey : appKeys) {
@@ -49,7 +49,7 @@ final class KeyFile {
     throw new StorageKeyException(
         "the data in "
             + file.getParent()
-            + " is encrypted with another key: give that one, or delete the folder to begin anew");
+            + " is encrypted with a different key; pass that key, or delete the directory to start over");
   }
 
   private byte[] wrapped() {
@@ -62,10 +62,10 @@ final class KeyFile {
       }
     } catch (IOException e) {
       throw new StoreException(
-          "cannot read " + file + ", without which the data beside it cannot be decrypted", e);
+          "cannot read " + file + ", which is required to decrypt the device's data", e);
     }
     throw new StoreException(
-        file + " is damaged or of a newer version: restore it, or delete its folder to begin anew",
+        file + " is corrupt or was written by a newer version;" + " restore it, or delete its directory to start over",
         null);
   }
 

@@ -102,7 +102,7 @@ public final class MemoryStore implements DeviceStore {
   public JsonNode command(long seq) {
     JsonNode command = commands.get(seq);
     if (command == null) {
-      throw new IllegalArgumentException("there is no write " + seq);
+      throw new IllegalArgumentException("write " + seq + " not found");
     }
     return command;
   }

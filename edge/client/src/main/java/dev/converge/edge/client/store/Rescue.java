@@ -27,7 +27,7 @@ final class Rescue implements AutoCloseable {
   private static final long MOST_BETWEEN = 100_000;
 
   private static final String WHY =
-      "nobody knows whether it was sent: the device's data was damaged";
+      "delivery status is unknown because the device's database was corrupt";
 
   private static final List<String> PENDING = List.of(Tables.PENDING.split(", ", -1));
 
@@ -57,7 +57,7 @@ final class Rescue implements AutoCloseable {
     // The newest writes are in the log beside it.
     File log = new File(file + "-wal");
     if (!file.renameTo(aside) || (log.exists() && !log.renameTo(new File(aside + "-wal")))) {
-      throw new StoreException(file + " is damaged and cannot be renamed to " + aside, null);
+      throw new StoreException(file + " is corrupt and cannot be renamed to " + aside, null);
     }
     return aside;
   }

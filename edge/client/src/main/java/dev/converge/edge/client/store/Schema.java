@@ -26,11 +26,11 @@ final class Schema {
     int format = format(database);
     if (format > Tables.ENCRYPTED_FORMAT) {
       throw new StoreException(
-          options.file() + " was written by a newer version of this program: update it", null);
+          options.file() + " was written by a newer version; upgrade the application", null);
     }
     String check = database.value("PRAGMA quick_check(1)");
     if (!"ok".equals(check)) {
-      throw new DamagedStoreException(options.file() + " is damaged: " + check, null);
+      throw new DamagedStoreException(options.file() + " is corrupt: " + check, null);
     }
     boolean isEncrypted = format == Tables.ENCRYPTED_FORMAT;
     StorageCipher cipher =

@@ -2,27 +2,27 @@ package dev.converge.edge.client.store;
 
 import java.io.File;
 
-/** The failures of SQLite that a store tells apart. */
+/** The categories of SQLite errors that a store distinguishes. */
 public enum SqlFailure {
   /** The disk is full. */
   FULL,
-  /** Another connection has the file. */
+  /** Another connection has locked the file. */
   LOCKED,
-  /** The file is corrupt, or no database. */
+  /** The file is corrupt or is not a database. */
   DAMAGED,
-  /** Anything else. */
+  /** Any other error. */
   OTHER;
 
   /** Returns the exception that a {@link SqlDatabase} throws for this failure. */
   public StoreException at(File file, Exception cause) {
     return switch (this) {
       case FULL ->
-          new StorageFullException("there is no room for " + file + ": free some space", cause);
+          new StorageFullException("not enough disk space for " + file + "; free some space", cause);
       case LOCKED ->
           new StoreException(
-              file + " is used by another process: a device's data belongs to one at a time",
+              file + " is in use by another process; only one client can open it at a time",
               cause);
-      case DAMAGED -> new DamagedStoreException(file + " is damaged: " + cause.getMessage(), cause);
+      case DAMAGED -> new DamagedStoreException(file + " is corrupt: " + cause.getMessage(), cause);
       case OTHER -> new StoreException("cannot use " + file + ": " + cause.getMessage(), cause);
     };
   }

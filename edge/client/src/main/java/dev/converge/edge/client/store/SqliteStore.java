@@ -222,7 +222,7 @@ public final class SqliteStore implements DeviceStore {
   public JsonNode command(long seq) {
     JsonNode command = json(ContentColumn.COMMAND.read(database, cipher, seq));
     if (command == null) {
-      throw new IllegalArgumentException("there is no write " + seq);
+      throw new IllegalArgumentException("write " + seq + " not found");
     }
     return command;
   }

@@ -46,7 +46,7 @@ public final class StorageCipher {
       throw new StorageKeyException(
           "edge.key in "
               + folder
-              + " does not belong to the data beside it: restore the folder as a whole");
+              + " does not match the data in that directory; restore the entire directory");
     }
     return cipher;
   }

@@ -2,11 +2,11 @@ package dev.converge.edge.client.store;
 
 import org.jspecify.annotations.Nullable;
 
-/** A failure because the disk is full: nothing was stored, and nothing is shown. */
+/** Thrown when storage is full. The write was not stored and does not appear in views. */
 public final class StorageFullException extends StoreException {
   private static final long serialVersionUID = 1L;
 
-  /** Creates the exception, with advice in its message. */
+  /** Creates the exception. The message should state the remedy. */
   public StorageFullException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }

@@ -1,6 +1,6 @@
 package dev.converge.edge.client.store;
 
-/** A failure because the key of encrypted data is missing or wrong. The data is left as it was. */
+/** Thrown when the key for encrypted data is missing or wrong. The data is not modified. */
 public final class StorageKeyException extends StoreException {
   private static final long serialVersionUID = 1L;
 

@@ -2,11 +2,11 @@ package dev.converge.edge.client.store;
 
 import org.jspecify.annotations.Nullable;
 
-/** The store cannot be read or written. */
+/** Thrown when a device's storage cannot be read or written. */
 public class StoreException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Creates the exception; the message says what to do, if anything can be done. */
+  /** Creates the exception. The message should state the remedy, if there is one. */
   public StoreException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }

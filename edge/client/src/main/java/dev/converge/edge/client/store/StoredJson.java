@@ -39,7 +39,7 @@ final class StoredJson {
     try {
       return MAPPER.readTree(text);
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("a stored value is not JSON", e);
+      throw new IllegalArgumentException("a stored value is not valid JSON", e);
     }
   }
 

@@ -40,8 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A device that records readings. They are appended to a log on its disk and reach the cluster in
- * segments, where each counts once. Thread-safe.
+ * Records telemetry readings on a device. Readings are appended to a log on disk and uploaded in segments, and the cluster deduplicates them. Thread-safe.
  *
  * <pre>{@code
  * try (EdgeTelemetry sensor = EdgeTelemetry.open(config, TelemetryOptions.DEFAULT)) {
@@ -49,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>Methods throw {@link StoreException} if the disk fails.
+ * <p>Methods throw {@link StoreException} on disk errors.
  */
 public final class EdgeTelemetry implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EdgeTelemetry.class);
@@ -79,17 +78,21 @@ public final class EdgeTelemetry implements AutoCloseable {
             client, log, options.steadyMillis(), config.settings().longestBackoff());
   }
 
-  /** Opens a device with its log, in place of {@link EdgeClient#open}, and begins to upload. */
+  /**
+   * Opens a client and its telemetry log, and starts uploading. Use this instead of {@link EdgeClient#open}.
+   */
   public static EdgeTelemetry open(EdgeConfig config, TelemetryOptions options) {
     return open(config, options, EdgeClient::open);
   }
 
-  /** Opens a device whose client {@code opener} makes, for a transport or a store of one's own. */
+  /**
+   * Opens a telemetry log with a client created by {@code opener}, for a custom transport or store.
+   */
   public static EdgeTelemetry open(
       EdgeConfig config, TelemetryOptions options, Function<EdgeConfig, EdgeClient> opener) {
     File folder = config.folder();
     if (folder == null) {
-      throw new IllegalArgumentException("telemetry needs a folder: use EdgeConfig.in(folder)");
+      throw new IllegalArgumentException("telemetry requires a data directory; use EdgeConfig.in(folder)");
     }
     TelemetryOptions timed =
         options.steadyMillis() == TelemetryOptions.DEFAULT.steadyMillis()
@@ -131,20 +134,18 @@ public final class EdgeTelemetry implements AutoCloseable {
   }
 
   /**
-   * Appends a reading, which survives the death of the process once this returns; with {@link
-   * EdgeConfig#survivingPowerLoss} also a power cut.
+   * Appends a reading. When this method returns, the reading survives a process crash. With {@link EdgeConfig#survivingPowerLoss}, it also survives a power failure.
    *
-   * @return the reading with its id, number and time
-   * @throws IllegalArgumentException if it breaks a limit of {@link Reading}
-   * @throws StorageFullException if undelivered readings fill {@link TelemetryOptions#maxBytes}
+   * @return the reading with its id, sequence number and timestamp
+   * @throws IllegalArgumentException if the reading exceeds a limit of {@link Reading}
+   * @throws StorageFullException if undelivered readings have reached {@link TelemetryOptions#maxBytes}
    */
   public Reading append(String type, Map<String, ?> fields) {
     return append(type, fields, null);
   }
 
   /**
-   * Appends a reading of a type that {@linkplain ReadingSchemas#trackingIds tracks ids}. It does
-   * not count if its id is active already.
+   * Appends a reading of a type that {@linkplain ReadingSchemas#trackingIds tracks ids}. The reading is not counted if its id is already active.
    */
   public Reading append(String type, Map<String, ?> fields, @Nullable UUID eventId) {
     ObjectNode json = checked(fields);
@@ -165,19 +166,21 @@ public final class EdgeTelemetry implements AutoCloseable {
   }
 
   /**
-   * Takes an id out of the set, also offline, and returns whether it was active. Its reading stays.
+   * Removes an id from the set of active ids, without contacting the cluster, and returns whether it was active. The reading itself is retained.
    */
   public boolean remove(UUID eventId) {
     return onDisk(() -> log.remove(eventId));
   }
 
-  /** Returns the ids that this log has added, less those removed here or in the cluster. */
+  /**
+   * Returns the ids that were added to this log and have not been removed locally or in the cluster.
+   */
   public Set<UUID> activeIds() {
     return log.activeIds();
   }
 
   /**
-   * Returns up to {@code limit} retained entries after a sequence number, migrated; tombstones too.
+   * Returns up to {@code limit} retained entries after a sequence number, including tombstones, migrated to the current schema.
    */
   public List<Reading> since(long sequence, int limit) {
     return onDisk(() -> log.since(sequence, limit)).stream()
@@ -185,14 +188,15 @@ public final class EdgeTelemetry implements AutoCloseable {
         .collect(Collectors.toList());
   }
 
-  /** Returns the newest reading of a type, migrated, even if its segment has been deleted. */
+  /**
+   * Returns the latest reading of a type, migrated to the current schema, even if its segment has been deleted.
+   */
   public Optional<Reading> latest(String type) {
     return log.latest(type).map(migrator::migrate);
   }
 
   /**
-   * Seals the open segment. The result completes when all readings so far are delivered, and fails
-   * if the device is closed before.
+   * Seals the open segment so that it is uploaded. The future completes when all readings appended so far have been delivered, and fails if this instance is closed first.
    */
   public CompletableFuture<Void> flush() {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -204,7 +208,7 @@ public final class EdgeTelemetry implements AutoCloseable {
     return done.thenRunAsync(() -> {});
   }
 
-  /** Returns how far the upload has come. */
+  /** Returns the upload progress. */
   public TelemetryStatus status() {
     String why =
         Stream.of(
@@ -218,7 +222,7 @@ public final class EdgeTelemetry implements AutoCloseable {
     return log.status(unknownFields.get(), why);
   }
 
-  /** Returns the client underneath, for entities and for pausing. */
+  /** Returns the underlying client, which can be used to access entities and to pause syncing. */
   public EdgeClient client() {
     return client;
   }
@@ -252,7 +256,7 @@ public final class EdgeTelemetry implements AutoCloseable {
       problem = e.toString();
     }
     if (problem != null && !Objects.equals(problem, before) && !worker.isShutdown()) {
-      LOG.warn("telemetry is held up, and will be tried again: {}", problem);
+      LOG.warn("telemetry upload is blocked and will be retried: {}", problem);
     }
     long delivered = log.delivered();
     flushes

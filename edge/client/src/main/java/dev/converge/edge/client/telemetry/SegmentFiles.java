@@ -97,7 +97,7 @@ final class SegmentFiles {
     Path kept = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID() + DAMAGED);
     Files.move(file, kept);
     damaged++;
-    LOG.error("a file of the telemetry log is damaged, and kept as {}", kept);
+    LOG.error("a telemetry log file is corrupt and was renamed to {}", kept);
   }
 
   /**

@@ -78,7 +78,7 @@ final class SegmentUploader {
         refusal = null;
         log.deliver(flight.last());
       } else {
-        refusal = "a segment was not taken: " + write.why();
+        refusal = "a segment was not accepted: " + write.why();
         flights.clear();
         pausedUntil = steady.getAsLong() + retryMillis;
       }

@@ -100,12 +100,12 @@ final class TelemetryLog implements Closeable {
     boolean isTracked = options.schemas().tracksIds(type);
     if (id != null && !isTracked) {
       throw new IllegalArgumentException(
-          "ids of your own need ReadingSchemas.trackingIds(\"" + type + "\")");
+          "custom event ids require ReadingSchemas.trackingIds(\"" + type + "\")");
     }
     Set<UUID> active = summary.activeIds();
     if (isTracked && active.size() >= TelemetrySummary.MAX_IDS && !active.contains(eventId)) {
       throw new IllegalStateException(
-          "a device has at most " + TelemetrySummary.MAX_IDS + " active ids; remove some");
+          "a device can have at most " + TelemetrySummary.MAX_IDS + " active ids; remove some first");
     }
     return write(isTracked ? Reading.Kind.ADD : Reading.Kind.PLAIN, eventId, type, fields);
   }
@@ -153,9 +153,9 @@ final class TelemetryLog implements Closeable {
     expire();
     if (segments.bytes() >= options.maxBytes()) {
       throw new StorageFullException(
-          "undelivered telemetry fills maxBytes ("
+          "undelivered telemetry has reached maxBytes ("
               + options.maxBytes()
-              + "); connect the device, or give it more room",
+              + "); connect the device, or increase maxBytes",
           null);
     }
   }

@@ -18,13 +18,13 @@ import java.util.function.LongSupplier;
 /**
  * The settings of a device's telemetry log.
  *
- * @param segmentAge how long a reading waits for its segment to fill
- * @param snapshotInterval the time between snapshots, which bounds the work of a start
- * @param retention how long segments stay, once delivered, counted from their sealing
- * @param maxBytes the room for segments; delivered ones leave early to stay within it
- * @param schemas the types of readings
- * @param wallMillis the device's clock
- * @param steadyMillis a clock that nobody sets
+ * @param segmentAge the time after which a segment is sealed for upload even if it is not full
+ * @param snapshotInterval the interval between snapshots, which bounds the replay work at startup
+ * @param retention how long delivered segments are retained, measured from when they were sealed
+ * @param maxBytes the disk quota for segments; delivered segments are deleted early to stay within it
+ * @param schemas the schemas of the reading types
+ * @param wallMillis the device's wall clock
+ * @param steadyMillis a monotonic clock
  */
 public record TelemetryOptions(
     Duration segmentAge,
@@ -34,7 +34,9 @@ public record TelemetryOptions(
     ReadingSchemas schemas,
     LongSupplier wallMillis,
     LongSupplier steadyMillis) {
-  /** 60 seconds, 5 minutes, 30 days, 256 MiB, and the clocks of the platform. */
+  /**
+   * The defaults: a segment age of 60 seconds, a snapshot every 5 minutes, 30 days of retention, a quota of 256 MiB, and the platform's clocks.
+   */
   public static final TelemetryOptions DEFAULT =
       new TelemetryOptions(
           Duration.ofSeconds(60),
@@ -45,21 +47,21 @@ public record TelemetryOptions(
           System::currentTimeMillis,
           () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
 
-  /** Checks the ranges. */
+  /** Validates the settings. */
   public TelemetryOptions {
     if (segmentAge.toMillis() < 1 || snapshotInterval.toMillis() < 1 || retention.toMillis() < 0) {
       throw new IllegalArgumentException(
-          "segmentAge and snapshotInterval are at least 1 ms, and retention is not negative");
+          "segmentAge and snapshotInterval must be at least 1 ms," + " and retention must not be negative");
     }
     if (maxBytes < Segment.MAX_BYTES) {
-      throw new IllegalArgumentException("maxBytes is at least " + Segment.MAX_BYTES);
+      throw new IllegalArgumentException("maxBytes must be at least " + Segment.MAX_BYTES);
     }
   }
 
   /**
-   * Reads the section {@code telemetry} of a device's configuration file.
+   * Reads the {@code telemetry} section of a device's configuration file.
    *
-   * @throws IllegalArgumentException if the file cannot be read or has a mistake, saying which
+   * @throws IllegalArgumentException if the file cannot be read or is invalid
    */
   public static TelemetryOptions read(File file) {
     try {
@@ -88,17 +90,19 @@ public record TelemetryOptions(
         : ifAbsent;
   }
 
-  /** Sets how long a reading waits for its segment to fill. */
+  /** Returns a copy with the time after which a segment is sealed even if it is not full. */
   public TelemetryOptions segmentAge(Duration age) {
     return with(next -> next.segmentAge = age);
   }
 
-  /** Sets the time between snapshots. */
+  /** Returns a copy with the given interval between snapshots. */
   public TelemetryOptions snapshotInterval(Duration interval) {
     return with(next -> next.snapshotInterval = interval);
   }
 
-  /** Sets how long delivered segments stay, and the room for all segments. */
+  /**
+   * Returns a copy with the retention period of delivered segments and the disk quota for all segments.
+   */
   public TelemetryOptions retention(Duration age, long bytes) {
     return with(
         next -> {
@@ -107,14 +111,13 @@ public record TelemetryOptions(
         });
   }
 
-  /** Sets the types of readings. */
+  /** Returns a copy with the given schemas of reading types. */
   public TelemetryOptions schemas(ReadingSchemas types) {
     return with(next -> next.schemas = types);
   }
 
   /**
-   * Sets the clocks. A device that sleeps needs a steady clock that runs meanwhile; the default is
-   * that of its {@link dev.converge.edge.client.Platform}.
+   * Returns a copy with the given clocks. On a device that sleeps, the monotonic clock must keep running during sleep. The default is the monotonic clock of the {@link dev.converge.edge.client.Platform}.
    */
   public TelemetryOptions clocks(LongSupplier wall, LongSupplier steady) {
     return with(

@@ -3,14 +3,14 @@ package dev.converge.edge.client.telemetry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of a device's telemetry.
+ * The upload progress of a device's telemetry.
  *
- * @param lastSequence the number of the newest entry; 0 for none
- * @param deliveredSequence the number up to which nothing is left to send
- * @param bytes the room that segments take
- * @param damagedFiles how many files have been set aside as {@code *.damaged}
- * @param unknownFields how many fields were appended since the start that their schemas lack
- * @param problem why segments are held up; or null
+ * @param lastSequence the sequence number of the latest entry, or 0 if there is none
+ * @param deliveredSequence the sequence number up to which nothing remains to be uploaded
+ * @param bytes the disk space used by segments
+ * @param damagedFiles the number of corrupt files that were renamed to {@code *.damaged}
+ * @param unknownFields the number of fields appended since startup that are not in their schema
+ * @param problem the reason why the upload is blocked, or null
  */
 public record TelemetryStatus(
     long lastSequence,
@@ -19,7 +19,7 @@ public record TelemetryStatus(
     int damagedFiles,
     long unknownFields,
     @Nullable String problem) {
-  /** Returns the number of entries that are still to be delivered. */
+  /** Returns the number of entries that have not been delivered yet. */
   public long pending() {
     return lastSequence - deliveredSequence;
   }

@@ -1,6 +1,5 @@
 /**
- * A device's durable log of readings, and its upload. Begin with {@link
- * dev.converge.edge.client.telemetry.EdgeTelemetry}.
+ * A durable log of telemetry readings on a device, and its upload to the cluster. Start with {@link dev.converge.edge.client.telemetry.EdgeTelemetry}.
  */
 @NullMarked
 package dev.converge.edge.client.telemetry;

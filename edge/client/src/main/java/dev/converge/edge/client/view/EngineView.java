@@ -246,7 +246,7 @@ public final class EngineView<C, E, S> {
     int form = confirmed.form();
     if (codec == null || state == null || form == 0 || confirmed.version() == null) {
       throw new WireException(
-          "the state of " + confirmed.type() + "/" + confirmed.id() + " came without its codec",
+          "the state of " + confirmed.type() + "/" + confirmed.id() + " is not in the format of its state codec",
           null);
     }
     byte[] bytes;
@@ -255,7 +255,7 @@ public final class EngineView<C, E, S> {
       bytes = Base64.getDecoder().decode(state.asText());
       vector = SessionToken.parse(confirmed.version()).positions();
     } catch (IllegalArgumentException e) {
-      throw new WireException("the state is damaged: " + e.getMessage(), e);
+      throw new WireException("the state is corrupt: " + e.getMessage(), e);
     }
     try {
       return new Decoded<>(StoredStates.current(codec).decode(bytes, form), vector, false);

@@ -53,7 +53,7 @@ class ReassemblyTest {
     assertThatThrownBy(() -> reassembly.add(message(5_001).split(1, 512).get(0)))
         .hasMessageContaining("at most 5000 bytes");
     assertThatThrownBy(() -> reassembly.add(new Packet("t", "l", "", "", "1 0 2", new byte[3])))
-        .hasMessageContaining("beyond its message");
-    assertThatThrownBy(() -> message(1).split(1, 100)).hasMessageContaining("no room");
+        .hasMessageContaining("beyond the end of its message");
+    assertThatThrownBy(() -> message(1).split(1, 100)).hasMessageContaining("too small for the topic");
   }
 }
