@@ -39,7 +39,7 @@ export class Deltas {
     for (let at = 0; at < delta.length; ) {
       const [first = 0, second = 0, length = Infinity] = delta.subarray(at, at + 3);
       const offset = first * 256 + second;
-      if (first < 16 && offset + length > this.#base.length) throw new Error('a delta does not fit its base');
+      if (first < 16 && offset + length > this.#base.length) throw new Error('invalid delta');
       message += first < 16 ? this.#base.slice(offset, offset + length) : String.fromCharCode(first);
       at += first < 16 ? 3 : 1;
     }

@@ -15,8 +15,8 @@ const depthOf = (value) =>
 export function edited(fields, { op, path, value }) {
   const names = Array.isArray(path) ? path : path.split('.');
   if (!names.length || names.length > 32 || (names !== path && names.includes('')))
-    throw new TypeError('a path has 1 to 32 field names, such as a.b.c');
-  if (names.length + depthOf(value) > 48) throw new TypeError('a path and its value are nested at most 48 deep');
+    throw new TypeError('a path must have 1 to 32 field names, such as a.b.c');
+  if (names.length + depthOf(value) > 48) throw new TypeError('a path and its value must have at most 48 levels');
   if (op !== 'unset' && value === undefined) throw new TypeError(`${op} needs a value`);
   /** @param {Json} old @param {number} depth @returns {Json} */
   const descend = (old, depth) => {
@@ -33,7 +33,7 @@ export function edited(fields, { op, path, value }) {
     if (op === 'set' || op === 'unset') return value;
     if (op === 'increment' && isNumber(value)) return add(expect(isNumber, 'number') ?? 0, value);
     if (op !== 'push' && op !== 'pull')
-      throw new TypeError('an edit is set, unset, increment by a number, push or pull');
+      throw new TypeError('op must be set, unset, increment by a number, push or pull');
     /** @type {Json[]} */
     const array = expect(Array.isArray, 'array') ?? [];
     const others = array.filter((element) => !isSameElement(element, value));

@@ -9,24 +9,30 @@ import { checkRange, neighbours, piecesOf, positionAfter, splice } from './seque
 import { randomName } from './tab.js';
 import { covers } from './tokens.js';
 
-/** An entity of any type. @template T */
+/** A handle to an entity of any type. @template T */
 export class Entity {
   /** @param {Tab} tab @param {string} type @param {string} id */
   constructor(tab, type, id) {
     tab.mirror.model(type);
     const isId = typeof id === 'string' && /^[^\p{Cs}\0]+$/u.test(id) && utf8(id).length <= 512;
-    demand(isId, 'an id is a string of 1 to 512 bytes of UTF-8, without U+0000');
+    demand(isId, 'an id must be a string of 1 to 512 bytes of UTF-8, without U+0000');
     /** @protected */
     this.tab = tab;
     this.name = { type, id };
   }
 
-  /** Returns the same object until something changes. @returns {View<T>} */
+  /**
+   * Returns the local view of the entity. Returns the same object instance until the view changes.
+   * @returns {View<T>}
+   */
   view() {
     return this.tab.mirror.view(this.name);
   }
 
-  /** Keeps the entity on the device, and calls back now and at each change. @param {(view: View<T>) => void} listener */
+  /**
+   * Keeps the entity in sync, and calls the listener immediately and after each change.
+   * @param {(view: View<T>) => void} listener
+   */
   watch(listener) {
     let last = this.view();
     const check = () => {
@@ -41,26 +47,33 @@ export class Entity {
     };
   }
 
-  /** Shows a command at once, and resolves when it is stored. Throws if it is invalid. @param {Command} command */
+  /**
+   * Applies a command to the local view immediately, and resolves when it is stored. Throws if the command is invalid.
+   * @param {Command} command
+   */
   write(command) {
     return this.tab.writer.write(this.name, command);
   }
 
   /**
-   * Reads from a majority of nodes, or a state that covers the token `after`. Rejects if that cannot be had.
+   * Performs a strong read from a majority of nodes, or a causal read of a state that covers the session token `after`.
+   * Rejects if the consistency level cannot be met.
    * @param {{ after?: string }} options @returns {Promise<T>}
    */
   async read({ after } = {}) {
     const { isLoaded, seen, value } = this.view();
     if (after && isLoaded && covers(seen, after)) return value;
     const answer = await this.tab.call('read', this.name, after ? 'causal' : 'strong', after);
-    const erased = answer.item?.erased === undefined ? undefined : { code: 'erased', detail: 'it was erased' };
+    const erased = answer.item?.erased === undefined ? undefined : { code: 'erased', detail: 'the entity was erased' };
     const problem = answer.problem ?? answer.item.problem ?? erased;
     if (problem) throw failure(problem.code, `cannot read ${this.name.id}: ${problem.detail}`);
     return answer.item.state;
   }
 
-  /** Joins the entity's room with a state such as a cursor. @param {Json} state @param {(peers: Peer[], code?: Code) => void} listener */
+  /**
+   * Joins the entity's presence room and shares a transient state, such as a cursor position.
+   * @param {Json} state @param {(peers: Peer[], code?: Code) => void} listener
+   */
   join(state, listener) {
     const { tab, name } = this;
     const member = randomName();
@@ -83,24 +96,24 @@ export class Entity {
 
 /** @template {JsonObject} [F=JsonObject] @extends {Entity<DocumentState<F>>} */
 export class SharedDocument extends Entity {
-  /** Sets fields; null removes one. @param {{ [N in keyof F]?: F[N] | null }} fields */
+  /** Sets the given fields and removes those whose value is null. @param {{ [N in keyof F]?: F[N] | null }} fields */
   patch(fields) {
     return this.write({ command: 'patch', fields });
   }
 
-  /** @param {F} fields */
+  /** Replaces all fields of the document. @param {F} fields */
   replace(fields) {
     return this.write({ command: 'replace', fields });
   }
 
-  /** @param {Edit[]} edits */
+  /** Applies path edits as a single write. @param {Edit[]} edits */
   edit(...edits) {
     return this.write({ command: 'edit', edits });
   }
 
   /**
-   * Lets a function change a copy of the fields, and writes the difference. Loads an unknown document first, and
-   * rejects with `not-loaded` if it cannot.
+   * Passes a copy of the fields to `change` and writes the resulting difference. If the document has not been loaded,
+   * loads it first, and rejects with `not-loaded` if that fails.
    * @param {(draft: Partial<F>) => void} change
    */
   update(change) {
@@ -124,9 +137,9 @@ async function withKnown(tab, entity, task) {
   if (tab.mirror.isKnown(entity)) return task();
   const release = tab.hold(entity);
   try {
-    const { error = 'the node has not sent it' } = await tab.call('sync');
+    const { error = 'not sent by the node' } = await tab.call('sync');
     const view = tab.mirror.view(entity);
-    const why = `cannot update ${entity.id}, which is not loaded (${view.error ?? error}); patch or replace creates one`;
+    const why = `cannot update ${entity.id}, which is not loaded (${view.error ?? error}); create it with replace`;
     demand(tab.mirror.isKnown(entity), why, view.code ?? 'not-loaded', Error);
     return task();
   } finally {
@@ -136,7 +149,10 @@ async function withKnown(tab, entity, task) {
 
 /** @extends {Entity<ValueState>} */
 export class SharedValue extends Entity {
-  /** Runs an operation, such as `do('orset', 'add', { element: 'ada' })`. @param {string} type @param {string} op @param {JsonObject} [operands] */
+  /**
+   * Applies a CRDT operation, for example `do('orset', 'add', { element: 'ada' })`.
+   * @param {string} type @param {string} op @param {JsonObject} [operands]
+   */
   do(type, op, operands) {
     return this.write({ ...operands, command: 'do', type, op });
   }
@@ -153,25 +169,34 @@ function reserveIds(tab, content) {
 
 /** @template [E=Json] @extends {Entity<ListState<E>>} */
 export class SharedList extends Entity {
-  /** @param {number} index @param {number} count @param {E[]} elements */
+  /**
+   * Replaces `count` elements, starting at `index`.
+   * @param {number} index @param {number} count @param {E[]} elements
+   */
   splice(index, count, ...elements) {
     return this.write(splice(this.view().value, index, count, elements, reserveIds(this.tab, elements)));
   }
 
-  /** @param {E[]} elements */
+  /** Appends elements to the list. @param {E[]} elements */
   push(...elements) {
     return this.splice(this.view().value.elements.length, 0, ...elements);
   }
 }
 
-/** A text. Positions count UTF-16 units, as in strings. @extends {Entity<TextState>} */
+/**
+ * A collaborative text. Positions are counted in UTF-16 code units, as in JavaScript strings.
+ * @extends {Entity<TextState>}
+ */
 export class SharedText extends Entity {
-  /** @param {number} index @param {number} count */
+  /** Replaces `count` code units, starting at `index`, with `text`. @param {number} index @param {number} count */
   splice(index, count, text = '') {
     return this.write(this.change(this.view().value, index, count, text));
   }
 
-  /** Makes the command of a splice in a state that may be outdated. @param {TextState} state @param {number} index @param {number} count @param {string} text */
+  /**
+   * Builds the command for a splice whose positions refer to `state`, which may be outdated.
+   * @param {TextState} state @param {number} index @param {number} count @param {string} text
+   */
   change(state, index, count, text) {
     checkRange(index, count, state.text.length);
     const head = state.text.slice(0, index);
@@ -180,19 +205,25 @@ export class SharedText extends Entity {
     return splice(state, [...head].length, [...removed].length, [...text], reserveIds(this.tab, [...text]));
   }
 
-  /** Returns a name for a position that survives edits and holds on all devices. @param {number} index */
+  /**
+   * Returns an anchor: an identifier for a position that survives edits and is valid on all devices.
+   * @param {number} index
+   */
   anchor(index, state = this.view().value) {
     return neighbours(state, [...state.text.slice(0, index)].length).after ?? '';
   }
 
-  /** Returns the position of an anchor, or -1 if its text has not arrived. @param {string} anchor */
+  /**
+   * Returns the current position of an anchor, or -1 if the device has not received the anchored text yet.
+   * @param {string} anchor
+   */
   indexOf(anchor) {
     const state = this.view().value;
     const position = anchor ? positionAfter(state, anchor) : 0;
     return position < 0 ? -1 : [...state.text].slice(0, position).join('').length;
   }
 
-  /** Returns the text in parts, each with the `run` of the client that typed it. */
+  /** Returns the text as spans, each with the `run` id of the client that inserted it. */
   spans() {
     return piecesOf(this.view().value).flatMap(({ author, content }) =>
       content ? [{ author, text: content.join('') }] : [],

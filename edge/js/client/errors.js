@@ -13,7 +13,7 @@ export function demand(condition, message, code = 'invalid-argument', Kind = Typ
 
 /** Refuses an object with a misspelled property. @param {object} others what is left after the known ones */
 export function demandNoMore(others) {
-  for (const name in others) demand(false, `the property '${name}' is unknown`);
+  for (const name in others) demand(false, `unknown property '${name}'`);
 }
 
 /** Gives an exception of the database a code, and keeps its name. @param {unknown} thrown @returns {CodedError} */

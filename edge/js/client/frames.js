@@ -42,15 +42,13 @@ const shape = (fields, rule) => (value, field) => {
 const any = (value) => value;
 const object = is('an object', isObject);
 const text = is('a string', (value) => typeof value === 'string');
-const number = is('a whole number from 0 up', (value) => Number.isInteger(value) && value >= 0);
+const number = is('an integer >= 0', (value) => Number.isInteger(value) && value >= 0);
 const maybeText = optional(text);
 const maybeNumber = optional(number);
 const flag = optional(any, false);
 const words = optional((value, field) => [...new Set(list(text, 10_000)(value, field))].sort());
 export const deviceName = like(/^[A-Za-z0-9-]{1,40}$/);
-export const writeName = is('a number from 1 up, or run.number', (value) =>
-  /^([0-9a-z]{1,16}\.)?[1-9]\d*$/.test(value),
-);
+export const writeName = is('an integer >= 1 or run.number', (value) => /^([0-9a-z]{1,16}\.)?[1-9]\d*$/.test(value));
 const names = optional(list(writeName));
 const conditions = is(
   'values or lists of values',
@@ -62,7 +60,7 @@ const conditions = is(
 );
 export const filter = shape(
   { type: text, ids: words, prefix: maybeText, where: optional(conditions) },
-  (it) => it.ids && 'prefix' in it && malformed('ids', 'left out where there is a prefix'),
+  (it) => it.ids && 'prefix' in it && malformed('ids', 'omitted with a prefix'),
 );
 const filters = optional(list(filter));
 const entity = { t: text, k: text };
@@ -84,7 +82,7 @@ const state = shape(
   (it) =>
     it.patch
       ? text(it.base, 'base')
-      : 'state' in it || 'erased' in it || it.gone || it.problem || malformed('state', 'there'),
+      : 'state' in it || 'erased' in it || it.gone || it.problem || malformed('state', 'set'),
 );
 const item = shape({
   n: writeName,

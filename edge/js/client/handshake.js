@@ -7,7 +7,7 @@ import { own } from './json.js';
 import { hasPrefixOf } from './ledger.js';
 import { keyOf, lacksVerdict } from './queue.js';
 
-const DENIED = { code: 'not-allowed', detail: 'the token does not allow this' };
+const DENIED = { code: 'not-allowed', detail: 'access denied for this token' };
 
 /** @param {Machine} machine @returns {Frame} */
 export function helloOf({ ledger, now, self }) {
@@ -83,7 +83,7 @@ export function takeWelcome(ledger, session) {
 export function versionProblem({ welcome }, { type, version }) {
   const [lowest, present] = own(welcome.types, type) ?? [];
   if (version < lowest || version > present)
-    return `the node reads versions ${lowest} to ${present} of '${type}', not ${version}`;
+    return `the node supports versions ${lowest} to ${present} of '${type}', not ${version}`;
 }
 
 /** Lists the types, prefixes and entities that do not sync. @param {Machine} machine @param {Session} session */
@@ -103,7 +103,7 @@ export function setAsideOf({ ledger, self }, session) {
     const error = versionProblem(session, { type, version: self.models.get(type)?.version ?? 1 });
     if (error) all.push({ type, prefix: '', code: 'schema', error });
     else if (self.models.has(type) && !own(types, type))
-      all.push({ type, prefix: '', code: 'unknown-type', error: `the node has no entity type '${type}'` });
+      all.push({ type, prefix: '', code: 'unknown-type', error: `type '${type}' not found on the node` });
   }
   return all;
 }

@@ -16,12 +16,14 @@ export { Entity, SharedDocument, SharedList, SharedText, SharedValue } from './e
 async function storeOf({ name = 'converge', store, durability }) {
   if (store) return store;
   if (!globalThis.location && !globalThis.indexedDB) return new (await import('./memory.js')).MemoryStore();
-  const why = 'Converge needs IndexedDB and Web Locks, which browsers offer over HTTPS and on localhost';
+  const why = 'IndexedDB and Web Locks are required; use HTTPS or localhost';
   demand(globalThis.navigator?.locks && globalThis.indexedDB, why, 'unsupported', Error);
   return new Store(name, durability);
 }
 
-/** A device in a browser or on Node.js. Methods that take a listener return a function that removes it. */
+/**
+ * An offline-first client for browsers and Node.js. Methods that accept a listener return a function that removes it.
+ */
 export class EdgeClient {
   #tab;
   #snapshots = new Snapshots();
@@ -29,7 +31,7 @@ export class EdgeClient {
   #status;
 
   /**
-   * Opens the local database and starts to sync. Does not wait for a network.
+   * Opens the local database and starts syncing. Does not wait for a connection.
    * @template [Documents=never] the fields of each document type, for a typed client
    * @param {Options & { documents?: [Documents] extends [never] ? string[] : NoInfer<keyof Documents>[] }} options
    * @returns {Promise<Opened<Documents>>}
@@ -39,9 +41,9 @@ export class EdgeClient {
     const areAddresses = gateways?.length && gateways.every((address) => /^https?:\/\/./.test(address));
     demand(
       gateways ? areAddresses : globalThis.location,
-      'gateways are one or more addresses such as https://node-1:8551',
+      'gateways must be one or more URLs such as https://node-1:8551',
     );
-    demand(transport !== 'websocket' || globalThis.WebSocket, 'this runtime has no WebSocket', 'unsupported', Error);
+    demand(transport !== 'websocket' || globalThis.WebSocket, 'WebSocket is not supported', 'unsupported', Error);
     deviceName(device, 'device');
     const tab = new Tab(await storeOf(options), options);
     await tab.start(device).catch((thrown) => {
@@ -60,37 +62,50 @@ export class EdgeClient {
     this.run = tab.self.run;
   }
 
-  /** @template [T=Json] @param {string} type @param {string} id @returns {Entity<T>} */
+  /**
+   * Returns a handle to an entity of any type.
+   * @template [T=Json] @param {string} type @param {string} id @returns {Entity<T>}
+   */
   entity(type, id) {
     return new Entity(this.#tab, type, id);
   }
 
-  /** @template {JsonObject} [F=JsonObject] @param {string} type @param {string} id @returns {SharedDocument<F>} */
+  /**
+   * Returns a handle to a document.
+   * @template {JsonObject} [F=JsonObject] @param {string} type @param {string} id @returns {SharedDocument<F>}
+   */
   document(type, id) {
     return new SharedDocument(this.#tab, type, id);
   }
 
-  /** @param {string} id */
+  /** Returns a handle to a CRDT value, such as a counter or a set. @param {string} id */
   value(id) {
     return new SharedValue(this.#tab, 'value', id);
   }
 
-  /** @param {string} id */
+  /** Returns a handle to a collaborative text. @param {string} id */
   text(id) {
     return new SharedText(this.#tab, 'text', id);
   }
 
-  /** @template [E=Json] @param {string} id @returns {SharedList<E>} */
+  /** Returns a handle to a collaborative list. @template [E=Json] @param {string} id @returns {SharedList<E>} */
   list(id) {
     return new SharedList(this.#tab, 'list', id);
   }
 
-  /** Keeps these entities on the device, also after a restart. @param {Filter} wanted */
+  /**
+   * Subscribes to the entities that match a filter. The subscription persists across restarts.
+   * @param {Filter} wanted
+   */
   want(wanted) {
     return this.#filter('want', wanted);
   }
 
-  /** Undoes `want`, and deletes the states once no watcher, write or other filter needs them. @param {Filter} wanted */
+  /**
+   * Cancels a subscription created with `want`. Local states are deleted once no watcher, write or other filter needs
+   * them.
+   * @param {Filter} wanted
+   */
   leave(wanted) {
     return this.#filter('leave', wanted);
   }
@@ -99,7 +114,7 @@ export class EdgeClient {
   async #filter(method, { type, ids, prefix = ids ? undefined : '', where }) {
     this.#tab.mirror.model(type);
     for (const id of ids ?? []) this.entity(type, id);
-    demand(!(ids && where), "'where' goes with a prefix, not with ids");
+    demand(!(ids && where), "'where' must be omitted with ids");
     for (const path in where) demand(where[path] !== undefined, `'where' has no value for ${path}`);
     const wanted = filter(plain({ type, ids, prefix, where }));
     // Nodes refuse the whole `hello` beyond these limits.
@@ -110,7 +125,7 @@ export class EdgeClient {
     const fits = all.length <= 2000 && all.flatMap((it) => Object.values(it.where ?? {}).flat()).length <= 1000;
     demand(
       fits || ids || method === 'leave',
-      'a device has at most 2,000 filters with 1,000 values',
+      'a device must have at most 2,000 filters with 1,000 values',
       'too-large',
       RangeError,
     );
@@ -123,13 +138,19 @@ export class EdgeClient {
     return this.#tab.call(method, ...args);
   };
 
-  /** Searches the entities on the device. Returns the same array until the result changes. @template [F=never] @param {Query} query @returns {Row<F>[]} */
+  /**
+   * Runs a query against the local entities. Returns the same array instance until the result changes.
+   * @template [F=never] @param {Query} query @returns {Row<F>[]}
+   */
   query(query) {
     const key = JSON.stringify(query, (_, value) => (typeof value === 'bigint' ? `${value}n` : value));
     return /** @type {Row<F>[]} */ (this.#snapshots.stable(key, select(this.#tab.mirror.all(query.type), query)));
   }
 
-  /** Calls back with the result of a query, now and whenever it changes. @template [F=never] @param {Query} query @param {(views: Row<F>[]) => void} listener */
+  /**
+   * Calls the listener with the result of a query, immediately and whenever the result changes.
+   * @template [F=never] @param {Query} query @param {(views: Row<F>[]) => void} listener
+   */
   watch(query, listener) {
     const run = () => /** @type {Row<F>[]} */ (select(this.#tab.mirror.all(query.type), query));
     let last = run();
@@ -143,12 +164,15 @@ export class EdgeClient {
     return stop;
   }
 
-  /** @template {keyof Events} N @param {N} name @param {(detail: Events[N]) => void} listener @returns {() => void} */
+  /**
+   * Registers a listener for a client event.
+   * @template {keyof Events} N @param {N} name @param {(detail: Events[N]) => void} listener @returns {() => void}
+   */
   on(name, listener) {
     return this.#tab.on(name, /** @type {(detail: Json) => void} */ (listener));
   }
 
-  /** Is the same object until something changes. */
+  /** The sync status. Returns the same object instance until the status changes. */
   get status() {
     const { status, leader, mirror } = this.#tab;
     const now = { setAside: [], ...status, isLeader: !!leader, lastSync: mirror.progress.lastSync };
@@ -162,8 +186,8 @@ export class EdgeClient {
   }
 
   /**
-   * Waits until a node has applied or refused a write, or the one it was joined with. Rejects if the client stops or
-   * is closed first, or the write leaves the queue.
+   * Waits until a node has applied or refused a write, or the write into which it was merged. Rejects if the client
+   * stops or is closed first, or if the write is removed from the queue.
    * @param {Write} write @returns {Promise<Write>}
    */
   verdict(write) {
@@ -174,7 +198,7 @@ export class EdgeClient {
         const now = mirror.queue.of(write).find(({ seq }) => seq >= write.seq);
         if (now && !lacksVerdict(now)) resolve(now);
         else if (phase === 'stopped') reject(failure(code, error));
-        else if (!now && mirror.seq >= write.seq) reject(failure('not-queued', 'the write has left the queue'));
+        else if (!now && mirror.seq >= write.seq) reject(failure('not-queued', 'the write is not in the queue'));
         else return;
         for (const stop of stops) stop();
       };
@@ -183,23 +207,34 @@ export class EdgeClient {
     });
   }
 
-  /** Sends a refused write again. @param {Write} write */
+  /** Retries a failed write. @param {Write} write */
   async retry(write) {
     await this.#call('settle', write.seq, true);
   }
 
-  /** Forgets a refused write, or one whose type the nodes do not read. @param {Write} write */
+  /**
+   * Removes a write from the queue if it has failed or if the nodes do not support its schema version.
+   * @param {Write} write
+   */
   async drop(write) {
     await this.#call('settle', write.seq, false);
   }
 
-  /** Settles the conflict of a write. @param {Write} write @param {string | JsonObject} choose `as-it-is`, a side, or a command in place of all sides */
+  /**
+   * Resolves the conflict of a write.
+   * @param {Write} write
+   * @param {string | JsonObject} choose `as-it-is`, the name of a side, or a command that replaces all sides
+   */
   decide(write, choose) {
-    demand(write.conflict, 'this write has no open conflict');
+    demand(write.conflict, 'the write has no open conflict');
     return this.#tab.writer.write(write, { command: '~decide', conflict: write.conflict, choose });
   }
 
-  /** Syncs all that was wanted or written before. The result has `code` and `error` if that did not get through. @returns {Promise<SyncResult>} */
+  /**
+   * Syncs all subscriptions and writes that were made before this call. If the sync fails, the result has `code` and
+   * `error` set.
+   * @returns {Promise<SyncResult>}
+   */
   sync() {
     return this.#call('sync').catch((error) => {
       if (error.code === 'closed') throw error;
@@ -207,7 +242,7 @@ export class EdgeClient {
     });
   }
 
-  /** Stops syncing in all tabs; writes are queued. */
+  /** Pauses syncing in all tabs. Writes are queued until `resume` is called. */
   async pause() {
     await this.#tab.call('pause');
   }
@@ -216,14 +251,17 @@ export class EdgeClient {
     await this.#tab.call('resume');
   }
 
-  /** Goes on after `wrong-user`, and sends the queue in the new name. For a token that was replaced by one of another name. */
+  /**
+   * Resumes syncing after a `wrong-user` error, and sends the queued writes as the new user. Use this when a token is
+   * replaced by one with a different name.
+   */
   async acceptNewUser() {
     await this.#tab.call('resume', true);
   }
 
   /**
-   * Deletes the database and closes the clients of all tabs. Returns the writes that were not safe, and are lost.
-   * With `ifSent`, rejects with `unsent` and deletes nothing if there are any.
+   * Deletes the database and closes the clients in all tabs. Returns the writes that had not reached the status `safe`
+   * and may be lost. If `ifSent` is set and there are such writes, rejects with `unsent` and deletes nothing.
    * @param {{ ifSent?: boolean }} options @returns {Promise<Write[]>}
    */
   async signOut({ ifSent, ...others } = {}) {

@@ -40,7 +40,7 @@ export function parse(text, number = toNumber) {
     at++;
     if (token === '[') return items;
     const object = Object.fromEntries(items);
-    if (Object.keys(object).length < items.length) throw new SyntaxError('an object has a field twice');
+    if (Object.keys(object).length < items.length) throw new SyntaxError('duplicate field');
     return object;
   };
   return next();
@@ -74,13 +74,13 @@ export function stringify(value, isCanonical = false, depth = 0, path = '') {
     if (typeof value === 'bigint' && String(value).length > 1000) refuse('a number has more than 1,000 digits');
     return isCanonical ? decimal(value).join('e').replace(/e0$/, '') : String(value);
   }
-  if (typeof value === 'string' && /\p{Cs}/u.test(value)) refuse('a string has half a surrogate pair');
+  if (typeof value === 'string' && /\p{Cs}/u.test(value)) refuse('unpaired surrogate');
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return JSON.stringify(value);
   if (Array.isArray(value)) return `[${Array.from(value, write)}]`;
-  if (value instanceof Date && !value.toJSON()) refuse('a Date is invalid');
+  if (value instanceof Date && !value.toJSON()) refuse('invalid Date');
   if (typeof value?.toJSON === 'function') return stringify(value.toJSON(), isCanonical, depth + 1, path);
   if (!isObject(value) || Symbol.toStringTag in value || value instanceof RegExp || value instanceof Error) {
-    refuse(`${Object(value) === value ? value.constructor?.name : String(value)} is no JSON value`);
+    refuse(`${Object(value) === value ? value.constructor?.name : String(value)} is not a JSON value`);
   }
   const names = Object.keys(value).filter((name) => value[name] !== undefined);
   if (names.some((name) => name.length > 16_000)) refuse('a field name has more than 16,000 characters');

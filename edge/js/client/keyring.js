@@ -28,7 +28,7 @@ function imported(key) {
     return crypto.subtle.importKey('raw', key, 'AES-GCM', false, ['encrypt', 'decrypt']);
   throw failure(
     'invalid-argument',
-    'a key is 32 bytes in a Uint8Array, or a CryptoKey that decrypts AES-GCM',
+    'a key must be 32 bytes in a Uint8Array, or a CryptoKey that decrypts AES-GCM',
     TypeError,
   );
 }
@@ -43,7 +43,7 @@ export class Keyring {
     if (this.#keys.size < keys.length || !keys.every(({ id }) => typeof id === 'string' && /^[\w.-]{1,64}$/.test(id))) {
       throw failure(
         'invalid-argument',
-        'each key has an id of its own, 1 to 64 characters of [A-Za-z0-9._-]',
+        'key ids must be unique and have 1 to 64 characters of [A-Za-z0-9._-]',
         TypeError,
       );
     }

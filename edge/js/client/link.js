@@ -54,10 +54,10 @@ export class Link {
     try {
       token = `${(await (typeof given === 'function' ? given() : given)) || ''}`.trim();
       // The error of Headers would quote the token.
-      if (/[^ -~]/.test(token)) throw new Error('it has a control or non-ASCII character');
+      if (/[^ -~]/.test(token)) throw new Error('control or non-ASCII character');
       if (token) this.#headers.set('Authorization', `Bearer ${token}`);
     } catch (error) {
-      throw failure('unauthenticated', `no token: ${error}`);
+      throw failure('unauthenticated', `cannot get a token: ${error}`);
     }
     // A subprotocol cannot carry all characters.
     if (transport === 'http' || !globalThis.WebSocket || /[^\w.~+-]/.test(token) || this.#abort.signal.aborted) return;
@@ -140,7 +140,7 @@ export class Link {
     const origin = globalThis.location?.origin;
     if (this.#can || !origin || origin === new URL(this.#gateway).origin) return;
     return fetch(`${this.#gateway}/health/live`, { mode: 'no-cors', signal: this.#abort.signal }).then(
-      () => failure('origin-not-allowed', `${this.#gateway} answers, but not to ${origin}; see converge.http.origins`),
+      () => failure('origin-not-allowed', `${this.#gateway} does not allow ${origin}; see converge.http.origins`),
       () => undefined,
     );
   }

@@ -159,7 +159,7 @@ export class Machine {
     if (phase === 'idle' && session) ledger.isStale || ledger.untold.size ? this.#greet(session) : this.#start(session);
     else if (phase === 'idle' || phase === 'offline') this.connect();
     else if (phase === 'resolving') this.resolved();
-    else if (isDue) this.fail('timeout', `no answer within ${this.settings.answer} ms`);
+    else if (isDue) this.fail('timeout', `no response within ${this.settings.answer} ms`);
   }
 
   connect() {
@@ -249,7 +249,7 @@ export class Machine {
       if (kind === 'problem' && frame.code !== 'unknown-frame') return this.#problem(frame);
       if (kind === 'reset') {
         this.recovery?.takeReset(this, frame);
-        return this.#restart('reset', 'the history of the cluster differs from that of this device');
+        return this.#restart('reset', 'cluster and device history differ');
       }
       if (kind === 'welcome' && this.phase === 'handshake') this.#welcome(frame);
       if (kind === 'mark') ledger.advance({ history: frame.history });
@@ -285,7 +285,7 @@ export class Machine {
     const { ledger } = this;
     const { user = welcome.user } = ledger.progress;
     if (welcome.user && welcome.user !== user) {
-      const why = `the database belongs to '${user}', the token to '${welcome.user}'; sign out, or use another name`;
+      const why = `the database belongs to '${user}', not '${welcome.user}'; sign out, or use another name`;
       return this.end('stopped', 'wrong-user', why);
     }
     const session = this.session && this.session.welcome.sync === welcome.sync ? this.session : newSession(welcome);
@@ -411,7 +411,7 @@ export class Machine {
       if (notBefore > now.steady) this.due = Math.min(this.due, notBefore);
     }
     const stuck = open.find((write) => write.seq <= this.goal && lacksVerdict(write));
-    const error = stuck && `a write to ${stuck.type} '${stuck.id}' waits: ${stuck.why ?? 'the gateway is busy'}`;
+    const error = stuck && `a write to ${stuck.type} '${stuck.id}' is waiting: ${stuck.why ?? 'the gateway is busy'}`;
     this.#report(this.round, { code: error && 'waiting', error });
     this.#poll(session);
   }

@@ -4,8 +4,8 @@ import { demand } from './errors.js';
 import { claimed, unsentOf } from './store.js';
 
 /**
- * A database in memory, for Node.js and for tests. One client at a time may use it. A later client finds what an
- * earlier one left, as after a reload.
+ * An in-memory database for Node.js and for tests. Only one client can use it at a time. Its contents outlive the
+ * client, so the next client sees them as it would after a page reload.
  * @implements {Storage}
  */
 export class MemoryStore {
@@ -19,7 +19,7 @@ export class MemoryStore {
 
   /** @param {string} device @param {string} [owner] */
   async open(device, owner) {
-    demand(!this.#isOpen, 'another client uses this store; close that one first', 'in-use', Error);
+    demand(!this.#isOpen, 'the store is in use by another client; close it first', 'in-use', Error);
     this.#head = claimed(this.#head, device, owner);
     this.#isOpen = true;
   }

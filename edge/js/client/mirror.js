@@ -92,7 +92,7 @@ export class Mirror {
   /** @param {string} type */
   model(type) {
     const model = this.models.get(type);
-    demand(model, `the type '${type}' is unknown; name it in the option documents or types`, 'unknown-type');
+    demand(model, `unknown type '${type}'; add it to the option documents or types`, 'unknown-type');
     return model;
   }
 

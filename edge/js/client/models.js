@@ -8,7 +8,7 @@ import { sequenceModel } from './sequences.js';
 
 /** @param {object} known @param {string} name */
 function choose(known, name) {
-  return own(known, name) ?? refuse(`'${name}' is none of ${Object.keys(known).join(', ')}`);
+  return own(known, name) ?? refuse(`'${name}' must be one of ${Object.keys(known).join(', ')}`);
 }
 
 /** @param {string} reason @returns {never} */
@@ -24,9 +24,7 @@ const model = (empty, handlers) => ({
 
 /** @param {Json} by */
 const amount = (by = 1, least = 1) =>
-  isNumber(by) && Number.isInteger(Number(by)) && by >= least
-    ? by
-    : refuse(`${by} is no whole number from ${least} up`);
+  isNumber(by) && Number.isInteger(Number(by)) && by >= least ? by : refuse(`${by} must be an integer >= ${least}`);
 /** @param {Json} fields */
 const live = (fields) => (isObject(fields) ? { fields, deleted: false } : refuse("'fields' must be an object"));
 /** @param {Json} cart */
@@ -42,7 +40,7 @@ const without = (set, element) => (set ?? []).filter((other) => !isEqual(other, 
 const ABSENT = live({});
 const DOCUMENT = model(ABSENT, {
   patch(state, { fields }) {
-    if (!Object.keys(live(fields).fields).length) refuse('a patch sets at least one field; null removes one');
+    if (!Object.keys(live(fields).fields).length) refuse('a patch must have at least one field; null removes one');
     const all = Object.entries({ ...state.fields, ...fields });
     return live(Object.fromEntries(all.filter(([name]) => own(fields, name) !== null)));
   },
@@ -50,7 +48,7 @@ const DOCUMENT = model(ABSENT, {
   edit: (state, { edits }) =>
     edits.length && edits.length <= 10_000
       ? live(edits.reduce(edited, state.fields))
-      : refuse('a command has 1 to 10,000 edits'),
+      : refuse('a command must have 1 to 10,000 edits'),
   delete: (state) => (state === ABSENT ? state : { fields: {}, deleted: true }),
 });
 

@@ -17,7 +17,7 @@ export function sendPiece(machine, session, write) {
 export function takeHave(machine, { upload, welcome }, { ask, upTo = 0, size }) {
   if (!upload || upload.ask !== ask) return;
   // A gateway that keeps forgetting the pieces must not be asked in a loop.
-  if (upTo <= upload.at) return machine.fail('offline', 'the gateway has lost the pieces of a large write');
+  if (upTo <= upload.at) return machine.fail('offline', 'the gateway lost a partial upload');
   const time = machine.now.steady - upload.sentAt;
   const piece = machine.piece * (time < 1000 ? 2 : time > 3000 ? 0.5 : 1);
   machine.piece = Math.floor(Math.max(1024, Math.min(piece, machine.room, welcome.limits.message / 4)));

@@ -31,5 +31,5 @@ function changed(value, [name, ...rest], step) {
 
 /** @param {boolean} condition */
 function fits(condition) {
-  if (!condition) throw new Error('a patch does not fit its base');
+  if (!condition) throw new Error('invalid patch');
 }

@@ -36,7 +36,7 @@ const operandOf = (value) => (Object(value) === value ? plain(value) : value);
 function conditionOf(wanted) {
   if (wanted?.constructor !== Object) return operandOf(wanted);
   for (const name in wanted)
-    demand(own(OPERATORS, name), `the operator '${name}' is none of ${Object.keys(OPERATORS)}`);
+    demand(own(OPERATORS, name), `operator '${name}' must be one of ${Object.keys(OPERATORS)}`);
   return mapValues(wanted, operandOf);
 }
 
@@ -48,7 +48,7 @@ const mapValues = (object, change) =>
 export function select(views, query) {
   const { type: _, prefix = '', where, orderBy, descending, locale, offset = 0, limit = Infinity, ...others } = query;
   demandNoMore(others);
-  demand(offset >= 0 && limit >= 0, 'offset and limit are numbers from 0 up');
+  demand(offset >= 0 && limit >= 0, 'offset and limit must be >= 0');
   const conditions = mapValues(where ?? {}, conditionOf);
   const collator = locale && new Intl.Collator(locale);
   /** @param {Json} a @param {Json} b */

@@ -9,7 +9,7 @@ import { Keyring, keyIdOf } from './keyring.js';
 /** @param {Edit} edit */
 const namesOf = ({ path }) => (Array.isArray(path) ? path : path.split('.'));
 
-/** The encrypted fields of a document type, with this device's keys. */
+/** Encrypts the fields of a document type end to end, using this device's keys. */
 export class Sealing {
   #fields;
   #keys;
@@ -17,12 +17,12 @@ export class Sealing {
   #last = Promise.resolve();
 
   /**
-   * @param {string[]} fields those that the nodes list as `sealed`; `*` for all
-   * @param {{ id: string, key: CryptoKey | Uint8Array<ArrayBuffer> }[]} keys the first encrypts, all decrypt
+   * @param {string[]} fields the fields that the nodes list as `sealed`, or `*` for all fields
+   * @param {{ id: string, key: CryptoKey | Uint8Array<ArrayBuffer> }[]} keys the first key encrypts; all keys decrypt
    */
   constructor(fields, keys) {
     const areNames = fields.length && fields.every((name) => /^(\*|[^.*]+)$/.test(name));
-    demand(areNames, `sealed fields are "*" or top-level fields, named without '.' and '*'`);
+    demand(areNames, `sealed fields must be "*" or top-level field names without '.' or '*'`);
     this.#fields = new Set(fields);
     this.#keys = new Keyring(keys);
   }
@@ -30,7 +30,7 @@ export class Sealing {
   /** @param {string} field */
   #isSealed = (field) => this.#fields.has(field) || this.#fields.has('*');
 
-  /** Decrypts a view, such as one of a query. @param {View} view @returns {Promise<OpenedView>} */
+  /** Decrypts a view, such as a row of a query result. @param {View} view @returns {Promise<OpenedView>} */
   async open(view) {
     const fields = [];
     /** @type {[string, Unreadable][]} */
@@ -44,7 +44,10 @@ export class Sealing {
     return frozen({ ...view, value, unreadable: Object.fromEntries(unreadable) });
   }
 
-  /** Encrypts a command, such as one for `decide`. @param {View} view as stored @param {Command} command @returns {Promise<Command>} */
+  /**
+   * Encrypts the sealed fields of a command, such as a command to pass to `decide`.
+   * @param {View} view as stored @param {Command} command @returns {Promise<Command>}
+   */
   async seal(view, command) {
     if (isObject(command.choose))
       return { ...command, choose: await this.seal(view, /** @type {Command} */ (command.choose)) };
@@ -101,7 +104,7 @@ export class Sealing {
   }
 
   /**
-   * Wraps a document: its methods take and give plaintext, and return promises.
+   * Wraps a document so that its methods accept and return plaintext. Methods other than `watch` return promises.
    * @param {Pick<SharedDocument, 'view' | 'watch' | 'read' | 'write' | 'update'>} stored
    */
   document(stored) {
@@ -154,19 +157,19 @@ export class Sealing {
       /** @param {Edit[]} edits */
       edit: (...edits) => write({ command: 'edit', edits }),
       delete: () => write({ command: 'delete' }),
-      /** @param {(draft: JsonObject) => void} change runs again if the document changes meanwhile */
+      /** @param {(draft: JsonObject) => void} change called again if the document changes concurrently */
       update: (change) =>
         writeFrom(async (view) => {
           if (!view.isLoaded) await stored.update(() => {}); // loads an unknown document, or rejects
           const edits = editsBy(change, (await this.open(stored.view())).value.fields);
           return edits.length ? { command: 'edit', edits } : undefined;
         }),
-      /** Encrypts with the first key the fields that have another. */
+      /** Re-encrypts with the first key all fields that are encrypted with a different key. */
       reseal: () =>
         rewrite((field, value, opened) =>
           keyIdOf(value) === this.#keys.current ? null : own(opened.value.fields, field),
         ),
-      /** Accepts and encrypts the plaintext in fields that were written before they were sealed. */
+      /** Encrypts sealed fields that still contain plaintext because they were written before they were sealed. */
       sealPlaintext: () => rewrite((_, value) => (keyIdOf(value) ? null : value)),
     };
   }
@@ -175,6 +178,6 @@ export class Sealing {
 /** @param {OpenedView} opened @param {string} field */
 function requireReadable({ unreadable }, field) {
   const why = own(unreadable, field);
-  const message = `this device cannot read field '${field}' (${why}): set or remove it by name, or leave it alone`;
+  const message = `this device cannot read field '${field}' (${why}); set or remove it explicitly, or do not modify it`;
   demand(!why, message, 'unreadable', Error);
 }

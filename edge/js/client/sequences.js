@@ -39,13 +39,13 @@ export function piecesOf(state) {
 export const sequenceModel = (field) => ({
   empty: { ...packed(field, []), runs: {} },
   predict(state, { command, runs, deletions = {} }) {
-    if (command !== 'merge') throw new TypeError('change a text or a list with its method splice');
+    if (command !== 'merge') throw new TypeError('use splice to change a text or list');
     const ranges = Object.keys(deletions).map((id) => ({ ...readId(id), length: deletions[id] }));
     const pieces = arrange([...piecesOf(state), ...readRuns(runs)], ranges);
     const content = pieces.flatMap((piece) => piece.content ?? []);
     demand(
       !runs || content.length <= MAX_LENGTH,
-      'a text or a list has at most 1,048,576 characters',
+      'a text or list must have at most 1,048,576 characters',
       'too-large',
       RangeError,
     );
@@ -161,7 +161,7 @@ export function checkRange(index, count, length) {
   const isInside = [index, count, length - index - count].every((it) => Number.isInteger(it) && it >= 0);
   demand(
     isInside,
-    `index ${index} and count ${count} do not fit the length of ${length}`,
+    `index ${index} and count ${count} are out of range for length ${length}`,
     'invalid-argument',
     RangeError,
   );

@@ -21,12 +21,7 @@ export function settingsOf(given = {}) {
   for (const [key, value] of Object.entries(given)) {
     const least = ['debounce', 'poll', 'keepSynced'].includes(key) ? 0 : 1;
     const isValid = key === 'jitter' ? value >= 0 && value < 1 : value === (value | 0) && value >= least;
-    demand(
-      key in DEFAULTS && isValid,
-      `the setting ${key}: ${value} is unknown or out of range`,
-      undefined,
-      RangeError,
-    );
+    demand(key in DEFAULTS && isValid, `setting ${key}: ${value} is unknown or out of range`, undefined, RangeError);
   }
   return { ...DEFAULTS, ...given };
 }

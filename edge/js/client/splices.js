@@ -6,7 +6,8 @@ import { stringify } from './json.js';
 import { piecesOf } from './sequences.js';
 
 /**
- * Watches a text or a list. Also gives the splices since the last call, which are none at the first.
+ * Watches a text or a list. The listener also receives the splices since its previous call; on the first call, that
+ * array is empty.
  * @template {TextState | ListState<Json>} T
  * @param {Entity<T>} sequence
  * @param {(splices: Splice<T extends ListState<infer E> ? E[] : string>[], view: View<T>) => void} listener
@@ -21,8 +22,8 @@ export function watchSplices(sequence, listener) {
 }
 
 /**
- * Finds the splices, to be applied in order, that turn one state into another. They follow the ids of the elements,
- * so they tell where a change was made even if a comparison of the contents could not.
+ * Computes the splices that, applied in order, transform one state into another. They are derived from element ids, so
+ * they locate a change exactly even where comparing the contents would be ambiguous.
  * @param {JsonObject} before @param {JsonObject} after @returns {Splice<Json>[]}
  */
 export function splicesBetween(before, after) {

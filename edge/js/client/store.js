@@ -81,7 +81,7 @@ export class Store {
   commit({ added = [], writes, states, progress }, term) {
     return this.#transact('readwrite', (head, metadata, queue, data) => {
       demand(head, 'the user has signed out', 'closed', Error);
-      demand(!term || term === head.term, 'another tab leads now', 'superseded', Error);
+      demand(!term || term === head.term, 'another tab is the leader', 'superseded', Error);
       for (const write of added) queue.put(Object.assign(write, { seq: ++head.seq }), head.seq);
       for (const [seq, write] of writes ?? []) write ? queue.put(write, seq) : queue.delete(seq);
       for (const [key, state] of states ?? []) state ? data.put(state, key) : data.delete(key);

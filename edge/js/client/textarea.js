@@ -4,7 +4,10 @@ import { sequenceModel } from './sequences.js';
 /** A textarea would drop carriage returns, and so shift all positions. @param {{ text: string }} state */
 const displayed = ({ text }) => text.replaceAll('\r', '\u200b');
 
-/** Finds the replaced range. The caret tells which of several equal letters is new. @param {string} old @param {string} now */
+/**
+ * Computes the replaced range. The caret position determines which of several equal characters is new.
+ * @param {string} old @param {string} now
+ */
 export function difference(old, now, caret = 0) {
   let start = 0;
   let tail = 0;
@@ -16,7 +19,8 @@ export function difference(old, now, caret = 0) {
 }
 
 /**
- * Keeps a textarea and a text equal, and the selection in its place. Returns a function that ends this.
+ * Binds a textarea to a collaborative text and preserves the selection during remote edits. Returns a function that
+ * removes the binding.
  * @param {HTMLTextAreaElement} area @param {SharedText} text
  */
 export function bindTextarea(area, text) {

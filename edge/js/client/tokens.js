@@ -17,7 +17,7 @@ export function positions(token) {
     at += length;
     entries.set(`${bytes.slice(at - length, at)}~${number()}`, number());
   }
-  if (bytes[0] !== '\x01' || at !== bytes.length) throw new Error(`'${token}' is no token`);
+  if (bytes[0] !== '\x01' || at !== bytes.length) throw new Error(`invalid token '${token}'`);
   return entries;
 }
 

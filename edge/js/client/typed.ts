@@ -3,10 +3,10 @@ import type { SharedDocument } from './entities.js';
 import type { EdgeClient } from './index.js';
 import type { Condition, DocumentState, Edit, Filter, JsonObject, Query, Scalar, View, Write } from './types.js';
 
-/** A value that cannot be changed, as views are frozen. */
+/** A deeply read-only value. Views are frozen. */
 export type Frozen<T> = T extends Scalar | undefined ? T : { readonly [K in keyof T]: Frozen<T[K]> };
 
-/** The paths with dots into an object, to a depth of five. They do not lead into arrays. */
+/** The dot-separated paths into an object, up to five levels deep. Paths do not descend into arrays. */
 export type Path<T, Depth extends unknown[] = []> = T extends readonly unknown[] | Scalar | undefined
   ? never
   : Depth['length'] extends 5
@@ -41,7 +41,7 @@ export interface TypedDocument<F>
   update(change: (draft: Partial<F>) => void): Promise<Write | undefined>;
 }
 
-/** A client that knows the names and fields of its document types. */
+/** A client that is typed with the names and fields of its document types. */
 export interface TypedClient<Documents> extends Omit<EdgeClient, 'document' | 'query' | 'watch' | 'want' | 'leave'> {
   document<N extends keyof Documents>(type: N, id: string): TypedDocument<Documents[N]>;
   query<N extends keyof Documents>(query: TypedQuery<N, Documents[N]>): readonly DocumentView<Documents[N]>[];

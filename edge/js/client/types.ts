@@ -1,4 +1,4 @@
-/** JSON of a shape that only its entity type knows. Whole numbers beyond 2^53 are `bigint`. */
+/** A JSON value whose shape is defined by its entity type. Integers beyond 2^53 are represented as `bigint`. */
 // biome-ignore lint/suspicious/noExplicitAny: states and commands have the shapes of users' own types
 export type Json = any;
 export type JsonObject = Record<string, Json>;
@@ -11,7 +11,7 @@ export type ValueState = { type: string; value: Json };
 export type TextState = { text: string };
 export type ListState<E> = { elements: E[] };
 
-/** Codes of errors and of `status`. A gateway may send others. */
+/** The codes of errors and of `status`. A gateway may send additional codes. */
 export type Code =
   // The connection.
   | 'offline'
@@ -49,10 +49,10 @@ export type Code =
   | 'not-queued'
   | (string & {});
 
-/** What the client throws, and rejects with. */
+/** The type of the errors that the client throws or rejects with. */
 export type CodedError = Error & { code: Code };
 
-/** Replaces `count` UTF-16 units of a text, or elements of a list, at `index`. */
+/** Replaces `count` UTF-16 code units of a text, or `count` elements of a list, starting at `index`. */
 export interface Splice<C = string> {
   index: number;
   count: number;
@@ -65,74 +65,74 @@ export interface Edit {
   value?: Json;
 }
 
-/** The client's knowledge of an entity type, for showing writes before a node has seen them. */
+/** The client-side model of an entity type, used to apply writes optimistically before a node has processed them. */
 export interface Model {
   empty: Json;
-  /** Returns the state after a command without changing its arguments. Throws to refuse the command. */
+  /** Returns the state after a command. Must not modify its arguments. Throws to refuse the command. */
   predict(state: Json, command: Command): Json;
-  /** Joins two unsent commands. Only for commands that may safely be applied twice. */
+  /** Merges two unsent commands. Implement this only for idempotent commands. */
   coalesce?(first: Command, second: Command): Command | undefined;
-  /** Splits a command that is too large for nodes into smaller ones with the same effect. */
+  /** Splits a command that exceeds the nodes' size limit into smaller commands with the same effect. */
   split?(command: Command): Command[] | undefined;
   /** The schema version, 1 by default. */
   version?: number;
 }
 
-/** Times are in milliseconds. */
+/** The timeouts, intervals and batch sizes of the sync. Times are in milliseconds. */
 export interface Settings {
   firstBackoff: number;
   longestBackoff: number;
   jitter: number;
-  /** The pause between syncs when nothing happens. */
+  /** The interval between syncs while the client is idle. */
   every: number;
-  /** The time that a write waits for others to travel with. */
+  /** How long a write waits for further writes before a sync starts. */
   debounce: number;
-  /** The time that a gateway may hold a request for changes; 0 turns live updates off. */
+  /** How long a gateway may hold a long poll for changes; 0 disables live updates. */
   poll: number;
-  /** The time limit of a connection attempt or an answer. */
+  /** The timeout for a connection attempt or a response. */
   answer: number;
-  /** The most writes in a message. */
+  /** The maximum number of writes per message. */
   batch: number;
-  /** The most characters of commands in a message. */
+  /** The maximum total length of the commands in a message, in characters. */
   batchSize: number;
   maxTries: number;
-  /** The time for which finished writes stay in the queue. */
+  /** How long completed writes are retained in the queue. */
   keepSynced: number;
 }
 
 export interface Options {
-  /** The IndexedDB database, `converge` by default. Tabs that open the same one are one device. */
+  /** The IndexedDB database name, `converge` by default. Tabs that open the same database act as one device. */
   name?: string;
-  /** Who has signed in. `open` rejects with `wrong-user` if the database was opened for another. */
+  /** The signed-in user. `open` rejects with `wrong-user` if the database belongs to a different user. */
   user?: string;
-  /** A `MemoryStore` in place of IndexedDB. Outside a browser, a new one is the default. */
+  /** A `MemoryStore` to use instead of IndexedDB. Outside a browser, the default is a new `MemoryStore`. */
   store?: Storage;
-  /** False deletes an entity that no filter takes once its watchers and writes have ended. */
+  /** If false, an entity that matches no filter is deleted locally once it has no watchers or pending writes. */
   keepUsed?: boolean;
-  /** The device's name in a new database; random by default. */
+  /** The device name to use when the database is created; random by default. */
   device?: string;
-  /** The application's name and version, such as `till/2.4`, by which nodes can ask for an upgrade. */
+  /** The application's name and version, such as `till/2.4`. Nodes can use it to require an upgrade. */
   client?: string;
-  /** Addresses of nodes, tried in turn from a random one; the page's origin by default. */
+  /** Node addresses, tried round-robin from a random start. The default is the page's origin. */
   gateways?: string[];
-  /** A bearer token, or a function that is asked for one at each connection. */
+  /** A bearer token, or a function that is called to obtain one for each connection. */
   token?: string | (() => string | Promise<string>);
-  /** `auto` tries a WebSocket, then HTTP. */
+  /** `auto` tries a WebSocket first and falls back to HTTP requests. */
   transport?: 'auto' | 'websocket' | 'http';
-  /** Names of the cluster's document types. */
+  /** The names of the cluster's document types. */
   documents?: string[];
-  /** Entity types of your own. */
+  /** The models of custom entity types, by type name. */
   types?: Record<string, Model>;
-  /** `strict` survives a loss of power; the default survives a crash of the browser. */
+  /** With `strict`, writes survive a power failure. With the default, `relaxed`, they survive a browser crash. */
   durability?: 'relaxed' | 'strict';
-  /** Starts without syncing, unless another tab syncs already. */
+  /** Starts with syncing paused, unless another tab is already syncing. */
   paused?: boolean;
   settings?: Partial<Settings>;
 }
 
 export type Scalar = string | number | bigint | boolean | null;
 
-/** The entities of a type to keep on the device: by `ids`, or by `prefix` and values at paths. */
+/** Selects the entities of a type to sync, either by `ids` or by `prefix` and `where` conditions. */
 export interface Filter {
   type: string;
   ids?: string[];
@@ -140,17 +140,17 @@ export interface Filter {
   where?: Record<string, Scalar | Scalar[]>;
 }
 
-/** A condition of a query. A date stands for the string that a write makes of it. */
+/** A query condition. A `Date` is compared as the ISO 8601 string that a write would store for it. */
 export type Condition<V = Scalar | Date> = V | V[] | { lt?: V; lte?: V; gt?: V; gte?: V; ne?: V | V[] };
 
 export interface Query {
   type: string;
   prefix?: string;
   where?: Record<string, Condition>;
-  /** A path. Entities without a value there come last. */
+  /** The path to sort by. Entities without a value at that path are sorted last. */
   orderBy?: string;
   descending?: boolean;
-  /** Sorts strings as this language does, such as `de`, and not by their UTF-16 units. */
+  /** A locale, such as `de`, for sorting strings. By default, strings are sorted by UTF-16 code units. */
   locale?: string;
   offset?: number;
   limit?: number;
@@ -162,55 +162,58 @@ export interface Named {
 }
 
 export interface View<T = Json> extends Named {
-  /** The confirmed state with this device's writes on top. Frozen. */
+  /** The confirmed state with this device's pending writes applied. The object is frozen. */
   value: T;
-  /** The number of writes on top. */
+  /** The number of writes that the confirmed state does not include yet. */
   pending: number;
-  /** The token of the confirmed state. */
+  /** The session token of the confirmed state. */
   seen: string;
   /** False until a gateway has sent the entity. */
   isLoaded: boolean;
   erased?: string;
-  /** Why the entity does not sync: `not-allowed`, which also empties it, `unknown-type`, `unavailable` or `unreadable`. */
+  /**
+   * The reason why the entity does not sync: `not-allowed`, `unknown-type`, `unavailable` or `unreadable`. With
+   * `not-allowed`, the local state is also deleted.
+   */
   code?: Code;
   error?: string;
 }
 
-/** A result of a query: a document with the fields `F`, if they are given. */
+/** A row of a query result. If `F` is given, it is a document with those fields. */
 export type Row<F = never> = [F] extends [never] ? View : View<DocumentState<F>>;
 
 export type Unreadable = 'NO_KEY' | 'WRONG_KEY' | 'NOT_ENCRYPTED';
 
 /** A view of a document whose sealed fields are decrypted. */
 export interface OpenedView extends View<DocumentState<JsonObject>> {
-  /** The fields that are left out of the value, each with the reason. */
+  /** The fields that are omitted from the value, each with the reason. */
   unreadable: Record<string, Unreadable>;
 }
 
 export interface Write extends Named {
-  /** The position in the queue. */
+  /** The sequence number in the queue. */
   seq: number;
-  /** `run.number`, under which it counts once. */
+  /** The identifier by which the cluster deduplicates the write, in the format `run.number`. */
   name: string;
   command: Command;
   status: 'pending' | 'sending' | 'applied' | 'safe' | 'refused' | 'asked';
-  /** The token of the state that it was made from. */
+  /** The session token of the state on which the write is based. */
   seen: string;
   version: number;
   at: number;
   steady: number;
-  /** The cluster's time until which a gateway that gave no verdict may have taken it. */
+  /** The latest cluster time until which a gateway that sent no verdict may have accepted the write. */
   tried: number;
   tries: number;
   lastTry: number;
   notBefore: number;
-  /** True once the confirmed state contains it. */
+  /** True once the confirmed state includes the write. */
   isIn?: boolean;
   place?: string;
-  /** The rule by which it waits, was refused, or lost against a concurrent write. */
+  /** The rule by which the write is waiting, was refused, or was overridden by a concurrent write. */
   rule?: string;
   why?: string;
-  /** The id of a conflict that waits for a person. */
+  /** The id of the write's unresolved conflict. */
   conflict?: string;
 }
 
@@ -278,15 +281,15 @@ export interface Contents {
 
 /** A device's database. */
 export interface Storage {
-  /** Set if tabs share it. */
+  /** The database name. Set only if tabs share the database. */
   name?: string;
-  /** Creates it if need be. Rejects if it belongs to another owner. */
+  /** Opens the database and creates it if necessary. Rejects if it belongs to a different owner. */
   open(device: string, owner: string | undefined, onClose: () => void): Promise<void>;
-  /** Reads everything. With a term, it also fences off earlier leaders. */
+  /** Loads all contents. If `term` is given, also fences off previous leaders. */
   load(term?: string): Promise<Contents>;
-  /** Stores all of a change or nothing, numbers its added writes, and returns its revision. */
+  /** Stores a change atomically, assigns sequence numbers to its added writes, and returns the new revision. */
   commit(change: Change, term?: string): Promise<number>;
-  /** Deletes everything, and returns the writes that were not safe. Without `force`, rejects if there are any. */
+  /** Deletes all contents and returns the writes that were not `safe`. Without `force`, rejects if there are any. */
   wipe(force: boolean): Promise<Write[]>;
   close(): void;
 }
@@ -349,7 +352,7 @@ export interface SyncResult {
   downloaded: number;
   conflicts: number;
   refused: number;
-  /** As in `status`, or `waiting` if a write has no verdict yet. */
+  /** A code as in `status`, or `waiting` if a write has no verdict yet. */
   code?: Code;
   error?: string;
 }
@@ -365,7 +368,7 @@ export type Effect =
   | { kind: 'synced'; round: number; result: SyncResult }
   | { kind: 'answer' | 'peers'; frame: JsonObject };
 
-/** An entity, or all with a prefix, that does not sync while the rest does. */
+/** An entity or id prefix that is excluded from syncing because of an error. Other entities continue to sync. */
 export interface SetAside {
   type: string;
   id?: string;
@@ -376,30 +379,30 @@ export interface SetAside {
 
 export interface Status {
   phase: Phase;
-  /** The reason of the last failure, until a gateway answers again. */
+  /** The cause of the last failure. Cleared when a gateway responds again. */
   error?: string;
   code?: Code;
-  /** As of the last sync. */
+  /** The entities that were excluded from the last sync. */
   setAside?: SetAside[];
-  /** The user that the database belongs to, as nodes name that. */
+  /** The user who owns the database, as reported by the nodes. */
   user?: string;
   node?: string;
-  /** The id of the session in the node's log. */
+  /** The session id, which also appears in the node's log. */
   session?: string;
-  /** The client's types that the node has. */
+  /** The client's entity types that are registered on the node. */
   types?: string[];
   transport?: 'websocket' | 'http';
-  /** True while the leading tab is in the background. */
+  /** True while the leader tab is in the background. */
   isHidden?: boolean;
 }
 
 export interface Traffic {
   direction: 'up' | 'down';
-  /** The length of the message as it was sent, without headers. */
+  /** The size of the message on the wire, excluding headers. */
   bytes: number;
-  /** The names of its frames. */
+  /** The names of the message's frames. */
   frames: string[];
-  /** Its first 2,000 characters. */
+  /** The first 2,000 characters of the message. */
   text: string;
 }
 
@@ -414,10 +417,10 @@ export interface Events {
   /** The types whose entities or writes have changed. */
   change: Set<string>;
   conflict: Write;
-  /** A write that has become `refused` or `asked`. */
+  /** A write whose status has changed to `refused` or `asked`. */
   refused: Write;
   traffic: Traffic;
-  /** Without a room: the connection is lost, so all rooms are empty. */
+  /** The members of a presence room. If `room` is absent, the connection was lost and all rooms are empty. */
   peers: { room?: string; peers: Peer[]; code?: Code };
 }
 

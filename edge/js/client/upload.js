@@ -62,7 +62,7 @@ export function expire(machine, session) {
   for (const write of ledger.queue.open()) {
     if (!write.tried || write.tried >= now.steady + session.lead - session.welcome.remember) continue;
     if (write.place) ledger.update(write, { status: 'safe' });
-    else machine.setAside(write, 'asked', 'forgotten', 'sent too long ago to be sent again');
+    else machine.setAside(write, 'asked', 'forgotten', 'sent too long ago to retry');
   }
 }
 

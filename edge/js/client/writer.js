@@ -17,7 +17,7 @@ function fitted(entity, command, model, largest) {
   const halves = length > (largest ?? DEFAULT_LIMIT) && model.split?.(command);
   if (halves) return halves.flatMap((half) => fitted(entity, half, model, largest));
   const most = largest ?? GENEROUS_LIMIT;
-  demand(length <= most, `a command has at most ${most} bytes, not ${length}`, 'too-large', RangeError);
+  demand(length <= most, `a command must have at most ${most} bytes, not ${length}`, 'too-large', RangeError);
   return [command];
 }
 
@@ -39,7 +39,7 @@ export class Writer {
     const { closed, mirror, self } = this.#tab;
     const entity = { type, id };
     closed.signal.throwIfAborted();
-    demand(!/^\.\.?$|\ufffd/.test(id), "an id to write to is neither '.' nor '..', and has no U+FFFD");
+    demand(!/^\.\.?$|\ufffd/.test(id), "cannot write to an id that is '.' or '..' or has U+FFFD");
     const command = plain(given, 16); // leaves levels for the frames around it
     const model = mirror.model(type);
     const made = { ...entity, seen: mirror.view(entity).seen, version: model.version ?? 1 };

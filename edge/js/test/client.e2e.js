@@ -125,15 +125,15 @@ test('refusals, a full disk and bad input leave no wrong state', async () => {
   );
   await assert.rejects(
     client.evaluate((it) => it.document('profil', 'p')),
-    /'profil' is unknown/,
+    /unknown type 'profil'/,
   );
   await assert.rejects(
     client.evaluate((it) => it.document('profile', 'p').patch({ n: Number.NaN })),
-    /NaN is no JSON/,
+    /NaN is not a JSON/,
   );
   await assert.rejects(
     client.evaluate((it) => it.text('t').splice(1, 0, 'x')),
-    /do not fit the length of 0/,
+    /out of range for length 0/,
   );
   await assert.rejects(
     client.evaluate((it) => {

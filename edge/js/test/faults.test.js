@@ -245,7 +245,7 @@ test('a write of a version that no node reads says so, and can be dropped', asyn
   const write = await addTag(client, 'a', 'x');
   const { code, error } = await world.until(client.sync());
   assert.deepEqual([code, client.status.setAside[0]?.code], ['waiting', 'schema']);
-  assert.match(String(error), /reads versions 1 to 1 of 'tags', not 3/);
+  assert.match(String(error), /supports versions 1 to 1 of 'tags', not 3/);
   const verdict = assert.rejects(client.verdict(write), { code: 'not-queued' });
   await client.drop(write);
   await verdict;

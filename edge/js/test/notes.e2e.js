@@ -107,5 +107,5 @@ test('the page says what a browser forbids', async () => {
   await profile.addInitScript('delete Navigator.prototype.serviceWorker; delete Navigator.prototype.locks');
   const page = await openPage(profile, `${NODE}/notes/`);
   await page.getByText('needs a service worker').waitFor();
-  await page.getByText('needs IndexedDB and Web Locks').waitFor();
+  await page.getByText('IndexedDB and Web Locks are required').waitFor();
 });

@@ -26,12 +26,12 @@ const RUNNERS = {
   patches: ({ base, patch, form, state }) =>
     state
       ? assert.deepEqual(patched(frozen(base), patch, form), state)
-      : assert.throws(() => patched(base, patch, form), /does not fit/),
+      : assert.throws(() => patched(base, patch, form), /invalid patch/),
   deltas({ messages }) {
     const [receiver, sender, peer] = [new Deltas(), new Deltas(), new Deltas()];
     for (const { delta, text } of messages) {
       const bytes = Buffer.from(delta, 'hex');
-      if (text === undefined) return assert.throws(() => receiver.decode(bytes), /does not fit/);
+      if (text === undefined) return assert.throws(() => receiver.decode(bytes), /invalid delta/);
       const encoded = sender.encode(Buffer.from(text));
       assert.ok(encoded.length <= bytes.length);
       for (const decoded of [receiver.decode(bytes), peer.decode(encoded)])
