@@ -139,7 +139,7 @@ async function withKnown(tab, entity, task) {
   try {
     const { error = 'not sent by the node' } = await tab.call('sync');
     const view = tab.mirror.view(entity);
-    const why = `cannot update ${entity.id}, which is not loaded (${view.error ?? error}); create it with replace`;
+    const why = `cannot update ${entity.id}, which is not loaded (${view.error ?? error}); use patch to create it`;
     demand(tab.mirror.isKnown(entity), why, view.code ?? 'not-loaded', Error);
     return task();
   } finally {
