@@ -73,7 +73,7 @@ final class Cbor<E> implements EventCodec<E> {
       return writer.writeValueAsBytes(event);
     } catch (IOException e) {
       throw new WireException(
-          "cannot encode a " + name() + ": " + e.getMessage() + graph.advice(), e);
+          "cannot encode " + name() + ": " + e.getMessage() + graph.advice(), e);
     }
   }
 
@@ -87,11 +87,11 @@ final class Cbor<E> implements EventCodec<E> {
     try {
       E event = reader.withAttribute(SKIPPED, skipped).readValue(bytes);
       if (event == null) {
-        throw new WireException("null is no " + name(), null);
+        throw new WireException("null is not a valid " + name(), null);
       }
       return event;
     } catch (IOException e) {
-      throw new WireException("not a " + name() + ": " + e.getMessage() + graph.advice(), e);
+      throw new WireException("cannot decode " + name() + ": " + e.getMessage() + graph.advice(), e);
     }
   }
 

@@ -114,8 +114,8 @@ final class CborStates<S> implements StateCodec<S> {
       throw new WireException(
           "a state of type "
               + name()
-              + " changes when it is stored and read back; look for a sorted collection with a"
-              + " comparator, or a constructor that alters its arguments",
+              + " changes when it is encoded and decoded; check for a sorted collection"
+              + " with a comparator, or a constructor that modifies its arguments",
           null);
     }
     return bytes;
@@ -143,12 +143,12 @@ final class CborStates<S> implements StateCodec<S> {
     try {
       S state = reader.readValue(bytes);
       if (state == null) {
-        throw new WireException("null is no state of type " + name(), null);
+        throw new WireException("null is not a valid state of type " + name(), null);
       }
       return state;
     } catch (IOException e) {
       throw new WireException(
-          "not a state of type " + name() + ": " + e.getMessage() + graph.advice(), e);
+          "cannot decode a state of type " + name() + ": " + e.getMessage() + graph.advice(), e);
     }
   }
 
@@ -159,7 +159,7 @@ final class CborStates<S> implements StateCodec<S> {
     if (!Arrays.equals(bytes, again)
         && !StateTrees.paths(StateTrees.read(bytes))
             .equals(StateTrees.paths(StateTrees.read(again)))) {
-      throw new WireException("its components differ from those of " + name(), null);
+      throw new WireException("the stored components differ from those of " + name(), null);
     }
     return state;
   }
@@ -187,7 +187,7 @@ final class CborStates<S> implements StateCodec<S> {
     unknown.removeAll(StateTrees.paths(stored));
     if (!unknown.isEmpty()) {
       throw new WireException(
-          "neither it nor emptyState() has a value for the new component "
+          "neither the stored state nor emptyState() has a value for the new component "
               + unknown.iterator().next()
               + " of "
               + name(),

@@ -3,26 +3,26 @@ package dev.converge.pekko;
 import dev.converge.crdt.clock.Dot;
 
 /**
- * A person's decision on a conflict; the entity makes an event of it: {@link
+ * A manual decision on a conflict. The entity turns it into events in {@link
  * ReplicatedEntity#onDecision}.
  *
- * @param <C> commands
+ * @param <C> the command type
  */
 public sealed interface Choice<C> {
   /**
-   * The choice of one side.
+   * Chooses one side of the conflict.
    *
-   * @param side one of the conflict's
+   * @param side the dot of the chosen side
    */
   record Side<C>(Dot side) implements Choice<C> {}
 
   /**
-   * None of the sides: this, in their place.
+   * Rejects all sides and applies a command instead.
    *
-   * @param command what shall be
+   * @param command the command to apply
    */
   record Instead<C>(C command) implements Choice<C> {}
 
-  /** The choice to keep the current state. */
+  /** Keeps the current state. */
   record AsItIs<C>() implements Choice<C> {}
 }

@@ -1,16 +1,16 @@
 package dev.converge.pekko;
 
 /**
- * The author of a command. They may have looked at the entity elsewhere, or long ago, and know less
- * than is here: see {@code RunOptions.seen}.
+ * The author of a command. The author may have read the entity from another replica, or long
+ * ago, and so may not have seen all events of this replica; see {@code RunOptions.seen}.
  *
- * @param <S> the states of the entity
+ * @param <S> the state type
  */
 @FunctionalInterface
 public interface CommandAuthor<S> {
   /**
-   * Returns the entity as its author saw it when they decided. Where that is not the present state,
-   * it costs a fold of the events in memory.
+   * Returns the state that the author saw when issuing the command. If that is not the current
+   * state, computing it requires a fold of the events in memory.
    */
   S state();
 }

@@ -1,10 +1,13 @@
 package dev.converge.pekko;
 
-/** The entity's rules refuse the command; nothing was written. Sending it again changes nothing. */
+/**
+ * Thrown when the entity's rules reject a command. Nothing was written, and retrying does
+ * not help.
+ */
 public class CommandRefusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Creates a refusal with its reason, in words for whoever sent the command. */
+  /** Creates the exception with a reason that is returned to the caller. */
   public CommandRefusedException(String reason) {
     super(reason, null, false, false);
   }

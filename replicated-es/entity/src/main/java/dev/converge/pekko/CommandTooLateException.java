@@ -1,14 +1,14 @@
 package dev.converge.pekko;
 
 /**
- * A command came to be run after the {@linkplain RunOptions#notAfter latest time} that its events
- * may have. Nothing was done, and nothing will come of it here.
+ * Thrown when a command is about to run after its {@linkplain RunOptions#notAfter deadline}.
+ * Nothing was written, and this node will not apply the command later.
  */
 public final class CommandTooLateException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /** Creates the exception for a command that was {@code millis} late. */
   public CommandTooLateException(long millis) {
-    super("it came " + millis + " ms after its time", null, false, false);
+    super("the command missed its deadline by " + millis + " ms", null, false, false);
   }
 }

@@ -3,8 +3,8 @@ package dev.converge.pekko;
 import dev.converge.engine.event.OriginId;
 
 /**
- * A command was made on top of an earlier request that does not count at this node yet. Nothing was
- * done; send that request here too, then this one again.
+ * Thrown when a command depends on an earlier request that this node has not applied yet.
+ * Nothing was written. Send the earlier request to this node, then retry the command.
  */
 public final class EarlierRequestMissingException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -12,6 +12,8 @@ public final class EarlierRequestMissingException extends RuntimeException {
   /** Creates the exception for the missing request. */
   public EarlierRequestMissingException(OriginId request) {
     super(
-        "the request '" + request + "' that it was made on top of is not here", null, false, false);
+        "the command depends on request '"
+            + request
+            + "', which this node has not applied; send that request first", null, false, false);
   }
 }

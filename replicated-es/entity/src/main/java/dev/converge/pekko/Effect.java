@@ -3,34 +3,34 @@ package dev.converge.pekko;
 import java.util.List;
 
 /**
- * The outcome of a command: events to persist, nothing, or a refusal. Made by {@link
- * ReplicatedEntity#onCommand}.
+ * The result of {@link ReplicatedEntity#onCommand}: persist events, do nothing, or reject
+ * the command.
  *
- * @param <E> the entity's events
+ * @param <E> the event type
  */
 public sealed interface Effect<E> {
   /**
-   * Persist these events, then answer with the state after them.
+   * Persists the events, then responds with the resulting state.
    *
-   * @param events at least one
+   * @param events the events; must not be empty
    */
   record Persist<E>(List<E> events) implements Effect<E> {
     /** Requires at least one event. */
     public Persist {
       events = List.copyOf(events);
       if (events.isEmpty()) {
-        throw new IllegalArgumentException("persist needs an event; use Effect.none() for none");
+        throw new IllegalArgumentException("persist requires at least one event; use Effect.none() to persist nothing");
       }
     }
   }
 
-  /** Answer with the state as it is. */
+  /** Responds with the current state and persists nothing. */
   record None<E>() implements Effect<E> {}
 
   /**
-   * Refuse the command.
+   * Rejects the command.
    *
-   * @param reason in words for whoever sent it
+   * @param reason the explanation that is returned to the caller
    */
   record Refuse<E>(String reason) implements Effect<E> {}
 
@@ -39,7 +39,7 @@ public sealed interface Effect<E> {
     return new Persist<>(List.of(event));
   }
 
-  /** Returns an effect that persists several events, all or none. */
+  /** Returns an effect that persists several events atomically. */
   static <E> Effect<E> persist(List<E> events) {
     return new Persist<>(events);
   }
@@ -49,7 +49,7 @@ public sealed interface Effect<E> {
     return new None<>();
   }
 
-  /** Refuses a command that breaks a rule of the entity. */
+  /** Returns an effect that rejects a command that violates a rule of the entity. */
   static <E> Effect<E> refuse(String reason) {
     return new Refuse<>(reason);
   }

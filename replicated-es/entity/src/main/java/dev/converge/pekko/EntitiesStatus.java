@@ -4,20 +4,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The status of a node's entities. Entities are named by type and id, {@code type/id}.
+ * The status of a node's entities. Entities are identified as {@code type/id}.
  *
- * @param live how many are in memory
- * @param maxLive how many may be
- * @param notSettled of those in memory, how many have events that are not final or not known to be
- *     everywhere
- * @param damaged those that do not answer until they are repaired, with the error
- * @param parked those in memory with events of a newer schema than this node knows, and how many
- * @param differing those whose state was found to differ from a peer's at equal versions, with the
- *     evidence: an alarm
- * @param cameTooLate those in memory with events that came although they are ordered before what
- *     was final, and these: a replica did not keep its promise
- * @param hooksWaiting how many own events wait for their finality, or for their hook
- * @param hookFailures the events whose hook failed last time, with the error
+ * @param live the number of entities in memory
+ * @param maxLive the maximum number of entities in memory
+ * @param notSettled the number of entities in memory with events that are not final or not
+ *     known to be on all replicas
+ * @param damaged the entities that are unavailable until they are repaired, each with its error
+ * @param parked the entities in memory that have events of a newer schema version than this
+ *     node supports, each with the number of such events
+ * @param differing the entities whose state differs from a peer's at equal versions, each with
+ *     the evidence; any entry needs an operator's attention
+ * @param cameTooLate the entities in memory that received events ordered before events that
+ *     were already final, each with those events; this means that a replica violated its
+ *     watermark
+ * @param hooksWaiting the number of local events that are waiting for finality or for their
+ *     hook
+ * @param hookFailures the events whose last hook call failed, each with its error
  */
 public record EntitiesStatus(
     int live,

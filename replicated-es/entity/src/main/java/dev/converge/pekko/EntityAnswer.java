@@ -7,25 +7,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entity as one replica sees it.
+ * The response to a command or read: an entity as one replica sees it.
  *
  * @param id the entity's id
- * @param state the state
- * @param version the events that are in it
- * @param isFinal whether all of them are final: only events to come can change the state, and none
- *     of those is ordered before these
- * @param token what somebody who sees this has seen
- * @param written after a command: the events that it wrote, in their order; of a request that had
- *     counted before, the event that counts, or, if it is a device's and no more than its number is
- *     remembered, events with which that one is there; otherwise none
- * @param parked how many events this node holds and cannot read, as they are of a newer schema than
- *     it knows, or follow such; they are not in the state, and nothing after them becomes final
- *     until the node is upgraded
- * @param place of {@code written}: a state whose token covers this has those events in it
- * @param time of the newest event here; {@link HybridTimestamp#ZERO} if there is none
- * @param lost after a command of somebody who had not seen everything: why what it wrote does not
- *     count, or not as it is, against something concurrent; null if nothing stands against it
- * @param <S> states
+ * @param state the entity's state
+ * @param version the events that the state includes
+ * @param isFinal whether all included events are final, so that no future event can be ordered
+ *     before them
+ * @param token the session token that covers this state
+ * @param written the events that the command wrote, in order. For a deduplicated request, this
+ *     is the original event or, if only the number of a device's request is remembered, events
+ *     whose presence implies that of the original. Empty otherwise
+ * @param parked the number of events that this node holds but cannot read, because they have a
+ *     newer schema version or depend on events that do. They are not included in the state, and
+ *     no later event becomes final until the node is upgraded
+ * @param place the log position of {@code written}: a state whose token covers it includes
+ *     those events
+ * @param time the timestamp of the newest event on this replica; {@link HybridTimestamp#ZERO}
+ *     if there is none
+ * @param lost if the command's author had not seen all events, the reason why the write was
+ *     discarded or changed in a conflict with a concurrent event; otherwise null
+ * @param <S> the state type
  */
 public record EntityAnswer<S>(
     String id,
@@ -42,7 +44,7 @@ public record EntityAnswer<S>(
     written = List.copyOf(written);
   }
 
-  /** Creates an answer that does not tell where and when it was written. */
+  /** Creates a response without a log position and a timestamp. */
   public EntityAnswer(
       String id,
       S state,

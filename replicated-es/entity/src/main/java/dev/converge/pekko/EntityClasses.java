@@ -14,7 +14,8 @@ public record EntityClasses(JavaType commands, JavaType events, JavaType states)
     if (entity.getClass().getTypeParameters().length > 0) {
       throw new IllegalArgumentException(
           entity.getClass().getName()
-              + " is generic, so its commands, events and states are unknown at run time: use a subclass that names them");
+              + " is generic, so its command, event and state types are unknown at run"
+                  + " time: use a subclass that specifies them");
     }
     JavaType declared =
         TypeFactory.defaultInstance()

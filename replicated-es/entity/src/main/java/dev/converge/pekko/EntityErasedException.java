@@ -4,8 +4,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entity is erased with its history, for good: it has no state any more, and takes no command
- * ({@code Entities.erase}).
+ * Thrown when the entity and its history have been permanently erased ({@code
+ * Entities.erase}). It has no state and accepts no commands.
  */
 public final class EntityErasedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -13,17 +13,18 @@ public final class EntityErasedException extends RuntimeException {
   private final transient @Nullable Erasure erasure;
 
   /**
-   * Creates an error that says which entity.
+   * Creates the exception for an entity.
    *
-   * @param erasure null while only erased rows have come here, and the record not yet
+   * @param erasure the erasure record; null if this node has received erased rows but not yet the
+   *     record
    */
   public EntityErasedException(String entity, @Nullable Erasure erasure) {
     super(
         entity
-            + " is erased with its history"
+            + " and its history were erased"
             + (erasure == null
                 ? ""
-                : ", by " + erasure.dot().replica().name() + " at " + erasure.time()),
+                : " by " + erasure.dot().replica().name() + " at " + erasure.time()),
         null,
         false,
         false);

@@ -14,24 +14,24 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local replica of one entity. Thread-safe; cheap to make and to drop. Needs no other node,
- * except where a level asks for one.
+ * A reference to the local replica of one entity. It is thread-safe, cheap to create and
+ * needs no closing. Operations involve other nodes only if their consistency level requires it.
  *
- * <p>Every answer may fail with
+ * <p>Every operation may fail with:
  *
  * <ul>
- *   <li>{@link EntityUnavailableException} if the replica cannot answer now: try again later;
- *   <li>{@link EntityDamagedException} if the entity's journal is damaged: repair it;
- *   <li>{@link dev.converge.engine.fold.FoldException} if the entity's handler or resolver threw on
- *       a stored event;
- *   <li>{@link dev.converge.engine.fold.UserCodeException} if a command's events cannot be encoded,
- *       decoded or folded, or if its handler threw an error. Nothing is stored then. An unchecked
- *       exception of the command handler is passed on as it is.
+ *   <li>{@link EntityUnavailableException} if the replica cannot respond now; retry later.
+ *   <li>{@link EntityDamagedException} if the entity's journal is damaged; repair it.
+ *   <li>{@link dev.converge.engine.fold.FoldException} if the entity's event handler or
+ *     resolver threw on a stored event.
+ *   <li>{@link dev.converge.engine.fold.UserCodeException} if a command's events cannot be
+ *     encoded, decoded or folded, or if its handler threw an error. In that case nothing is
+ *     stored. An unchecked exception from the command handler is propagated unchanged.
  * </ul>
  *
- * @param <C> commands
- * @param <E> events
- * @param <S> states
+ * @param <C> the command type
+ * @param <E> the event type
+ * @param <S> the state type
  */
 public interface EntityRef<C, E, S> {
   /** Returns the entity's id. */
@@ -43,53 +43,55 @@ public interface EntityRef<C, E, S> {
   }
 
   /**
-   * Runs a command; completes when its events are committed in the local journal, and on as many
-   * other replicas as asked for, with the state after them.
+   * Runs a command. Completes with the resulting state once the events are committed to the
+   * local journal and to as many replicas as the write level requires.
    *
-   * <p>A request that has counted already, here or at another node, is not run again: the answer
-   * has the present state. One that came to nothing, or was refused, leaves no trace and is decided
-   * anew.
+   * <p>A request that was already applied, on this or another node, is deduplicated: it is not
+   * run again, and the response has the current state. A request that wrote no events or was
+   * rejected is not recorded, so a retry runs it again.
    *
-   * @return fails with {@link CommandRefusedException} if the entity refuses; with {@link
-   *     WriteLevelNotReachedException} if it stands here and is not on enough replicas in time;
-   *     with {@link EntityUnavailableException} if it could not be run, or if that is not known
+   * @return the response. Fails with {@link CommandRefusedException} if the entity rejects the
+   *     command, with {@link WriteLevelNotReachedException} if it is committed locally but does
+   *     not reach enough replicas in time, and with {@link EntityUnavailableException} if it
+   *     could not be run or its outcome is unknown
    */
   CompletionStage<EntityAnswer<S>> run(C command, RunOptions options);
 
   /**
-   * Works like {@link #run(Object, RunOptions)} if the entity meets a condition. No other command
-   * or replicated event comes between the test and the command at this replica; other replicas may
-   * still accept concurrent commands. A repeated request that has counted is not tested again.
+   * Works like {@link #run(Object, RunOptions)} if the entity meets a condition. The check and
+   * the command are atomic on this replica, but other replicas may still accept concurrent
+   * commands. The condition is not checked for a deduplicated request.
    *
-   * @param condition must not block. Its argument has the id, state, version and parked count; the
-   *     other components are empty or false
-   * @return fails with {@link PreconditionFailedException} if the condition does not hold
+   * @param condition must not block. Its argument has the id, state, version and parked count;
+   *     the other components are empty or false
+   * @return the response. Fails with {@link PreconditionFailedException} if the condition does
+   *     not hold
    */
   default CompletionStage<EntityAnswer<S>> runIf(
       Predicate<EntityAnswer<S>> condition, C command, RunOptions options) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no conditional commands");
+    throw new UnsupportedOperationException(getClass().getName() + " does not support conditional commands");
   }
 
-  /** Returns the state as this replica sees it. */
+  /** Returns the state of the local replica. */
   default CompletionStage<EntityAnswer<S>> get() {
     return get(ReadLevel.local(), null);
   }
 
   /**
-   * Returns the state as this replica sees it, once it shows what the level asks for.
+   * Returns the state of the local replica, once it satisfies the consistency level.
    *
-   * @param limit how long that may take; null for {@code askTimeout} of the entities' settings
-   * @return fails with {@link EntityUnavailableException} if it takes longer
+   * @param limit the timeout; null for the {@code askTimeout} of the entities' settings
+   * @return the response. Fails with {@link EntityUnavailableException} on timeout
    */
   CompletionStage<EntityAnswer<S>> get(ReadLevel level, @Nullable Duration limit);
 
   /**
-   * Returns the events in the order of the fold, with the decisions on them. Those that have left
-   * memory are read from the journal, as far back as it goes: {@link HistoryPage#from} says where
-   * that is.
+   * Returns a page of events in fold order, each with its conflict decision. Events that are
+   * no longer in memory are read from the journal. If older events were compacted, {@link
+   * HistoryPage#from} reports where the page starts.
    *
-   * @param from position of the first, from 0
-   * @param limit at most so many, at least 1
+   * @param from the zero-based position of the first event
+   * @param limit the maximum number of events, at least 1
    */
   CompletionStage<HistoryPage<E>> history(int from, int limit);
 
@@ -104,39 +106,43 @@ public interface EntityRef<C, E, S> {
   /**
    * Completes once an event is final.
    *
-   * @return the event with its outcome; empty if it was final so long ago that it has left memory.
-   *     Fails with {@link EntityUnavailableException} if it is not final, or not here, in time
+   * @return the event with its outcome; empty if it has been final for so long that it is no
+   *     longer in memory. Fails with {@link EntityUnavailableException} if the event does not
+   *     arrive and become final within the timeout
    */
   CompletionStage<Optional<Folded<E>>> awaitFinal(Dot event, Duration limit);
 
   /**
-   * Completes once all events of {@code version} are here and final, with the state then. Fails
-   * with {@link EntityUnavailableException} if that takes longer than the limit.
+   * Completes with the current state once all events of {@code version} have arrived and are
+   * final. Fails with {@link EntityUnavailableException} on timeout.
    */
   CompletionStage<EntityAnswer<S>> awaitFinal(VersionVector version, Duration limit);
 
   /**
-   * Publishes the entity whenever it has changed here, by whichever replica: first as it is, then
-   * after each change. Also when nothing has changed but that all is final now. A subscriber that
-   * is slower than the changes gets the newest. The entity stays in memory as long as somebody is
-   * subscribed.
+   * Returns a publisher that emits the current state, and then the state after each local or
+   * replicated change. It also emits when the state is unchanged but all its events have become
+   * final. A slow subscriber skips to the newest state. The entity stays in memory while it has
+   * subscribers.
    *
-   * <p>Any number may subscribe. It ends with an error if the entity stops (see above), and is
-   * completed when the node stops; subscribe again.
+   * <p>The publisher supports any number of subscribers. A subscription fails with one of the
+   * exceptions listed for this interface if the entity stops, and completes when the node stops.
+   * In both cases, subscribe again.
    */
   @BeyondApi26("only nodes implement this interface")
   Flow.Publisher<EntityAnswer<S>> changes();
 
-  /** Returns the conflicts that wait for a person, in the order of the fold. */
+  /** Returns the conflicts that await manual resolution, in fold order. */
   CompletionStage<List<OpenConflict<E>>> conflicts();
 
   /**
-   * Submits a person's decision on a conflict. It settles the sides that {@code options.seen}
-   * covers (all that are here, if that is null); one that the person had not seen stays open.
+   * Submits a manual decision on a conflict. It resolves the sides that {@code options.seen}
+   * covers, or all sides on this replica if that is null. A side that the user had not seen stays
+   * open.
    *
    * @param conflict the {@linkplain dev.converge.engine.conflict.Escalation#id conflict's id}
-   * @return as {@link #run(Object, RunOptions)}; fails with {@link CommandRefusedException} also if
-   *     the conflict is not open, or the type takes no such decisions
+   * @return the same as {@link #run(Object, RunOptions)}. Also fails with {@link
+   *     CommandRefusedException} if the conflict is not open, or if the type does not support
+   *     manual resolution
    */
   CompletionStage<EntityAnswer<S>> decide(Dot conflict, Choice<C> choice, RunOptions options);
 }

@@ -4,7 +4,7 @@ import dev.converge.engine.testkit.CommandOutcome;
 import dev.converge.engine.testkit.ReplicatedEntityTestKit;
 
 /**
- * A {@link ReplicatedEntityTestKit} for a {@link ReplicatedEntity} as it stands.
+ * Creates a {@link ReplicatedEntityTestKit} directly from a {@link ReplicatedEntity}.
  *
  * <pre>{@code
  * var kit = EntityTestKit.of(new Room(), "a", "b");
@@ -16,8 +16,8 @@ public final class EntityTestKit {
   private EntityTestKit() {}
 
   /**
-   * Creates the named replicas, without events. The author of a command has seen all that its
-   * replica has.
+   * Creates a test kit with the named replicas and no events. Each command is treated as
+   * having seen all events of its replica.
    */
   public static <C, E, S> ReplicatedEntityTestKit<S, E, C> of(
       ReplicatedEntity<C, E, S> entity, String... replicas) {

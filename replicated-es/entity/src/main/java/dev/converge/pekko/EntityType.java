@@ -15,23 +15,23 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A kind of replicated entity: its name, how its events and states are written, and how one is
- * made.
+ * The definition of a type of replicated entity: its name, its event and state codecs, and
+ * its factory.
  *
- * @param name part of every key and of the journal, 1 to 64 characters of {@code [A-Za-z0-9._-]};
- *     never change it
- * @param events how events become bytes
- * @param states how states become bytes; null: no checkpoints are stored, so an entity reads its
- *     whole journal when it wakes, and states are not compared between replicas
- * @param upcasters for a schema version, what brings a payload to the next; where there is none,
- *     the next version reads payloads as they are
- * @param finalHook called with each event that has become final, or null
- * @param escalates whether conflicts of this type may be handed to persons: then entities are woken
- *     to look for conflicts when others' events have come
- * @param factory makes the entity of an id
- * @param <C> commands
- * @param <E> events
- * @param <S> states
+ * @param name 1 to 64 characters of {@code [A-Za-z0-9._-]}; it is part of every key in the
+ *     journal and must never change
+ * @param events the event codec
+ * @param states the state codec. If null, no entity snapshots (checkpoints) are stored, so
+ *     loading an entity replays its whole journal, and states are not compared between replicas
+ * @param upcasters the upcasters, keyed by the schema version that they convert from; if a
+ *     version has none, the next version reads its payloads unchanged
+ * @param finalHook the hook that is called for each event that becomes final, or null
+ * @param escalates whether conflicts may be escalated for manual resolution; if so, entities
+ *     are loaded to detect conflicts when events arrive from other replicas
+ * @param factory creates the entity for an id
+ * @param <C> the command type
+ * @param <E> the event type
+ * @param <S> the state type
  */
 public record EntityType<C, E, S>(
     String name,
@@ -42,46 +42,49 @@ public record EntityType<C, E, S>(
     boolean escalates,
     Function<String, ReplicatedEntity<C, E, S>> factory) {
   /**
-   * Checks the name and copies the upcasters.
+   * Validates the name and copies the upcasters.
    *
-   * @throws IllegalArgumentException if the name cannot be one, or an upcaster starts below version
-   *     1
+   * @throws IllegalArgumentException if the name is invalid, or an upcaster is registered for a
+   *     version below 1
    */
   public EntityType {
     if (!name.matches("[A-Za-z0-9._-]{1,64}")) {
       throw new IllegalArgumentException(
-          "an entity type's name has 1 to 64 characters of [A-Za-z0-9._-], not '" + name + "'");
+          "an entity type name must be 1 to 64 characters of [A-Za-z0-9._-], but was '"
+              + name
+              + "'");
     }
     Objects.requireNonNull(events, "events");
     Objects.requireNonNull(factory, "factory");
     upcasters = Collections.unmodifiableSortedMap(new TreeMap<>(upcasters));
     if (!upcasters.isEmpty() && upcasters.firstKey() < 1) {
       throw new IllegalArgumentException(
-          "schema versions start at 1, an upcaster of " + name + " at " + upcasters.firstKey());
+          "schema versions start at 1, but an upcaster of " + name + " is registered for version " + upcasters.firstKey());
     }
     if (states != null) {
       states = RevisedStates.of(name, states, Revision.of(factory));
     }
   }
 
-  /** Creates a type with a codec for events, and nothing else yet. */
+  /** Creates a type with an event codec and no optional features. */
   public EntityType(
       String name, EventCodec<E> events, Function<String, ReplicatedEntity<C, E, S>> factory) {
     this(name, events, null, new TreeMap<>(), null, false, factory);
   }
 
-  /** Returns a type whose events are CBOR by Jackson; see {@link EventCodec#cbor}. */
+  /** Returns a type whose events are encoded as CBOR with Jackson; see {@link EventCodec#cbor}. */
   public static <C, E, S> EntityType<C, E, S> of(
       String name, Class<E> events, Function<String, ReplicatedEntity<C, E, S>> factory) {
     return new EntityType<>(name, EventCodec.cbor(events), factory);
   }
 
   /**
-   * Defines a type by its entity alone: {@code EntityType.of("room", Room::new)}. The class of
-   * events is read off the entity's; they are written as by {@link EventCodec#cbor}.
+   * Defines a type from its entity class: {@code EntityType.of("room", Room::new)}. The event
+   * class is inferred from the entity's type arguments, and events are encoded with {@link
+   * EventCodec#cbor}.
    *
-   * @throws IllegalArgumentException if the events could not be read back; the message says what to
-   *     change
+   * @throws IllegalArgumentException if the event classes cannot be deserialized; the message
+   *     explains what to change
    */
   public static <C, E, S> EntityType<C, E, S> of(
       String name, Supplier<ReplicatedEntity<C, E, S>> entity) {
@@ -91,10 +94,11 @@ public record EntityType<C, E, S>(
   }
 
   /**
-   * Adds checkpoints, with the class of states read off the entity's.
+   * Returns a copy that stores snapshots. The state class is inferred from the entity's type
+   * arguments.
    *
-   * @throws IllegalArgumentException if the states could not be read back; the message says what to
-   *     change
+   * @throws IllegalArgumentException if the state classes cannot be deserialized; the message
+   *     explains what to change
    */
   public EntityType<C, E, S> withStates() {
     JavaType type = EntityClasses.of(this).states();
@@ -103,26 +107,27 @@ public record EntityType<C, E, S>(
     return withStates(CborStates.<S>of(type));
   }
 
-  /** Returns a copy with checkpoints of states that {@code codec} writes. */
+  /** Returns a copy that stores snapshots, with states encoded by {@code codec}. */
   public EntityType<C, E, S> withStates(StateCodec<S> codec) {
     return new EntityType<>(name, events, codec, upcasters, finalHook, escalates, factory);
   }
 
   /**
-   * Returns a copy with checkpoints, states as CBOR by Jackson; see {@link StateCodec#cbor(Class)}.
+   * Returns a copy that stores snapshots, with states encoded as CBOR; see {@link
+   * StateCodec#cbor(Class)}.
    */
   public EntityType<C, E, S> withStates(Class<S> states) {
     return withStates(StateCodec.cbor(states));
   }
 
-  /** Returns a copy with checkpoints, states of a generic type as CBOR by Jackson. */
+  /** Returns a copy that stores snapshots, with states of a generic type encoded as CBOR. */
   public EntityType<C, E, S> withStates(TypeReference<S> states) {
     return withStates(StateCodec.cbor(states));
   }
 
   /**
-   * Returns a copy with an upcaster from schema version {@code from} to the next. The version that
-   * is written is the entity's {@link ReplicatedEntity#schemaVersion}.
+   * Returns a copy with an upcaster from schema version {@code from} to the next. New events
+   * are written with the entity's {@link ReplicatedEntity#schemaVersion}.
    */
   public EntityType<C, E, S> withUpcaster(int from, Upcaster upcaster) {
     TreeMap<Integer, Upcaster> more = new TreeMap<>(upcasters);
@@ -135,23 +140,26 @@ public record EntityType<C, E, S>(
     return new EntityType<>(name, events, states, upcasters, hook, escalates, factory);
   }
 
-  /** Returns a copy whose conflicts may be escalated to a person, and are searched for. */
+  /**
+   * Returns a copy whose conflicts may be escalated for manual resolution. The node scans for
+   * such conflicts in the background.
+   */
   public EntityType<C, E, S> withEscalation() {
     return new EntityType<>(name, events, states, upcasters, finalHook, true, factory);
   }
 
   /**
-   * Returns a copy with this revision of the entity's code. Raise it whenever the same events would
-   * give another state: after a change to the state, to {@code onEvent} or to the resolver. An
-   * entity with checkpoints of an older revision is folded again if the journal has all its events,
-   * and {@linkplain #migrateState migrated} if it was compacted.
+   * Returns a copy with the given revision of the entity's code. Increase it whenever the
+   * same events would produce a different state: after a change to the state, to {@code onEvent}
+   * or to the resolver. An entity with snapshots of an older revision is rebuilt if the journal
+   * has all its events, and {@linkplain #migrateState migrated} if it was compacted.
    *
-   * @param revision from 1, which is the default
+   * @param revision at least 1, which is the default
    */
   public EntityType<C, E, S> revision(int revision) {
     if (revision < 1) {
       throw new IllegalArgumentException(
-          "revisions start at 1, that of entity type '" + name + "' is " + revision);
+          "revisions start at 1, but entity type '" + name + "' declares revision " + revision);
     }
     return with(Revision.of(factory).withNumber(revision));
   }
@@ -162,18 +170,21 @@ public record EntityType<C, E, S>(
   }
 
   /**
-   * Returns a copy that converts the state of a compacted entity from revision {@code from} to the
-   * next. A node does not start if one of its compacted entities needs a missing migration.
+   * Returns a copy that converts the state of a compacted entity from revision {@code from}
+   * to the next. A node does not start if one of its compacted entities needs a missing
+   * migration.
    *
-   * @param migration a pure function, which may change and return its argument. It sees a state
-   *     that is not a JSON object as {@code {"value": state}}. Components that its result lacks are
-   *     taken from the empty state
+   * @param migration a pure function, which may modify and return its argument. A state that is
+   *     not a JSON object is passed as {@code {"value": state}}. Components that are missing from
+   *     the result are taken from the empty state
    * @throws IllegalArgumentException if the type has a custom state codec
    */
   public EntityType<C, E, S> migrateState(int from, UnaryOperator<ObjectNode> migration) {
     if (from < 1) {
       throw new IllegalArgumentException(
-          "revisions start at 1, a migration of entity type '" + name + "' at " + from);
+          "revisions start at 1, but a migration of entity type '"
+              + name
+              + "' is registered for revision " + from);
     }
     return with(Revision.of(factory).withMigration(from, Objects.requireNonNull(migration)));
   }
@@ -195,7 +206,7 @@ public record EntityType<C, E, S>(
     return new EntityType<>(name, events, states, upcasters, finalHook, escalates, revision);
   }
 
-  /** Returns the persistence id, and the key in the index, of {@code id}. */
+  /** Returns the persistence id of the entity {@code id}, which is also its key in the index. */
   public String key(String id) {
     return Keys.key(name, id);
   }

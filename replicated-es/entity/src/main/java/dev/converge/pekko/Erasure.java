@@ -7,19 +7,18 @@ import dev.converge.pekko.wire.EventRecord;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The record that an entity and its history are erased, which is all that remains of it. Where two
- * nodes have erased it at once, this is the first in the order of all events, the same at every
- * node.
+ * The record that remains when an entity and its history are erased. If two nodes erase an
+ * entity concurrently, all nodes keep the record that comes first in the total order of events.
  *
- * @param dot of the record; its replica is where it was decided
- * @param time when
- * @param reason why, in the words of whoever decided it
+ * @param dot the record's dot; its replica is the one that accepted the erasure
+ * @param time the time of the erasure
+ * @param reason the reason that the caller gave
  */
 public record Erasure(Dot dot, HybridTimestamp time, String reason) {
-  /** The most characters of a reason. */
+  /** The maximum length of a reason, in characters. */
   public static final int MAX_REASON = 500;
 
-  /** Reads a record, whose payload is the reason in UTF-8. */
+  /** Decodes an erasure from an event record whose payload is the reason in UTF-8. */
   public static Erasure of(EventRecord record) {
     return new Erasure(
         record.dot(), record.time(), new String(record.payload(), StandardCharsets.UTF_8));
@@ -33,7 +32,7 @@ public record Erasure(Dot dot, HybridTimestamp time, String reason) {
   public static void checkReason(String reason) {
     if (Backports.isBlank(reason) || reason.length() > MAX_REASON) {
       throw new IllegalArgumentException(
-          "the reason of an erasure has 1 to " + MAX_REASON + " characters, not all blank");
+          "the reason for an erasure must be 1 to " + MAX_REASON + " characters and not blank");
     }
   }
 }

@@ -5,25 +5,26 @@ import dev.converge.pekko.wire.WireException;
 import java.util.function.Consumer;
 
 /**
- * Turns an entity type's events into bytes and back. Must be deterministic (equal events, equal
- * bytes) and thread-safe.
+ * Serializes and deserializes the events of an entity type. Implementations must be
+ * thread-safe and deterministic: equal events must produce equal bytes.
  *
- * @param <E> the events
+ * @param <E> the event type
  */
 public interface EventCodec<E> {
-  /** Returns the bytes of {@code event}. */
+  /** Encodes an event. */
   byte[] encode(E event);
 
   /**
-   * Returns the event that {@code bytes} stand for.
+   * Decodes an event.
    *
-   * @throws WireException if they stand for none
+   * @throws WireException if the bytes are not a valid event
    */
   E decode(byte[] bytes);
 
   /**
-   * Works like {@link #decode(byte[])}, and reports data that the event's class has no component
-   * for. Newer code wrote it and would fold it, so the node writes no checkpoint past that event.
+   * Works like {@link #decode(byte[])}, and reports properties that are unknown to the event's
+   * class. Newer code wrote them and would include them in the state, so the node writes no
+   * snapshot past that event.
    *
    * @param skipped called with the name of each property that was skipped
    */
@@ -32,25 +33,26 @@ public interface EventCodec<E> {
   }
 
   /**
-   * Returns the lowest schema version that can read {@code event}. A type that only gains kinds of
-   * events can say so here and leave {@link ReplicatedEntity#schemaVersion} as it is: older nodes
-   * then park just the new kinds.
+   * Returns the lowest schema version that can read {@code event}. A type that only adds new
+   * kinds of events can override this method and leave {@link ReplicatedEntity#schemaVersion}
+   * unchanged. Older nodes then park only the new kinds.
    */
   default int versionOf(E event) {
     return 1;
   }
 
-  /** Returns the highest version that {@link #versionOf} gives. */
+  /** Returns the highest version that {@link #versionOf} can return. */
   default int newestVersion() {
     return 1;
   }
 
   /**
-   * CBOR by Jackson. {@code type} is a record, a sealed interface of records, or a class with
-   * Jackson's annotations. Subtypes are told apart by name, so only permitted or listed ones can
-   * ever be read.
+   * Returns a CBOR codec that uses Jackson. {@code type} must be a record, a sealed interface
+   * of records, or a class with Jackson annotations. Subtypes are identified by name, so only
+   * permitted or listed subtypes can be deserialized.
    *
-   * @throws IllegalArgumentException if {@code type} would have class names read from bytes
+   * @throws IllegalArgumentException if {@code type} would read class names from the serialized
+   *     data
    */
   static <E> EventCodec<E> cbor(Class<E> type) {
     JsonTypeInfo info = type.getAnnotation(JsonTypeInfo.class);
@@ -58,7 +60,9 @@ public interface EventCodec<E> {
         && info.use() != JsonTypeInfo.Id.NAME
         && info.use() != JsonTypeInfo.Id.DEDUCTION) {
       throw new IllegalArgumentException(
-          type.getName() + " is told apart by " + info.use() + "; use JsonTypeInfo.Id.NAME");
+          type.getName() + " identifies its subtypes by "
+              + info.use()
+              + "; use JsonTypeInfo.Id.NAME");
     }
     return Cbor.events(Cbor.MAPPER.constructType(type));
   }

@@ -4,15 +4,18 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.fold.Folded;
 
 /**
- * An event that has become final, with its outcome for good.
+ * An event that has become final, with its permanent outcome.
  *
  * @param type the entity's type
  * @param id the entity's id
- * @param outcome the event in its place, with what became of it
- * @param <E> events
+ * @param outcome the event, with its position in the fold and its conflict decision
+ * @param <E> the event type
  */
 public record FinalEvent<E>(String type, String id, Folded<E> outcome) {
-  /** Returns the event's name within the entity: with type and id, the key by which to act once. */
+  /**
+   * Returns the event's identifier within its entity. Together with type and id, it forms an
+   * idempotency key.
+   */
   public Dot dot() {
     return outcome.dot();
   }

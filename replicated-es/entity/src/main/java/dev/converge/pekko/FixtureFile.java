@@ -98,7 +98,7 @@ record FixtureFile(int format, String type, int revision, boolean keepsHistory, 
     try {
       FixtureFile read = new ObjectMapper().readValue(Files.readAllBytes(file), FixtureFile.class);
       if (read.format() != FORMAT) {
-        throw new IOException("it has format version " + read.format() + ", not " + FORMAT);
+        throw new IOException("unsupported format version " + read.format() + "; expected " + FORMAT);
       }
       return read;
     } catch (IOException e) {

@@ -1,17 +1,17 @@
 package dev.converge.pekko;
 
 /**
- * A failure because the history that a client saw is newer than the backup that the cluster was
- * restored from, and is permanently lost. Forget its {@link SessionToken}s and cursors, and read
- * again what is there now.
+ * Thrown when a client presents a session token or cursor that was issued after the backup
+ * from which the cluster was restored. That part of the history is permanently lost. Discard
+ * all {@link SessionToken}s and cursors, and read the current state again.
  */
 public final class HistoryGivenUpException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   public HistoryGivenUpException() {
     super(
-        "the cluster was restored from a backup, and what you have seen came after that: it is of a"
-            + " history that was given up; begin anew, without the tokens and cursors that you"
-            + " have");
+        "the cluster was restored from a backup, and the session token or cursor"
+            + " was issued after the restore point; discard all session tokens and"
+            + " cursors, and read again");
   }
 }

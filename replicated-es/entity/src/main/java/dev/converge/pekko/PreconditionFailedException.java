@@ -1,6 +1,6 @@
 package dev.converge.pekko;
 
-/** The condition of {@link EntityRef#runIf} does not hold; nothing was written. */
+/** Thrown when the condition of {@link EntityRef#runIf} does not hold. Nothing was written. */
 public final class PreconditionFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -9,9 +9,9 @@ public final class PreconditionFailedException extends RuntimeException {
     super(
         type
             + " '"
-            + id
-            + "' does not meet the command's precondition at this node, so nothing was written;"
-            + " read it again",
+                + id
+                + "' does not meet the command's precondition on this node, so nothing was"
+                + " written; read the entity again",
         null,
         false,
         false);

@@ -2,20 +2,21 @@ package dev.converge.pekko;
 
 /** The consistency level of a read. */
 public sealed interface ReadLevel {
-  /** The local replica's state. */
+  /** Reads the local replica's state without waiting for other nodes. */
   record Local() implements ReadLevel {}
 
   /**
-   * All that a client has written or read before, at whichever node.
+   * Includes everything that a client has written or read before, on any node.
    *
-   * @param token what it has
+   * @param token the client's session token
    */
   record Session(SessionToken token) implements ReadLevel {}
 
   /**
-   * All that a majority of the present set of replicas held when the read came, this one included:
-   * so every write of {@link WriteLevel#majority} that was answered before. Not linearizable: of
-   * two such reads, the later at another node may show less of what is not on a majority yet.
+   * Includes everything that a majority of the current replica set, including this replica,
+   * held when the read arrived. That covers every earlier write acknowledged with {@link
+   * WriteLevel#majority}. This level is not linearizable: a write that has not reached a majority
+   * may be visible to one read and missing from a later read on another node.
    */
   record Majority() implements ReadLevel {}
 
@@ -24,12 +25,12 @@ public sealed interface ReadLevel {
     return new Local();
   }
 
-  /** Returns the level that includes all that a client has written or read before. */
+  /** Returns the level that includes everything that a client has written or read before. */
   static ReadLevel session(SessionToken token) {
     return new Session(token);
   }
 
-  /** Returns the level that includes all that a majority held when the read came. */
+  /** Returns the level that includes everything that a majority held when the read arrived. */
   static ReadLevel majority() {
     return new Majority();
   }

@@ -7,11 +7,10 @@ import java.util.List;
  *
  * @param type the entity's type
  * @param id the entity's id
- * @param checked how many rows were looked at
- * @param repaired the rows that were damaged and are whole again, each with the peer that it came
- *     from, in words
- * @param lost the damaged rows that nobody has, each with what is known of it, in words. If there
- *     is one, nothing was changed
+ * @param checked the number of rows that were checked
+ * @param repaired a description of each repaired row, with the peer that supplied the copy
+ * @param lost a description of each damaged row for which no copy was found. If this list is
+ *     not empty, nothing was changed
  */
 public record RepairReport(
     String type, String id, long checked, List<String> repaired, List<String> lost) {
@@ -20,7 +19,7 @@ public record RepairReport(
     lost = List.copyOf(lost);
   }
 
-  /** Returns whether the entity is whole. */
+  /** Returns whether the entity is intact. */
   public boolean isWhole() {
     return lost.isEmpty();
   }

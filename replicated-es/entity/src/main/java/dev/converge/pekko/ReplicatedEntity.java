@@ -6,59 +6,64 @@ import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
 
 /**
- * An entity that every node may write: commands are decided against the local replica and become
- * events; events from all replicas are folded in one total order, so that equal sets of events give
- * equal states everywhere.
+ * An active-active, event-sourced entity: every node accepts writes for it. Commands are
+ * validated against the local replica and produce events. The events of all replicas are folded
+ * in one total order, so replicas with the same events have the same state.
  *
- * <p>One instance serves one replica of one id and is called by one thread at a time. {@link
- * #onEvent} and the resolver must be pure: no clock, no randomness, no I/O, no change to their
- * arguments; a state is an immutable value. They run again when an event arrives late.
+ * <p>An instance serves one replica of one entity and is called by one thread at a time. {@link
+ * #onEvent} and the resolver run again when an event arrives late, so they must be pure: they
+ * must not use a clock, randomness or I/O, or modify their arguments. States must be immutable.
  *
- * @param <C> commands
- * @param <E> events
- * @param <S> states
+ * @param <C> the command type
+ * @param <E> the event type
+ * @param <S> the state type
  */
 public abstract class ReplicatedEntity<C, E, S> {
-  /** Returns the state of an id without events. */
+  /** Returns the state of an entity that has no events. */
   public abstract S emptyState();
 
   /**
-   * Decides a command against the state of this replica. May throw {@link
-   * IllegalArgumentException}, which counts as a refusal.
+   * Handles a command against the state of this replica. Throwing an {@link
+   * IllegalArgumentException} rejects the command.
    */
   public abstract Effect<E> onCommand(S state, C command);
 
   /**
-   * Decides a command for whose events it matters what the author had seen of the entity: whether
-   * they create it, say, or what they replace. Everything else is checked against the state of this
-   * replica. By default as {@link #onCommand(Object, Object)}, which is not called otherwise.
+   * Handles a command whose events depend on what its author had seen, for example on whether
+   * the author meant to create the entity or which values they replace. Validate everything else
+   * against the state of this replica. The default implementation calls {@link #onCommand(Object,
+   * Object)}, which has no other caller.
    */
   public Effect<E> onCommand(S state, C command, CommandAuthor<S> author) {
     return onCommand(state, command);
   }
 
   /**
-   * Turns a person's decision on a conflict into events, of which the {@linkplain
-   * ConflictResolver#resolution resolver} says that they decide it. The effect is {@link
-   * #onEvent}'s to give, like that of any event. Refuses unless overridden.
+   * Turns a manual decision on a conflict into events. The {@linkplain
+   * ConflictResolver#resolution resolver} must recognize these events as resolving the conflict,
+   * and {@link #onEvent} applies them like any other event. The default implementation rejects
+   * the decision.
    *
    * @param conflict an open conflict of this entity
    */
   public Effect<E> onDecision(S state, OpenConflict<E> conflict, Choice<C> choice) {
-    return Effect.refuse("entities of type '" + conflict.type() + "' take no decisions");
+    return Effect.refuse("entity type '"
+        + conflict.type()
+        + "' does not support manual conflict resolution");
   }
 
-  /** Returns the state after {@code event}; pure. */
+  /** Returns the state after {@code event}. Must be a pure function. */
   public abstract S onEvent(S state, E event, EventContext context);
 
-  /** Returns the resolver for concurrent, conflicting events; by default nothing conflicts. */
+  /** Returns the resolver for conflicting concurrent events. By default, no events conflict. */
   public ConflictResolver<S, E> conflicts() {
     return Resolvers.none();
   }
 
   /**
-   * Returns whether any order of concurrent events gives the same state and the resolver always
-   * applies: then a late event is folded where it arrives. Say so only if it is true.
+   * Returns whether concurrent events produce the same state in any order and the resolver
+   * always applies them. If so, a late event is applied on arrival, without folding later events
+   * again. Returning true incorrectly makes replicas diverge.
    */
   public boolean commutes() {
     return false;
@@ -83,24 +88,28 @@ public abstract class ReplicatedEntity<C, E, S> {
   }
 
   /**
-   * Returns the version of the events' form that this code writes and reads, from 1. Raise it when
-   * older code could not read what this code writes: it then parks such events until it is
-   * upgraded. Older versions are brought to this one by the type's {@linkplain
-   * EntityType#withUpcaster upcasters}.
+   * Returns the schema version of the events that this code writes and reads, starting at 1.
+   * Increase it when older code could not read the new events; nodes with older code then park
+   * those events until they are upgraded. The type's {@linkplain EntityType#withUpcaster
+   * upcasters} convert events of older versions.
    */
   public int schemaVersion() {
     return 1;
   }
 
   /**
-   * Returns the deduplication window of named requests, in milliseconds; see {@link
-   * EntityModel#rememberRequestsMillis}. The same on all nodes. 30 days unless overridden.
+   * Returns the deduplication window for requests with an id, in milliseconds; see {@link
+   * EntityModel#rememberRequestsMillis}. It must be the same on all nodes. The default is 30
+   * days.
    */
   public long rememberRequestsMillis() {
     return 30L * 24 * 60 * 60 * 1000;
   }
 
-  /** Returns this entity as the engine sees it, for the actor and for tests without one. */
+  /**
+   * Returns this entity as a model for the fold engine, which is used by the entity's actor
+   * and by tests that run without actors.
+   */
   public final EntityModel<S, E> model() {
     return new EntityModel<>() {
       @Override

@@ -3,18 +3,18 @@ package dev.converge.pekko;
 import dev.converge.engine.event.OriginId;
 
 /**
- * The name of the request was used for another command, which counts; nothing was written. Sending
- * it again changes nothing: each request has a name of its own.
+ * Thrown when a request id was already used for a different command that was applied.
+ * Nothing was written, and retrying does not help; use a unique id for each request.
  */
 public final class RequestReusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Creates a refusal of another command of this name. */
+  /** Creates the exception for the reused request id. */
   public RequestReusedException(OriginId request) {
     super(
-        "the request name '"
+        "request id '"
             + request
-            + "' was used for another command; give each request a name of its own",
+            + "' was already used for a different command; use a unique id for each request",
         null,
         false,
         false);

@@ -82,11 +82,11 @@ record RevisedStates<S>(
     }
     if (from < oldestMigrated()) {
       throw new WireException(
-          "it is of revision "
+          "the state has revision "
               + from
               + " and the type lacks migrateState("
               + (oldestMigrated() - 1)
-              + ", json -> ...); add it, with json -> json if the stored state is still right",
+              + ", json -> ...); add it, with json -> json if the stored state is still valid",
           null);
     }
     List<UnaryOperator<ObjectNode>> steps = new ArrayList<>();

@@ -10,22 +10,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options for running a command.
  *
- * @param request the name of the client's request, so that it counts once however often it is sent,
- *     to whichever node; null: every command counts
- * @param seen what the client had seen when it decided, as the {@linkplain EntityAnswer#token
- *     token} of the answer that it looked at. The command then counts as made without knowledge of
- *     anything later, so that a conflict with that is found; what the client has seen is waited for
- *     if it has not come to this node yet. Null: the client has seen all that is here
- * @param level on how many replicas the events must be before the answer
- * @param limit how long the answer may take; null for {@code askTimeout} of the entities' settings
- * @param commandHash a short hash of what the request asks for, by which another command under the
- *     same name is known; null: not compared
- * @param own earlier requests of the client to this entity whose effect it had seen as well, though
- *     {@code seen} does not cover it; without {@code seen} they are of no account. A {@linkplain
- *     OriginId#author numbered} request also stands for those of its author with lower numbers
- * @param notAfter the latest time that an event of it may have, in milliseconds since 1970; null:
- *     any
- * @param author the name of who asks for it, which its events bear; null: nobody's
+ * @param request the request id, which makes the command idempotent across retries on any node;
+ *     null disables deduplication
+ * @param seen the client's causal context: the {@linkplain EntityAnswer#token token} of the
+ *     response on which the command is based. The command is treated as concurrent with all
+ *     events that the token does not cover, so conflicts with them are detected. If this node
+ *     lacks events that the token covers, the command waits for them. Null means that the
+ *     client has seen all events on this node
+ * @param level how many replicas must have the events before the command completes
+ * @param limit the timeout; null for the {@code askTimeout} of the entities' settings
+ * @param commandHash a short hash of the command, used to detect reuse of the request id for a
+ *     different command; null disables the check
+ * @param own the client's earlier requests to this entity whose effects it has seen, although
+ *     {@code seen} does not cover them; ignored without {@code seen}. A {@linkplain
+ *     OriginId#author numbered} request also covers its author's requests with lower numbers
+ * @param notAfter the latest timestamp that the command's events may have, in milliseconds
+ *     since 1970; null for no deadline
+ * @param author the caller's name, which is recorded in the events; null for none
  */
 public record RunOptions(
     @Nullable OriginId request,
@@ -36,10 +37,13 @@ public record RunOptions(
     List<OriginId> own,
     @Nullable Long notAfter,
     @Nullable String author) {
-  /** No name, all seen, stored here, the configured time. */
+  /**
+   * The defaults: no request id, no causal context, the local write level and the configured
+   * timeout.
+   */
   public static final RunOptions DEFAULT = new RunOptions(null, null, WriteLevel.local(), null);
 
-  /** Options whose command is not compared with others of its request. */
+  /** Creates options without a command hash. */
   public RunOptions(
       @Nullable OriginId request,
       @Nullable SessionToken seen,
@@ -48,7 +52,7 @@ public record RunOptions(
     this(request, seen, level, limit, null);
   }
 
-  /** Options of a command that follows from no other request, and that is never too late. */
+  /** Creates options without earlier requests and without a deadline. */
   public RunOptions(
       @Nullable OriginId request,
       @Nullable SessionToken seen,
@@ -58,7 +62,7 @@ public record RunOptions(
     this(request, seen, level, limit, commandHash, List.of(), null);
   }
 
-  /** Options of a command whose events bear nobody's name. */
+  /** Creates options without an author. */
   public RunOptions(
       @Nullable OriginId request,
       @Nullable SessionToken seen,
@@ -73,35 +77,36 @@ public record RunOptions(
   /**
    * Validates the options.
    *
-   * @throws IllegalArgumentException if the limit is not positive, the request's name is that of
-   *     one of several events, or the author's is longer than {@value EventFields#MAX_AUTHOR} bytes
+   * @throws IllegalArgumentException if the timeout is not positive, the request id identifies a
+   *     single event of a multi-event request, or the author is longer than {@value
+   *     EventFields#MAX_AUTHOR} bytes
    */
   public RunOptions {
     Objects.requireNonNull(level, "level");
     own = List.copyOf(own);
     if (request != null && request.isPart()) {
       throw new IllegalArgumentException(
-          "a request is named by an origin id without a mark of an event, not " + request);
+          "a request id must be an origin id without an event suffix, but was " + request);
     }
     if (limit != null && (limit.isZero() || limit.isNegative())) {
-      throw new IllegalArgumentException("a limit is longer than nothing, not " + limit);
+      throw new IllegalArgumentException("the timeout must be positive, but was " + limit);
     }
     if (author != null) {
       EventFields.checkAuthor(author);
     }
   }
 
-  /** Returns a copy with the name of the client's request. */
+  /** Returns a copy with a request id, which makes the command idempotent. */
   public RunOptions withRequest(OriginId name) {
     return new RunOptions(name, seen, level, limit, null, own, notAfter, author);
   }
 
   /**
-   * Returns a copy with the name of the client's request and what it asks for. If the name was used
-   * for something else, the command fails with a {@link RequestReusedException}.
+   * Returns a copy with a request id and the request's content. If the id was already used
+   * with different content, the command fails with a {@link RequestReusedException}.
    *
-   * @param command any bytes that are the same whenever the request is repeated, such as the body
-   *     that the client sent; a short hash of them is kept
+   * @param command any bytes that are identical on every retry, such as the request body; only a
+   *     short hash of them is stored
    */
   public RunOptions withRequest(OriginId name, byte[] command) {
     return new RunOptions(
@@ -114,20 +119,20 @@ public record RunOptions(
   }
 
   /**
-   * Returns a copy with the client's causal context, and its earlier requests to this entity that
-   * it built on before learning their outcome. If one does not count here, the command fails with
-   * an {@link EarlierRequestMissingException}.
+   * Returns a copy with the client's causal context, and with its earlier requests to this
+   * entity that it built on before learning their outcome. If this node has not applied one of
+   * them, the command fails with an {@link EarlierRequestMissingException}.
    */
   public RunOptions withSeen(SessionToken token, List<OriginId> requests) {
     return new RunOptions(request, token, level, limit, commandHash, requests, notAfter, author);
   }
 
   /**
-   * Returns a copy with a deadline for the events' time: a command run later fails with a {@link
-   * CommandTooLateException} and has no effect. The sender thus knows when an attempt at one node
-   * can no longer succeed.
+   * Returns a copy with a deadline for the events' timestamps. A command that would run later
+   * fails with a {@link CommandTooLateException} and has no effect. This tells the sender when an
+   * attempt on one node can no longer succeed.
    *
-   * @param millis since 1970, by the clock of the cluster
+   * @param millis milliseconds since 1970, by the cluster's clock
    */
   public RunOptions notAfter(long millis) {
     return new RunOptions(request, seen, level, limit, commandHash, own, millis, author);
@@ -138,17 +143,17 @@ public record RunOptions(
     return new RunOptions(request, seen, wanted, limit, commandHash, own, notAfter, author);
   }
 
-  /** Returns a copy with another time limit. */
+  /** Returns a copy with another timeout. */
   public RunOptions withLimit(Duration longest) {
     return new RunOptions(request, seen, level, longest, commandHash, own, notAfter, author);
   }
 
   /**
-   * Returns a copy with the caller's name, which histories and the feed show. It does not affect
-   * how events are judged.
+   * Returns a copy with the caller's name, which appears in histories and in the feed. It
+   * does not affect conflict resolution.
    *
-   * @param name 1 to {@value EventFields#MAX_AUTHOR} bytes of UTF-8; null for nobody's
-   * @throws IllegalArgumentException if it is longer, or empty
+   * @param name 1 to {@value EventFields#MAX_AUTHOR} bytes of UTF-8; null for none
+   * @throws IllegalArgumentException if the name is empty or too long
    */
   public RunOptions by(@Nullable String name) {
     return new RunOptions(request, seen, level, limit, commandHash, own, notAfter, name);

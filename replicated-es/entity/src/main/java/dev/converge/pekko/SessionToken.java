@@ -12,24 +12,24 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history that a client has seen: positions in the logs of replicas, {origin → LSN}. Handed out
- * with every answer, and given back with the next request, at whichever node. The idea is that of
- * the session guarantees of Terry et al., <em>Session Guarantees for Weakly Consistent Replicated
- * Data</em> (1994).
+ * The history that a client has seen, as a log sequence number (LSN) for each origin
+ * replica. Every response contains a token, and the client passes it with its next request to
+ * any node. This implements the session guarantees of Terry et al., <em>Session Guarantees for
+ * Weakly Consistent Replicated Data</em> (1994).
  *
- * <p>The token of an answer names, of each replica, the last event <em>of that entity</em> that is
- * in the state shown. So it says exactly which of the entity's events the client saw: those at or
- * below it. It says more than that of other entities: whoever holds those rows of the logs holds
- * all that their authors held when they wrote them, as rows are stored in causal order. Merged
- * tokens ({@link #merge}) therefore carry a session from one entity to the others; give the token
- * of the very answer that a person looked at as {@code RunOptions.seen} where conflicts with what
- * came later shall be found.
+ * <p>For each replica, the token of a response identifies the last event <em>of that
+ * entity</em> that is included in the returned state. It therefore specifies exactly which of
+ * the entity's events the client saw. It also covers other entities: rows are stored in causal
+ * order, so a node that holds these rows holds everything that their authors held when writing
+ * them. Merged tokens ({@link #merge}) can therefore carry a session across entities. To detect
+ * conflicts with later changes, pass the token of the exact response that the user saw as
+ * {@code RunOptions.seen}.
  *
- * <p>As text it is opaque: {@code A-Z a-z 0-9 - _}, about 20 characters for each replica. Immutable
- * and thread-safe.
+ * <p>The string form is opaque. It consists of {@code A-Z a-z 0-9 - _}, with about 20
+ * characters for each replica. Immutable and thread-safe.
  */
 public final class SessionToken {
-  /** Nothing seen. */
+  /** The token of a client that has seen nothing. */
   public static final SessionToken EMPTY = new SessionToken(VersionVector.empty());
 
   /** The most replicas in a token that is read: far more than a cluster ever had. */
@@ -43,27 +43,27 @@ public final class SessionToken {
     this.positions = positions;
   }
 
-  /** Returns a token of these positions, {origin → LSN}. */
+  /** Returns a token for the given positions: an LSN for each origin replica. */
   public static SessionToken of(VersionVector positions) {
     return positions.isEmpty() ? EMPTY : new SessionToken(positions);
   }
 
-  /** Returns the positions: {origin → LSN}. */
+  /** Returns the LSN for each origin replica. */
   public VersionVector positions() {
     return positions;
   }
 
-  /** Returns all that either has seen. */
+  /** Returns a token that covers both this token and {@code other}. */
   public SessionToken merge(SessionToken other) {
     return of(positions.merge(other.positions));
   }
 
-  /** Returns whether all that {@code other} has seen is in this. */
+  /** Returns whether this token includes everything that {@code other} includes. */
   public boolean covers(SessionToken other) {
     return positions.covers(other.positions);
   }
 
-  /** Returns the text, for {@link #parse}. Equal tokens have equal texts. */
+  /** Returns the string form, which {@link #parse} accepts. Equal tokens have equal strings. */
   public String text() {
     BinaryWriter out = new BinaryWriter().writeByte(FORM).writeVarint(positions.entries().size());
     positions
@@ -77,9 +77,9 @@ public final class SessionToken {
   }
 
   /**
-   * Reads what {@link #text} gave.
+   * Parses the output of {@link #text}.
    *
-   * @throws IllegalArgumentException if it is anything else, saying what is wrong with it
+   * @throws IllegalArgumentException if the string is not a valid token; the message explains why
    */
   public static SessionToken parse(String text) {
     byte[] bytes;
@@ -87,8 +87,8 @@ public final class SessionToken {
       bytes = Base64.getUrlDecoder().decode(text);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "not a session token: it has characters other than A-Z a-z 0-9 - _, or was cut;"
-              + " give back what an answer carried",
+          "invalid session token: it is truncated or has characters other than A-Z"
+              + " a-z 0-9 - _; pass a token from a response unchanged",
           e);
     }
     SessionToken token;
@@ -98,7 +98,7 @@ public final class SessionToken {
       throw bad(String.valueOf(e.getMessage()));
     }
     if (!token.text().equals(text)) {
-      throw bad("it is not written as a node writes it");
+      throw bad("it is not in canonical form");
     }
     return token;
   }
@@ -109,25 +109,25 @@ public final class SessionToken {
     }
     int form = in.readByte();
     if (form != FORM) {
-      throw in.malformed("it is of form " + form + ", this node reads " + FORM);
+      throw in.malformed("it has format version " + form + ", but this node reads version " + FORM);
     }
     Map<ReplicaId, Long> entries = new TreeMap<>();
     for (int left = in.readInt(MAX_ENTRIES); left > 0; left--) {
       ReplicaId replica = new ReplicaId(in.readString(), in.readNatural());
       long lsn = in.readNatural();
       if (lsn < 1 || entries.put(replica, lsn) != null) {
-        throw in.malformed("it names " + replica + " twice, or without a position");
+        throw in.malformed("it lists " + replica + " twice or without a position");
       }
     }
     if (in.remaining() > 0) {
-      throw in.malformed("it goes on behind its end");
+      throw in.malformed("it has trailing bytes");
     }
     return VersionVector.of(entries);
   }
 
   private static IllegalArgumentException bad(String why) {
     return new IllegalArgumentException(
-        "not a session token: " + why + "; give back what an answer carried");
+        "invalid session token: " + why + "; pass a token from a response unchanged");
   }
 
   @Override

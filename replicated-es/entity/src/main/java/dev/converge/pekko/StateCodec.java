@@ -4,51 +4,52 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import dev.converge.pekko.wire.WireException;
 
 /**
- * Turns an entity type's states into bytes and back: for checkpoints, and to compare replicas. Must
- * be canonical (equal states give equal bytes, on every node) and thread-safe; what is read back
- * must equal what was written.
+ * Serializes and deserializes the states of an entity type, for entity snapshots
+ * (checkpoints) and for comparing replicas. Implementations must be thread-safe and canonical:
+ * equal states must produce equal bytes on every node, and a decoded state must equal the
+ * original.
  *
- * @param <S> the states
+ * @param <S> the state type
  */
 public interface StateCodec<S> {
-  /** Returns the bytes of {@code state}. */
+  /** Encodes a state. */
   byte[] encode(S state);
 
   /**
-   * Returns the state that {@code bytes} stand for.
+   * Decodes a state.
    *
-   * @throws WireException if they stand for none
+   * @throws WireException if the bytes are not a valid state
    */
   S decode(byte[] bytes);
 
   /**
-   * Returns the version of the form that is written, from 1. Raise it when the form of states
-   * changes. It is the type's {@linkplain EntityType#revision() revision}.
+   * Returns the format version that this codec writes, starting at 1. Increase it when the
+   * state format changes. It is also the type's {@linkplain EntityType#revision() revision}.
    */
   default int version() {
     return 1;
   }
 
   /**
-   * Returns the state that bytes of an older or a newer version stand for. A node calls this with
-   * another version only for a compacted entity; all others are folded again from their events.
-   * Unless overridden, only the present version can be read.
+   * Decodes a state that was written with an older or newer format version. A node passes a
+   * different version only for a compacted entity; all other entities are rebuilt from their
+   * events. The default implementation reads only the current version.
    *
-   * @param version the {@link #version} that wrote them
-   * @throws WireException if they cannot be read
+   * @param version the {@link #version} that wrote the bytes
+   * @throws WireException if the bytes cannot be decoded
    */
   default S decode(byte[] bytes, int version) {
     if (version != version()) {
       throw new WireException(
-          "a state of version " + version + "; this node reads version " + version(), null);
+          "the state has version " + version + ", but this node reads version " + version(), null);
     }
     return decode(bytes);
   }
 
   /**
-   * Returns a CBOR codec that uses Jackson; properties, map entries and elements of sets are
-   * sorted, so equal states give equal bytes, unless the type declares a {@code LinkedHashSet} or
-   * {@code LinkedHashMap}. Checkpoints always keep the iteration order. Use {@link
+   * Returns a CBOR codec that uses Jackson. Properties, map entries and set elements are
+   * sorted, so equal states produce equal bytes, unless the type declares a {@code LinkedHashSet}
+   * or {@code LinkedHashMap}. Snapshots always preserve the iteration order. Use {@link
    * #cbor(TypeReference)} for a generic type.
    */
   static <S> StateCodec<S> cbor(Class<S> type) {

@@ -7,16 +7,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hash of an entity's state at one replica, for comparison: replicas with equal versions must
- * have equal states. The array must not be modified.
+ * The hash of an entity's state on one replica, used to detect divergence: replicas with
+ * equal versions must have equal states. The array must not be modified.
  *
- * @param version the events that are in the state
+ * @param version the events that the state includes
  * @param hash SHA-256 over the version and the state's canonical bytes
- * @param codecVersion the version of the state's form: hashes of different ones say nothing
+ * @param codecVersion the state's format version; hashes of different format versions are not
+ *     comparable
  */
 @SuppressWarnings("ArrayRecordComponent") // with equals of its own
 public record StateHash(VersionVector version, byte[] hash, int codecVersion) {
-  /** Returns whether both can be compared, and differ. */
+  /** Returns whether the two hashes are comparable and differ. */
   public boolean contradicts(StateHash other) {
     return version.equals(other.version)
         && codecVersion == other.codecVersion
@@ -36,7 +37,7 @@ public record StateHash(VersionVector version, byte[] hash, int codecVersion) {
     return Objects.hash(version, codecVersion, Arrays.hashCode(hash));
   }
 
-  /** Returns the hash in hexadecimal, and what it is of. */
+  /** Returns the hash in hexadecimal, followed by the version. */
   @Override
   public String toString() {
     return Hex.format(hash) + " of " + version;

@@ -31,7 +31,7 @@ final class StateTrees {
     try {
       return MAPPER.readTree(bytes);
     } catch (IOException e) {
-      throw new WireException("not CBOR: " + e.getMessage(), e);
+      throw new WireException("invalid CBOR: " + e.getMessage(), e);
     }
   }
 

@@ -20,7 +20,7 @@ public final class StoredStates {
         (bytes, version) -> {
           if (version != codec.version()) {
             throw new WireException(
-                "it is of revision " + version + ", and this node runs " + codec.version(), null);
+                "the state has revision " + version + ", but this node runs revision " + codec.version(), null);
           }
           return RevisedStates.plain(codec) instanceof CborStates<S> cbor
               ? cbor.decodeUnchanged(bytes)
@@ -104,11 +104,11 @@ public final class StoredStates {
 
   static WireException newer(int stored, int running) {
     return new WireException(
-        "it is of revision "
+        "the state has revision "
             + stored
-            + ", and this node runs the older revision "
+            + ", but this node runs the older revision "
             + running
-            + "; deploy the newer code, or the older code as revision "
+            + "; deploy the newer code, or deploy the older code as revision "
             + (stored + 1)
             + " with migrateState",
         null);

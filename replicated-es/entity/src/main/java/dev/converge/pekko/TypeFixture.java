@@ -27,12 +27,12 @@ public final class TypeFixture {
   private static final String ID = "example";
 
   /**
-   * What the new version makes of the whole recorded history. If the two states differ, nodes that
-   * compacted at different places will differ until they are repaired.
+   * The states that the new version produces from the whole recorded history. If the two
+   * differ, nodes that compacted at different positions will diverge until they are repaired.
    *
-   * @param refolded the state at a node that has all events
-   * @param migrated the state at a node that compacted them all; empty if the recorded version was
-   *     never compacted
+   * @param refolded the state on a node that has all events
+   * @param migrated the state on a node that compacted all events; empty if the recorded version
+   *     was never compacted
    */
   public record Outcome<S>(S refolded, Optional<S> migrated) {}
 
@@ -42,7 +42,8 @@ public final class TypeFixture {
    * Writes the events of a history, and the state after each, as a node would store them.
    *
    * @param history all events of one replica of an {@link EntityTestKit}
-   * @throws AssertionError if an event or a state does not equal itself after it is read back
+   * @throws AssertionError if an event or state is not equal to the original after it is encoded
+   *     and decoded
    */
   public static <E, S> void record(Path file, EntityType<?, E, S> type, List<Folded<E>> history) {
     if (history.isEmpty()) {
@@ -66,8 +67,9 @@ public final class TypeFixture {
   }
 
   /**
-   * Checks that {@code type} can be deployed on the recorded data: it reads and folds every event,
-   * reads or migrates every state, and declares a new revision if it folds to other states.
+   * Checks that {@code type} can be deployed on the recorded data: it must read and fold every
+   * event, read or migrate every state, and declare a new revision if it produces different
+   * states.
    *
    * @throws AssertionError with the first event or state that fails, and the remedy
    */
@@ -75,7 +77,7 @@ public final class TypeFixture {
     FixtureFile old = FixtureFile.read(file);
     if (!old.type().equals(type.name())) {
       throw new AssertionError(
-          file + " has data of the type '" + old.type() + "'; a type's name cannot change");
+          file + " contains data of type '" + old.type() + "'; the name of a type must not change");
     }
     ReplicatedEntity<?, E, S> entity = type.factory().apply(ID);
     List<ReplicatedEvent<E>> events = new ArrayList<>();
@@ -98,7 +100,7 @@ public final class TypeFixture {
 
   private static <E> E read(EntityType<?, E, ?> type, int schemaVersion, Step step) {
     if (step.schemaVersion() > Math.max(schemaVersion, type.events().newestVersion())) {
-      throw new AssertionError("it has a newer schema version, and would be parked");
+      throw new AssertionError("it has a newer schema version than the type supports, and would be parked");
     }
     byte[] payload = step.payload();
     for (int from = step.schemaVersion(); from < schemaVersion; from++) {
@@ -111,7 +113,7 @@ public final class TypeFixture {
       throw new AssertionError(
           "its property "
               + skipped.get(0)
-              + " is no longer read. Convert it with an upcaster, or name it in"
+              + " is no longer read. Convert it with an upcaster, or list it in"
               + " @JsonIgnoreProperties");
     }
     return event;
@@ -131,9 +133,9 @@ public final class TypeFixture {
         && old.revision() == type.revision()
         && StoredStates.contradicts(codec, state, refolded)) {
       throw new AssertionError(
-          "the state after it is now "
+          "the state after this event is now "
               + refolded
-              + ", which differs from the recorded one. Declare revision("
+              + ", which differs from the recorded state. Declare revision("
               + (old.revision() + 1)
               + ")");
     }
@@ -148,7 +150,8 @@ public final class TypeFixture {
           StoredStates.converting(codec, entity::emptyState).decode(state, old.revision()));
     } catch (WireException e) {
       throw new AssertionError(
-          "a checkpoint after it cannot be read, so a compacted entity would be unavailable: "
+          "the snapshot after this event cannot be read, so a compacted entity would"
+              + " be unavailable: "
               + e.getMessage(),
           e);
     }
@@ -174,10 +177,10 @@ public final class TypeFixture {
     if (!written.equals(read)) {
       throw new AssertionError(
           written
-              + " is read back as "
-              + read
-              + ", which is not equal. Give its classes equals() by value, and components precise"
-              + " types");
+              + " is decoded as "
+                  + read
+                  + ", which is not equal to it. Implement equals() by value in its classes,"
+                  + " and declare precise component types");
     }
   }
 }

@@ -4,27 +4,27 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How a node's entity types fit its peers' types and its stored data.
+ * The compatibility of a node's entity types with its peers' types and with its stored data.
  *
- * @param differences as of the last exchange, which is every few seconds. A type that is named here
- *     is not compacted
- * @param incompatible the entities, as {@code type/id}, that were requested and that the deployed
- *     code cannot rebuild, with the reason
+ * @param differences the differences found in the last exchange with peers, which runs every
+ *     few seconds. Types in this list are not compacted
+ * @param incompatible the requested entities, as {@code type/id}, that the deployed code cannot
+ *     rebuild, each with the reason
  */
 public record TypesStatus(List<Difference> differences, Map<String, String> incompatible) {
-  /** Nothing to report. */
+  /** A status without differences or incompatible entities. */
   public static final TypesStatus NONE = new TypesStatus(List.of(), Map.of());
 
   /**
    * A type that another member defines differently.
    *
-   * @param type its name; {@value #ALL} if the member's types are unknown
-   * @param node the member
-   * @param here the definition at this node, in words
-   * @param there the definition at the member, in words
+   * @param type the type's name; {@value #ALL} if the member's types are unknown
+   * @param node the member's name
+   * @param here a description of the definition on this node
+   * @param there a description of the definition on the member
    */
   public record Difference(String type, String node, String here, String there) {
-    /** Stands for every type. */
+    /** The wildcard for all types. */
     public static final String ALL = "*";
   }
 

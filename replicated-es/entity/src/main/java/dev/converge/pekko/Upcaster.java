@@ -5,22 +5,24 @@ import dev.converge.pekko.wire.WireException;
 import java.util.function.UnaryOperator;
 
 /**
- * Brings the payload of an event from one schema version to the next. Pure, deterministic and
- * thread-safe: all replicas must get the same. What is stored stays as it was written.
+ * Converts the payload of an event from one schema version to the next when it is read;
+ * stored events are not rewritten. Implementations must be pure, deterministic and thread-safe,
+ * so that all replicas get the same result.
  */
 @FunctionalInterface
 public interface Upcaster {
   /**
-   * Returns the payload in the form of the next version.
+   * Returns the payload in the format of the next version.
    *
-   * @throws WireException if the bytes are no payload of this version
+   * @throws WireException if the bytes are not a valid payload of this version
    */
   byte[] upcast(byte[] payload);
 
   /**
-   * Returns an upcaster that transforms the tree of a payload written by {@link EventCodec#cbor}.
+   * Returns an upcaster that transforms the JSON tree of a payload written by {@link
+   * EventCodec#cbor}.
    *
-   * @param change may change the tree it is given, and returns what is to be read
+   * @param change returns the converted tree; it may modify its argument
    */
   static Upcaster json(UnaryOperator<JsonNode> change) {
     return payload -> StateTrees.write(change.apply(StateTrees.read(payload)));

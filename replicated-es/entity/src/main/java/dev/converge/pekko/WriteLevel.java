@@ -1,11 +1,12 @@
 package dev.converge.pekko;
 
 /**
- * The number of replicas that must commit a command's events before it is answered. Whatever the
- * level, they are committed here first, and are not taken back if the level is not reached.
+ * The consistency level of a write: the number of replicas that must commit a command's
+ * events before it completes. At every level, the events are committed locally first, and they
+ * are not rolled back if the level is not reached.
  */
 public sealed interface WriteLevel {
-  /** Here. */
+  /** The local replica only. */
   record Local() implements WriteLevel {}
 
   /**
@@ -21,7 +22,7 @@ public sealed interface WriteLevel {
      */
     public Replicas {
       if (count < 1) {
-        throw new IllegalArgumentException("a write is on at least 1 replica, not " + count);
+        throw new IllegalArgumentException("a write level requires at least 1 replica, but was " + count);
       }
     }
   }
@@ -37,7 +38,7 @@ public sealed interface WriteLevel {
   /**
    * Requires a commit on {@code count} replicas, including this one.
    *
-   * @throws IllegalArgumentException if that is below 1
+   * @throws IllegalArgumentException if {@code count} is below 1
    */
   static WriteLevel replicas(int count) {
     return new Replicas(count);

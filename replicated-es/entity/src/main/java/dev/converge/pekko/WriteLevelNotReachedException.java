@@ -1,15 +1,16 @@
 package dev.converge.pekko;
 
 /**
- * The events of a command are committed here, and were not on as many replicas as was asked for
- * within the limit. They stand and will spread; nothing is to be sent again.
+ * Thrown when a command's events are committed locally but did not reach the required number
+ * of replicas within the timeout. The events remain committed and will be replicated; do not
+ * resend the command.
  */
 public final class WriteLevelNotReachedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final transient EntityAnswer<?> answer;
 
-  /** Creates the exception with the answer of this replica. */
+  /** Creates the exception with the local replica's response. */
   public WriteLevelNotReachedException(String message, EntityAnswer<?> answer) {
     super(message, null, false, false);
     this.answer = answer;

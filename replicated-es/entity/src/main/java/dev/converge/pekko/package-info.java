@@ -1,9 +1,9 @@
 /**
- * The definition of a replicated entity, wherever it runs: its commands, events and states ({@link
- * dev.converge.pekko.ReplicatedEntity}), their names and bytes ({@link
- * dev.converge.pekko.EntityType}), and how it is asked ({@link dev.converge.pekko.EntityRef}), with
- * answers, levels and errors. The actors that keep entities at a node are in {@code
- * converge-pekko}, in packages of the same name.
+ * The API for defining a replicated entity, independent of where it runs: its commands,
+ * events and states ({@link dev.converge.pekko.ReplicatedEntity}), its name and codecs ({@link
+ * dev.converge.pekko.EntityType}), and the interface for sending requests to it ({@link
+ * dev.converge.pekko.EntityRef}), with responses, consistency levels and exceptions. The actors
+ * that host entities on a node are in {@code converge-pekko}, in packages of the same name.
  */
 @NullMarked
 package dev.converge.pekko;

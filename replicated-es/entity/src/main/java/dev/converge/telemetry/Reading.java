@@ -11,16 +11,17 @@ import java.util.regex.Pattern;
 /**
  * One entry of a device's telemetry log.
  *
- * @param run names the opening of the log in which it was appended. A device that is restored from
- *     a backup repeats sequence numbers, but never a run
- * @param sequence its place in the log, from 1
- * @param eventId unique everywhere, unless the application chose it
+ * @param run identifies the run, from opening the log to closing it, in which the entry was
+ *     appended. A device that is restored from a backup repeats sequence numbers, but never a
+ *     run
+ * @param sequence the sequence number in the log, starting at 1
+ * @param eventId the event id, which is globally unique unless the application chose it
  * @param timestamp milliseconds since 1970
  * @param clock how the timestamp was corrected
- * @param kind its effect on the set of ids
+ * @param kind the entry's effect on the set of ids
  * @param type 1 to 64 characters of {@code [A-Za-z0-9._-]}, beginning with a letter
- * @param schemaVersion the version of the fields, from 1
- * @param fields the payload; must not be changed
+ * @param schemaVersion the schema version of the fields, starting at 1
+ * @param fields the payload; must not be modified
  */
 public record Reading(
     UUID run,
@@ -32,7 +33,7 @@ public record Reading(
     String type,
     int schemaVersion,
     ObjectNode fields) {
-  /** The limit of {@link #checkedSize}. */
+  /** The maximum size of a reading, as measured by {@link #checkedSize}. */
   public static final int MAX_BYTES = 8 << 10;
 
   private static final int MAX_DEPTH = 32;
@@ -42,9 +43,9 @@ public record Reading(
 
   /** The source of a timestamp. */
   public enum Clock {
-    /** The cluster's time, carried over by the device's steady clock. */
+    /** The cluster's time, extrapolated with the device's monotonic clock. */
     STEADY,
-    /** The device's wall clock, corrected by the error that it had after a restart. */
+    /** The device's wall clock, corrected by the offset that it had after a restart. */
     OFFSET,
     /** The device's wall clock, uncorrected. */
     UNKNOWN
@@ -52,26 +53,29 @@ public record Reading(
 
   /** The effect of an entry on the observed-remove set of ids. */
   public enum Kind {
-    /** None. */
+    /** No effect on the set. */
     PLAIN,
-    /** Adds its id. The reading counts only if the id was not in the set. */
+    /** Adds its id. The reading is treated as a duplicate if the id is already in the set. */
     ADD,
-    /** A tombstone. Its fields name the additions that it cancels, as a sequence number by run. */
+    /**
+     * A tombstone. Its fields identify the additions that it cancels, as one sequence number
+     * per run.
+     */
     REMOVE
   }
 
   /** Checks the ranges. */
   public Reading {
     checkType(type);
-    require(sequence >= 1 && sequence <= MAX_SEQUENCE, "a sequence number is from 1 to 2^53 - 1");
-    require(timestamp >= 0 && timestamp < YEAR_10000, "a timestamp is from 1970 to 9999");
+    require(sequence >= 1 && sequence <= MAX_SEQUENCE, "a sequence number must be from 1 to 2^53 - 1");
+    require(timestamp >= 0 && timestamp < YEAR_10000, "a timestamp must be in the years 1970 to 9999");
     require(schemaVersion >= 1, "schema versions start at 1");
   }
 
   static void checkType(String type) {
     require(
         TYPE.matcher(type).matches(),
-        "a reading's type has 1 to 64 characters of [A-Za-z0-9._-] and begins with a letter");
+        "a reading type must be 1 to 64 characters of [A-Za-z0-9._-] and begin" + " with a letter");
   }
 
   static void require(boolean holds, String rule) {
@@ -80,25 +84,27 @@ public record Reading(
     }
   }
 
-  /** Derives an id from the random run, so that ids take no room in segments. */
+  /** Derives an event id from the random run id, so that ids take no space in segments. */
   public static UUID idOf(UUID run, long sequence) {
     return new UUID(run.getMostSignificantBits(), run.getLeastSignificantBits() ^ sequence);
   }
 
   /**
-   * Returns the bytes of the type and of the fields as JSON.
+   * Returns the size in bytes of the type and of the fields as JSON.
    *
    * @throws IllegalArgumentException if the reading is too large or too deeply nested
    */
   public int checkedSize() {
     checkDepth(fields, 0);
     int size = type.length() + Json.show(fields).length;
-    require(size <= MAX_BYTES, "a reading has at most " + MAX_BYTES + " bytes as JSON");
+    require(size <= MAX_BYTES, "a reading is limited to " + MAX_BYTES + " bytes of JSON");
     return size;
   }
 
   private static void checkDepth(JsonNode node, int depth) {
-    require(depth <= MAX_DEPTH, "fields are nested at most " + MAX_DEPTH + " levels deep");
+    require(depth <= MAX_DEPTH, "fields must not be nested more than "
+        + MAX_DEPTH
+        + " levels deep");
     node.forEach(child -> checkDepth(child, depth + 1));
   }
 
@@ -112,7 +118,7 @@ public record Reading(
         run, sequence, eventId, timestamp, clock, kind, type, schemaVersion + 1, next);
   }
 
-  /** Returns the form that queries and files have. */
+  /** Returns the JSON representation that is used in query results and files. */
   public ObjectNode json() {
     ObjectNode json =
         Json.object()

@@ -50,7 +50,7 @@ public final class ReadingMigrator {
       return present;
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
-      warn(present, "stay unmigrated where the migration throws " + e.getClass().getName());
+      warn(present, "are left unmigrated when the migration throws " + e.getClass().getName());
       return reading;
     }
   }
@@ -78,7 +78,7 @@ public final class ReadingMigrator {
   }
 
   private synchronized void warn(Reading reading, String text) {
-    String subject = "readings of '" + reading.type() + "' in version " + reading.schemaVersion();
+    String subject = "readings of '" + reading.type() + "' with schema version " + reading.schemaVersion();
     if (warned.size() < MAX_WARNINGS && warned.add(subject)) {
       warnings.accept(subject + " " + text);
     }

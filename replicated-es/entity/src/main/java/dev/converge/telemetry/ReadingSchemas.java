@@ -30,44 +30,49 @@ public final class ReadingSchemas {
     this.types = types;
   }
 
-  /** Registers the present version of a type, and the fields that this version has. */
+  /** Registers the current version of a type, and the fields of that version. */
   public ReadingSchemas type(String type, int version, String... fields) {
     Reading.checkType(type);
     Reading.require(version >= 1, "schema versions start at 1");
-    Reading.require(!types.containsKey(type), "'" + type + "' is registered already");
+    Reading.require(!types.containsKey(type), "reading type '" + type + "' is already registered");
     return with(
         type,
         new Schema(version, new HashSet<>(Arrays.asList(fields)), Collections.emptyMap(), false));
   }
 
   /**
-   * Registers the step from a version to the next. Without one, the fields stay as they are.
+   * Registers the migration from a version to the next. Without a migration, the fields are
+   * unchanged.
    *
-   * @param step gets a copy of the fields, which it may change and return; must be thread-safe
+   * @param step receives a copy of the fields, which it may modify and return; must be
+   *     thread-safe
    */
   public ReadingSchemas migration(String type, int from, UnaryOperator<ObjectNode> step) {
     Schema schema = registered(type);
     Reading.require(
         from >= 1 && from < schema.version(),
-        "a migration of '" + type + "' starts at a version from 1 to below " + schema.version());
+        "a migration of '" + type + "' must start at a version of at least 1 and below " + schema.version());
     Map<Integer, UnaryOperator<ObjectNode>> steps = new HashMap<>(schema.migrations());
     steps.put(from, step);
     return with(type, new Schema(schema.version(), schema.fields(), steps, schema.tracksIds()));
   }
 
-  /** Keeps the ids of a type's readings in an observed-remove set. Only devices need to say so. */
+  /**
+   * Tracks the ids of a type's readings in an observed-remove set. Only devices need this
+   * setting.
+   */
   public ReadingSchemas trackingIds(String type) {
     Schema schema = registered(type);
     return with(type, new Schema(schema.version(), schema.fields(), schema.migrations(), true));
   }
 
-  /** Returns the version that new readings of a type get. */
+  /** Returns the schema version of new readings of a type. */
   public int version(String type) {
     Schema schema = find(type);
     return schema == null ? 1 : schema.version();
   }
 
-  /** Returns whether the ids of a type are kept. */
+  /** Returns whether the ids of a type are tracked. */
   public boolean tracksIds(String type) {
     Schema schema = find(type);
     return schema != null && schema.tracksIds();

@@ -18,24 +18,27 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Consecutive readings of one run, in columns and compressed. Immutable; holds only the bytes. */
+/**
+ * Consecutive readings of one run, in a compressed columnar format. Immutable; holds only
+ * the encoded bytes.
+ */
 public final class Segment {
-  /** The most readings in a segment. */
+  /** The maximum number of readings in a segment. */
   public static final int MAX_READINGS = 1_000;
 
-  /** The limit for the sum of their {@linkplain Reading#checkedSize sizes}. */
+  /** The maximum total {@linkplain Reading#checkedSize size} of the readings in a segment. */
   public static final int MAX_BYTES = 64 << 10;
 
   private static final int MAX_INFLATED = 384 << 10;
 
   private final byte[] bytes;
 
-  /** Wraps bytes, which {@link #readings} checks. */
+  /** Wraps encoded bytes, which are not validated until {@link #readings} is called. */
   public Segment(byte[] bytes) {
     this.bytes = bytes.clone();
   }
 
-  /** Packs one or more consecutive readings of a run. */
+  /** Encodes one or more consecutive readings of a run. */
   public static Segment of(List<Reading> readings) {
     ByteArrayOutputStream packed = new ByteArrayOutputStream();
     try (OutputStream out = new GZIPOutputStream(packed)) {
@@ -47,9 +50,9 @@ public final class Segment {
   }
 
   /**
-   * Unpacks the readings, at each call.
+   * Decodes the readings. The result is not cached.
    *
-   * @throws BadInputException if the bytes are no segment
+   * @throws BadInputException if the bytes are not a valid segment
    */
   public List<Reading> readings() {
     try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
@@ -58,11 +61,11 @@ public final class Segment {
       for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
         json.write(buffer, 0, count);
         Reading.require(
-            json.size() <= MAX_INFLATED, "it unpacks to more than " + MAX_INFLATED + " bytes");
+            json.size() <= MAX_INFLATED, "it decompresses to more than " + MAX_INFLATED + " bytes");
       }
       return SegmentColumns.read(Json.read(json.toByteArray()));
     } catch (IOException | IllegalArgumentException | BadInputException e) {
-      throw new BadInputException("not a segment: " + e.getMessage(), "segment");
+      throw new BadInputException("invalid segment: " + e.getMessage(), "segment");
     }
   }
 

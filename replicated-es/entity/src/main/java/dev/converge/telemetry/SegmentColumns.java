@@ -35,7 +35,7 @@ final class SegmentColumns {
       Reading.require(
           reading.run().equals(first.run())
               && reading.sequence() == first.sequence() + order.size(),
-          "a segment has consecutive readings of one run");
+          "a segment must contain consecutive readings of one run");
       int index =
           shapes.computeIfAbsent(
               emptyTable(reading), shape -> tables.add(shape.<JsonNode>deepCopy()).size() - 1);
@@ -62,7 +62,9 @@ final class SegmentColumns {
   }
 
   static List<Reading> read(JsonNode json) {
-    Reading.require(whole(json.required("form")) == FORM, "only form " + FORM + " is known");
+    Reading.require(whole(json.required("form")) == FORM, "only format version "
+        + FORM
+        + " is supported");
     UUID run = UUID.fromString(json.required("run").asText());
     long first = whole(json.required("first"));
     JsonNode order = json.required("order");
@@ -70,7 +72,7 @@ final class SegmentColumns {
     JsonNode tables = json.required("tables");
     Reading.require(
         !order.isEmpty() && order.size() <= Segment.MAX_READINGS,
-        "it has 1 to " + Segment.MAX_READINGS + " readings");
+        "it must contain 1 to " + Segment.MAX_READINGS + " readings");
     Reading.require(times.size() == order.size(), "'times' and 'order' differ in length");
     int[] rows = new int[tables.size()];
     List<Reading> readings = new ArrayList<>();
@@ -82,7 +84,7 @@ final class SegmentColumns {
     }
     for (int index = 0; index < rows.length; index++) {
       JsonNode columns = tables.required(index).required("columns");
-      Reading.require(columns.isObject(), "'columns' is an object");
+      Reading.require(columns.isObject(), "'columns' must be an object");
       for (JsonNode column : columns) {
         Reading.require(
             column.size() == rows[index], "a column has more values than its table has readings");
@@ -116,12 +118,12 @@ final class SegmentColumns {
   private static long whole(JsonNode number) {
     Reading.require(
         number.isIntegralNumber() && number.canConvertToLong(),
-        "a whole number of at most 64 bits is expected");
+        "expected an integer of at most 64 bits");
     return number.asLong();
   }
 
   private static int small(JsonNode number) {
-    Reading.require(number.canConvertToInt(), "a whole number of at most 32 bits is expected");
+    Reading.require(number.canConvertToInt(), "expected an integer of at most 32 bits");
     return (int) whole(number);
   }
 }

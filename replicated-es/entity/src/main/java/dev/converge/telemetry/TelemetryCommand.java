@@ -4,9 +4,9 @@ import java.util.UUID;
 
 /** A command to a telemetry entity. */
 public sealed interface TelemetryCommand {
-  /** Adds those readings of a segment that are new. */
+  /** Appends the readings of a segment, skipping duplicates. */
   record Append(Segment segment) implements TelemetryCommand {}
 
-  /** Takes an id out of the set, as far as the author has seen it added. */
+  /** Removes an id from the set, cancelling the additions that the author has seen. */
   record Remove(UUID id) implements TelemetryCommand {}
 }

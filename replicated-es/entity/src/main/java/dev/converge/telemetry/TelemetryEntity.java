@@ -76,15 +76,17 @@ final class TelemetryEntity
       bytes += reading.checkedSize();
       if (bytes > Segment.MAX_BYTES) {
         return Effect.refuse(
-            "the readings of a segment have at most " + Segment.MAX_BYTES + " bytes");
+            "the readings of a segment are limited to " + Segment.MAX_BYTES + " bytes");
       }
       summary.add(reading);
     }
     if (summary.gaps() > Math.max(gaps, MAX_GAPS)) {
-      return Effect.refuse("the log has " + MAX_GAPS + " gaps; number readings consecutively");
+      return Effect.refuse("the log has reached the limit of "
+          + MAX_GAPS
+          + " gaps; number readings consecutively");
     }
     if (summary.activeIds().size() > Math.max(ids, MAX_IDS)) {
-      return Effect.refuse("a device has at most " + MAX_IDS + " active ids; remove some");
+      return Effect.refuse("a device is limited to " + MAX_IDS + " active ids; remove some");
     }
     return Effect.persist(new TelemetryEvent.Appended(segment));
   }

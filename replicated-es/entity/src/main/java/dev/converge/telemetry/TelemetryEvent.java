@@ -5,9 +5,9 @@ import java.util.UUID;
 
 /** An event of a telemetry entity. */
 public sealed interface TelemetryEvent {
-  /** The arrival of a segment. */
+  /** A segment was appended. */
   record Appended(Segment segment) implements TelemetryEvent {}
 
-  /** The removal of the additions of an id that {@code tags} names. */
+  /** The additions of an id that are listed in {@code tags} were removed. */
   record Removed(UUID id, JsonNode tags) implements TelemetryEvent {}
 }

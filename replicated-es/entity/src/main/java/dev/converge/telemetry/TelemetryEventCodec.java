@@ -38,12 +38,12 @@ final class TelemetryEventCodec implements EventCodec<TelemetryEvent> {
             case REMOVED ->
                 new TelemetryEvent.Removed(
                     UUID.fromString(in.readString()), Json.read(in.readBytes()));
-            default -> throw in.malformed("an unknown tag");
+            default -> throw in.malformed("unknown tag");
           };
       in.expectEnd();
       return event;
     } catch (DecodingException | BadInputException | IllegalArgumentException e) {
-      throw new WireException("not an event of telemetry: " + e.getMessage(), e);
+      throw new WireException("cannot decode a telemetry event: " + e.getMessage(), e);
     }
   }
 }

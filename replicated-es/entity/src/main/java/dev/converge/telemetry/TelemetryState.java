@@ -6,7 +6,7 @@ import dev.converge.pekko.wire.WireException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The state of a telemetry entity: a frozen {@link TelemetrySummary}. */
+/** The state of a telemetry entity: an immutable {@link TelemetrySummary}. */
 public final class TelemetryState {
   static final StateCodec<TelemetryState> CODEC =
       new StateCodec<>() {
@@ -20,7 +20,7 @@ public final class TelemetryState {
           try {
             return of(TelemetrySummary.of(Json.read(bytes)));
           } catch (RuntimeException e) {
-            throw new WireException("not a state of telemetry: " + e.getMessage(), e);
+            throw new WireException("cannot decode a telemetry state: " + e.getMessage(), e);
           }
         }
       };
@@ -35,7 +35,7 @@ public final class TelemetryState {
     return new TelemetryState(summary.copy());
   }
 
-  /** Returns a summary that the caller may change. */
+  /** Returns a copy of the summary, which the caller may modify. */
   public TelemetrySummary summary() {
     return frozen.copy();
   }

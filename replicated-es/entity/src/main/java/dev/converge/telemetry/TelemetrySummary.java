@@ -25,7 +25,7 @@ import java.util.UUID;
  * behind.
  */
 public final class TelemetrySummary {
-  /** The most active ids of a device. */
+  /** The maximum number of active ids per device. */
   public static final int MAX_IDS = 10_000;
 
   static final int MAX_RUNS = 1_000;
@@ -43,7 +43,7 @@ public final class TelemetrySummary {
 
   private record OfType(long count, Reading latest) {}
 
-  /** Takes in an entry, and returns whether it counts: false for duplicates and tombstones. */
+  /** Adds an entry. Returns true for a new reading, and false for a duplicate or a tombstone. */
   public boolean add(Reading reading) {
     int runs = seen.runs();
     if (!seen.add(reading.run(), reading.sequence())) {
@@ -69,7 +69,7 @@ public final class TelemetrySummary {
     return counts;
   }
 
-  /** Takes in an event, and returns those of its readings that count. */
+  /** Applies an event, and returns its new readings, without duplicates and tombstones. */
   public List<Reading> apply(TelemetryEvent event) {
     List<Reading> counted = new ArrayList<>();
     if (event instanceof TelemetryEvent.Appended appended) {
@@ -136,7 +136,7 @@ public final class TelemetrySummary {
     return seen.covers(first.run(), first.sequence(), first.sequence() + segment.size() - 1);
   }
 
-  /** Returns the number of readings that have counted. */
+  /** Returns the number of readings, excluding duplicates and tombstones. */
   public long count() {
     return count;
   }
@@ -164,7 +164,7 @@ public final class TelemetrySummary {
     return Collections.unmodifiableSet(ids.keySet());
   }
 
-  /** Returns the additions of an id, as a removal names them. */
+  /** Returns the tags of an id's additions, in the format that a removal uses. */
   public ObjectNode tags(UUID id) {
     ObjectNode json = Json.object();
     ids.getOrDefault(id, Collections.emptyMap())
@@ -172,7 +172,7 @@ public final class TelemetrySummary {
     return json;
   }
 
-  /** Returns the form that is shown and stored. */
+  /** Returns the JSON representation that is displayed and stored. */
   public ObjectNode json() {
     ObjectNode json = Json.object().put("count", count);
     ArrayNode byType = json.putArray("types");

@@ -12,15 +12,19 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The entity type that holds telemetry, one entity for each device. Every node has it. To give a
- * node migrations, serve an instance with schemas, or name a subclass in a plug-in.
+ * The built-in entity type for telemetry, with one entity per device. Every node hosts it.
+ * To register reading migrations on a node, serve an instance that has schemas, or declare a
+ * subclass in a plug-in.
  */
 public class TelemetryType implements HostedType<TelemetryCommand, TelemetryEvent, TelemetryState> {
-  /** The type's name; qualified, as users may have a type {@code telemetry} of their own. */
+  /**
+   * The type's name. It is qualified so that it does not collide with a custom type named
+   * {@code telemetry}.
+   */
   public static final String NAME = "converge.telemetry";
 
-  /** The rule of {@link #isDevice}, in words. */
-  public static final String DEVICE_RULE = "a device's name has 1 to 40 characters of [A-Za-z0-9-]";
+  /** The error message for a name that {@link #isDevice} rejects. */
+  public static final String DEVICE_RULE = "a device name must be 1 to 40 characters of [A-Za-z0-9-]";
 
   /** The type, for use in Java. */
   public static final EntityType<TelemetryCommand, TelemetryEvent, TelemetryState> TYPE =
@@ -30,12 +34,12 @@ public class TelemetryType implements HostedType<TelemetryCommand, TelemetryEven
 
   private final ReadingSchemas schemas;
 
-  /** Creates the type, with the schemas by which queries migrate readings. */
+  /** Creates the type with the schemas that queries use to migrate readings. */
   public TelemetryType(ReadingSchemas schemas) {
     this.schemas = schemas;
   }
 
-  /** Returns whether an id can be that of a telemetry entity. */
+  /** Returns whether an id is a valid device name, and therefore a valid telemetry entity id. */
   public static boolean isDevice(String id) {
     return id.matches("[A-Za-z0-9-]{1,40}");
   }

@@ -1,4 +1,7 @@
-/** Telemetry as devices and nodes share it: readings, segments, deduplication and schemas. Pure. */
+/**
+ * The telemetry model that devices and nodes share: readings, segments, deduplication and
+ * schemas. This package performs no I/O.
+ */
 @NullMarked
 package dev.converge.telemetry;
 

@@ -45,7 +45,7 @@ record CompactionRule(
       VersionVector covered = CheckpointHeader.read(checkpoint.bytes()).covered();
       return retentionOf(key, bounds).floor().covers(covered) && !isRetained(covered);
     } catch (WireException e) {
-      LOG.warn("a checkpoint of {} cannot be read: {}", key, e.getMessage());
+      LOG.warn("cannot read a snapshot of {}: {}", key, e.getMessage());
       return false;
     }
   }

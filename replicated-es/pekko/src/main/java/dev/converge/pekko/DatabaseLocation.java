@@ -91,7 +91,7 @@ interface DatabaseLocation {
             .sorted(Comparator.comparingLong(place -> number(place).orElseThrow()))
             .toList();
       } catch (IOException e) {
-        throw new JournalException("cannot read the folder " + attic() + ": " + e, e);
+        throw new JournalException("cannot read the directory " + attic() + ": " + e, e);
       }
     }
 
@@ -113,7 +113,7 @@ interface DatabaseLocation {
                 + folder
                 + " to "
                 + place
-                + "; do that by hand, then start the node: "
+                + "; move it manually, then start the node: "
                 + e,
             e);
       }
@@ -154,7 +154,8 @@ interface DatabaseLocation {
     public void moveUp(ReplicaId former) {
       if (present.dialect().isFile()) {
         throw new JournalException(
-            former + " is over; give it the folder of its database, not an address", null);
+            former + " has ended and its database must be moved aside; open it by its directory"
+                + " instead of an address", null);
       }
       attic.move(former);
     }

@@ -33,8 +33,9 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * The replicated entities of one node. Lives in an actor system without remoting, whose settings
- * include {@link #config}; needs no other node to work. Thread-safe.
+ * The replicated entities of one node. They run in an actor system without remoting whose
+ * configuration includes {@link #config}, and they do not depend on other nodes being
+ * available. Thread-safe.
  */
 @SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public final class Entities {
@@ -48,13 +49,14 @@ public final class Entities {
   /**
    * The runtime settings of entities.
    *
-   * @param idleTime how long an entity stays in memory that nobody asks
-   * @param askTimeout how long an answer may take, where nothing else is said
-   * @param maxLive how many may be in memory at once; beyond that idle ones leave, then requests
-   *     are refused
-   * @param checkpointEvents a checkpoint is written when so many events have left memory since the
-   *     last; when the entity leaves memory, a tenth of that is enough
-   * @param checkpointInterval and no sooner than after this time
+   * @param idleTime how long an entity without requests stays in memory
+   * @param askTimeout the default request timeout
+   * @param maxLive the maximum number of entities in memory; at the limit, idle entities are
+   *     evicted, and requests are rejected if there are none
+   * @param checkpointEvents the number of events evicted from memory after which an entity
+   *     snapshot (checkpoint) is written; a tenth of this number is enough when the entity itself
+   *     is evicted
+   * @param checkpointInterval the minimum time between snapshots of an entity
    */
   public record Settings(
       Duration idleTime,
@@ -63,7 +65,10 @@ public final class Entities {
       long checkpointEvents,
       Duration checkpointInterval)
       implements EntityEnvironment.Settings {
-    /** One minute, ten seconds, 100,000, a thousand, ten seconds. */
+    /**
+     * The defaults: an idle time of one minute, a timeout of ten seconds, 100,000 entities in
+     * memory, and a snapshot every 1,000 events but at most every ten seconds.
+     */
     public static final Settings DEFAULT =
         new Settings(
             Duration.ofMinutes(1), Duration.ofSeconds(10), 100_000, 1_000, Duration.ofSeconds(10));
@@ -82,7 +87,7 @@ public final class Entities {
           || checkpointEvents < 1
           || checkpointInterval.isNegative()) {
         throw new IllegalArgumentException(
-            "times are longer than nothing and numbers at least 1: idleTime "
+            "timeouts and counts must be positive: idleTime "
                 + idleTime
                 + ", askTimeout "
                 + askTimeout
@@ -101,10 +106,7 @@ public final class Entities {
     return database.pluginConfig();
   }
 
-  /**
-   * Hosts {@code types} in {@code system}, on a database that the system's journal is then bound
-   * to.
-   */
+  /** Hosts {@code types} in {@code system}, and binds the system's journal to {@code database}. */
   public static Entities on(
       ActorSystem<?> system,
       JournalDatabase database,
@@ -118,9 +120,9 @@ public final class Entities {
 
   /**
    * Hosts {@code types} in {@code system}, whose journal writes to {@code parts.log()}. Blocks
-   * shortly on the database.
+   * briefly on the database.
    *
-   * @throws IllegalArgumentException if two types have one name
+   * @throws IllegalArgumentException if two types have the same name
    * @throws IncompatibleDataException if a compacted entity needs a migration that its type lacks
    */
   public Entities(
@@ -131,7 +133,7 @@ public final class Entities {
     this.parts = parts;
     for (EntityType<?, ?, ?> type : types) {
       if (this.types.put(type.name(), type) != null) {
-        throw new IllegalArgumentException("two entity types by the name '" + type.name() + "'");
+        throw new IllegalArgumentException("two entity types are named '" + type.name() + "'");
       }
     }
     MigrationCheck.require(parts, this.types.values());
@@ -148,14 +150,14 @@ public final class Entities {
     return parts.log().self();
   }
 
-  /** Returns the clock by which events get their times. */
+  /** Returns the clock that timestamps events. */
   public NodeClock clock() {
     return parts.clock();
   }
 
   /**
-   * Returns the time up to which all events of all entities are present and in their final order. A
-   * command sent after this call is decided with those events. Does not access the database.
+   * Returns the time up to which all events of all entities are present and in their final
+   * order. A command sent after this call sees those events. Does not access the database.
    */
   public HybridTimestamp finalTime() {
     return hosting.frontier().finalTime();
@@ -166,7 +168,7 @@ public final class Entities {
     return names;
   }
 
-  /** Returns the local replica of an entity; it wakes when it is first asked. */
+  /** Returns a reference to the local replica of an entity. The entity is loaded on first use. */
   public <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id) {
     requireHosted(type);
     return new LocalRef<>(hosting, type, id);
@@ -174,15 +176,17 @@ public final class Entities {
 
   private void requireHosted(EntityType<?, ?, ?> type) {
     if (types.get(type.name()) != type) {
-      throw new IllegalArgumentException("entity type '" + type.name() + "' is not hosted here");
+      throw new IllegalArgumentException("entity type '"
+          + type.name()
+          + "' is not hosted on this node");
     }
   }
 
   /**
-   * Returns the ids with at least one event in the local journal, sorted, but for erased ones.
-   * Blocks on the database.
+   * Returns the sorted ids of the entities that have at least one event in the local journal,
+   * excluding erased entities. Blocks on the database.
    *
-   * @param after only ids after this one; empty for all
+   * @param after return only ids after this one; empty to start at the beginning
    */
   public List<String> ids(EntityType<?, ?, ?> type, String prefix, String after, int limit) {
     return ids(type, prefix, after, limit, key -> !parts.log().isErased(key));
@@ -214,23 +218,23 @@ public final class Entities {
   }
 
   /**
-   * Erases an entity with its history, for good, at every replica: what its events said, its
-   * checkpoints, what an archive has of it. That is an event of the entity itself, so it reaches
-   * every replica, also one that is away or that joins later, and events of the entity that were
-   * written without knowing of it lose their contents where they meet it. What stays is the record
-   * ({@link #erasure}), and of each event its place: dot, time and context. Commands and reads fail
-   * with {@link EntityErasedException} from then on; listings leave it out.
+   * Permanently erases an entity and its history on every replica: the event payloads, the
+   * snapshots and any archived rows. The erasure is itself an event of the entity, so it also
+   * reaches replicas that are unreachable or join later. Events that were written concurrently
+   * lose their payloads on each replica that has the erasure. Only the erasure record ({@link
+   * #erasure}) and the dot, timestamp and causal context of each event remain. Afterwards,
+   * commands and reads fail with {@link EntityErasedException}, and listings omit the entity.
    *
-   * <p>An entity that is not known here can be erased too: it may be known elsewhere, and then is
-   * erased there. One that is erased already stays erased as it is.
+   * <p>An entity that this node does not know can also be erased, because it may exist on other
+   * nodes. Erasing an erased entity has no effect.
    *
-   * @param reason for the record, 1 to {@value Erasure#MAX_REASON} characters; it is kept, so it
-   *     names nobody
-   * @param options the level says at how many replicas it is to be before the answer; the rest does
-   *     not count
-   * @return fails with {@link EntityUnavailableException} if it cannot be written, or has not
-   *     reached the level in time; with {@link EntityDamagedException} if the entity is to be
-   *     repaired first
+   * @param reason 1 to {@value Erasure#MAX_REASON} characters; it is stored permanently, so it
+   *     must not contain personal data
+   * @param options the write level sets how many replicas must have the erasure before the call
+   *     completes; the options that describe a command are ignored
+   * @return the erasure record. Fails with {@link EntityUnavailableException} if it cannot be
+   *     written or does not reach the write level in time, and with {@link
+   *     EntityDamagedException} if the entity must be repaired first
    */
   public CompletionStage<Erasure> erase(
       EntityType<?, ?, ?> type, String id, String reason, RunOptions options) {
@@ -238,21 +242,21 @@ public final class Entities {
     return new LocalRef<>(hosting, type, id).erase(reason, options);
   }
 
-  /** Returns whether an entity is erased, as far as this node knows. From memory. */
+  /** Returns whether this node knows the entity to be erased. Does not access the database. */
   public boolean isErased(EntityType<?, ?, ?> type, String id) {
     return parts.log().isErased(type.key(id));
   }
 
-  /** Returns the record that an entity is erased; empty if it is not, as far as this node knows. */
+  /** Returns the entity's erasure record, or empty if this node has none. */
   public Optional<Erasure> erasure(EntityType<?, ?, ?> type, String id) {
     return parts.log().erasure(type.key(id)).map(Erasure::of);
   }
 
   /**
-   * Returns the entities known here to have a conflict that awaits a human decision, sorted. For a
-   * type {@linkplain EntityType#withEscalation with escalation} the list is complete shortly after
-   * the events arrive; for other types it covers only entities that have been in memory. {@link
-   * EntityRef#conflicts} has the details.
+   * Returns the sorted keys of the entities that this node knows to have a conflict awaiting
+   * manual resolution. For a type {@linkplain EntityType#withEscalation with escalation}, the
+   * list is complete shortly after the events arrive; for other types, it covers only entities
+   * that have been in memory. {@link EntityRef#conflicts} returns the details.
    */
   public List<EntityKey> conflicted() {
     return hosting.conflicted().stream()
@@ -261,48 +265,52 @@ public final class Entities {
         .toList();
   }
 
-  /** Returns all final events of all entities, in one order. */
+  /** Returns the feed of all final events of all entities, in one total order. */
   public FinalFeed feed() {
     return feed;
   }
 
-  /** Returns the administration of the hooks that this node calls. */
+  /** Returns the administration interface for the hooks that this node calls. */
   public FinalHooks hooks() {
     return new NodeHooks(new HookControl(hosting));
   }
 
-  /** Returns the status of this node's entities. From memory. */
+  /** Returns the status of this node's entities. Does not access the database. */
   public EntitiesStatus status() {
     return care.status();
   }
 
   /**
-   * Reads all rows of an entity's journal and gets those that are damaged from peers. If nobody has
-   * one of them, nothing is changed, and the report says what would be lost. Afterwards the entity
-   * answers again. It is folded again from its first event or, if it was compacted, from its oldest
-   * checkpoint.
+   * Checks all journal rows of an entity and replaces damaged ones with copies from peers. If
+   * no reachable peer has one of the rows, nothing is changed, and the report lists what would be
+   * lost. After a successful repair, the entity is available again. It is rebuilt from its first
+   * event or, if it was compacted, from its oldest snapshot.
    *
-   * @return fails with {@link EntityUnavailableException} if the journal cannot be reached
+   * @return the report. Fails with {@link EntityUnavailableException} if the journal is
+   *     unavailable
    */
   public CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id) {
     return repair(type, id, self().name());
   }
 
   /**
-   * Works like {@link #repair(EntityType, String)}, but replaces the entity's checkpoints by one
-   * that {@code node} folds from its own history. Call it at every node, also at {@code node}
-   * itself: all then have the same state, even if they compacted at different places. No event is
-   * removed.
+   * Works like {@link #repair(EntityType, String)}, but replaces the entity's snapshots with
+   * one that {@code node} builds from its own history. Call it on every node, including {@code
+   * node} itself: all nodes then have the same state, even if they compacted at different
+   * positions. No event is removed.
    *
-   * @return fails with {@link EntityUnavailableException}, and keeps the checkpoints, if that node
-   *     is down or runs other code
+   * @return the report. Fails with {@link EntityUnavailableException}, and keeps the snapshots,
+   *     if that node is down or runs different code
    */
   public CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id, String node) {
     requireHosted(type);
     return care.repair(type, id, node);
   }
 
-  /** Returns how this node's types fit those of its peers, and its stored data. From memory. */
+  /**
+   * Returns whether this node's entity types are compatible with those of its peers and with
+   * its stored data. Does not access the database.
+   */
   public TypesStatus types() {
     return care.types();
   }
@@ -315,7 +323,10 @@ public final class Entities {
     care.setSettings(type, settings);
   }
 
-  /** Evicts live entities, so that they are folded again after their declared settings changed. */
+  /**
+   * Evicts all entities from memory, so that they are rebuilt after their declared settings
+   * changed.
+   */
   public void reload() {
     hosting.reload();
   }
@@ -331,8 +342,8 @@ public final class Entities {
   }
 
   /**
-   * Returns the hash of the entity's local state; empty if its type has no {@linkplain
-   * EntityType#states codec for states}. Wakes the entity.
+   * Returns the hash of the entity's local state, or empty if its type has no {@linkplain
+   * EntityType#states state codec}. Loads the entity.
    */
   public CompletionStage<Optional<StateHash>> stateHash(EntityType<?, ?, ?> type, String id) {
     requireHosted(type);
@@ -340,12 +351,11 @@ public final class Entities {
   }
 
   /**
-   * Compares the state of the next entity, in the order of keys, with each peer that can be
-   * reached; {@link #status} tells what differs. To be called now and then: it costs a query, and
-   * wakes the entity here and there. Blocks on the database.
+   * Compares the state of the next entity, in key order, with each reachable peer; {@link
+   * #status} reports differences. Call it periodically. Each call runs a query and loads the
+   * entity on this node and on the peers. Blocks on the database.
    *
-   * @return completed when the answers are there, with the entity's key; empty at the end of a
-   *     round
+   * @return the entity's key, once the peers have responded; empty at the end of a pass
    */
   public CompletionStage<Optional<String>> compareNext() {
     return care.compareNext();
@@ -361,7 +371,7 @@ public final class Entities {
     return care.mayCompactTo(key, checkpoint);
   }
 
-  /** Returns the unanswered commands and reads, for the node's admission control. */
+  /** Returns the pending commands and reads, for the node's admission control. */
   public Backlog backlog() {
     return hosting.backlog();
   }
@@ -389,8 +399,8 @@ public final class Entities {
   }
 
   /**
-   * Lets running hooks end and stores their progress. Then all entities leave memory, and commands
-   * are refused.
+   * Waits for running hooks and stores their progress, then evicts all entities. Later
+   * commands are rejected.
    */
   public CompletionStage<Done> stop() {
     return hosting.stop();

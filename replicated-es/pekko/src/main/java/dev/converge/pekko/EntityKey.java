@@ -3,10 +3,10 @@ package dev.converge.pekko;
 import dev.converge.pekko.journal.IdOrder;
 
 /**
- * The name of an entity. Sorted by type, then by id in {@link IdOrder}.
+ * The identity of an entity. Keys are ordered by type, then by id in {@link IdOrder}.
  *
- * @param type its type's name
- * @param id its id
+ * @param type the name of the entity type
+ * @param id the entity's id
  */
 public record EntityKey(String type, String id) implements Comparable<EntityKey> {
   /** Parses the output of {@link #toString}; the id is empty if the text has no slash. */

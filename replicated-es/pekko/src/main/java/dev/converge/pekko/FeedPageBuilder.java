@@ -107,7 +107,8 @@ final class FeedPageBuilder {
       String why =
           "the history of "
               + one.entity()
-              + " was compacted, so the outcome of this event is not known; read the entity's state";
+              + " was compacted, so the outcome of this event is unknown; read the"
+              + " entity's state";
       reportOrFail(one, why, new FeedGoneException(why));
     }
   }
@@ -126,9 +127,11 @@ final class FeedPageBuilder {
   private void add(Wanted one, NotHosted missing) {
     String type = one.entity().type();
     if (missing.isElsewhere()) {
-      block("this node lacks the type '" + type + "', which other nodes may have; deploy it here");
+      block("this node does not host entity type '"
+          + type
+          + "', which other nodes may host; deploy it on this node");
     } else {
-      report(one, "no node has the type '" + type + "'");
+      report(one, "no node hosts entity type '" + type + "'");
     }
   }
 

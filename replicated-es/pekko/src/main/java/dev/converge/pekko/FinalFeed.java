@@ -36,17 +36,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All final events of all entities in one order, which is the same at every node and never changes:
- * for projections, search indexes, data warehouses. Each event comes exactly once behind a cursor,
- * with its outcome for good. A cursor is valid at every node, and over restarts.
+ * A change feed of all final events of all entities, for projections, search indexes and
+ * data warehouses. The order is the same on every node and never changes. A reader that follows
+ * its cursor receives each event exactly once, with its permanent outcome. A cursor is valid on
+ * every node and across restarts.
  *
- * <p>The order is that of (hybrid time, replica, log number), so within an entity that of its fold.
- * The feed waits at an event that this node cannot read until it is upgraded: one of newer code, or
- * of a type that only other nodes have. Nothing is stored for the feed: the journal is the feed, as
- * far back as compaction keeps it.
+ * <p>Events are ordered by hybrid timestamp, replica and log sequence number, which is the fold
+ * order within an entity. The feed pauses at an event that this node cannot read until the node
+ * is upgraded: an event written by newer code, or one of a type that only other nodes host. The
+ * feed has no storage of its own. It reads the journal, so it reaches back only as far as
+ * compaction allows.
  *
- * <p>Thread-safe; nothing blocks. A page costs a read of its rows, and the fold of entities that
- * are not in memory; the first one after a start reads the times of all rows.
+ * <p>Thread-safe and non-blocking. Reading a page reads its rows and folds the entities that
+ * are not in memory. The first page after a node starts also reads the timestamps of all rows.
  */
 @SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public final class FinalFeed {
@@ -65,29 +67,30 @@ public final class FinalFeed {
   private CompletableFuture<Void> moved = new CompletableFuture<>();
 
   /**
-   * An event, and the cursor of whoever has read up to it.
+   * An event, and the cursor from which to resume after it.
    *
-   * @param event with its outcome
+   * @param event the event with its outcome
    */
   public record FeedEvent(FeedCursor cursor, FinalEvent<?> event) {}
 
   /**
-   * A notice that an entity is erased. Consumers must delete their data about it; its events no
-   * longer appear.
+   * A notice that an entity is erased. Consumers must delete their data about it; its events
+   * no longer appear.
    *
-   * @param before how many events of the page come before it
+   * @param before the number of events in the page that precede the notice
    */
   public record FeedErasure(FeedCursor cursor, int before, EntityKey entity, Erasure erasure) {}
 
   /**
-   * A page.
+   * A page of the feed.
    *
-   * @param events in order
-   * @param erasures in order
-   * @param next where the next page begins
-   * @param atEnd whether this node can deliver nothing more for now
+   * @param events the events, in feed order
+   * @param erasures the erasures, in feed order
+   * @param next the cursor for the next page
+   * @param atEnd whether this node currently has nothing more to deliver
    * @param truncated whether compaction has removed events that this reader, which began at the
-   *     start, has not received. Once it has caught up, it must load the entities' states
+   *     start of the feed, has not received. Once the reader has caught up, it must load the
+   *     entities' states
    */
   public record Page(
       List<FeedEvent> events,
@@ -107,18 +110,20 @@ public final class FinalFeed {
   }
 
   /**
-   * An event that cannot be delivered, and that the reader passes. What the reader has derived from
-   * the entity is incomplete until it loads the entity's state.
+   * An event that cannot be delivered and is skipped. Data that the reader has derived from
+   * the entity is incomplete until the reader loads the entity's state.
    *
-   * @param cursor its {@link FeedCursor#last} orders it among the events and erasures of the page
+   * @param cursor its {@link FeedCursor#last} orders the event among the events and erasures of
+   *     the page
    */
   public record Unreadable(FeedCursor cursor, EntityKey entity, Dot dot, String reason) {}
 
   /**
-   * A page, and what is missing from it.
+   * A page, and the events that are missing from it.
    *
-   * @param unreadable in order
-   * @param blocked why the next event cannot be read at this node, although it is final; else null
+   * @param unreadable the skipped events, in feed order
+   * @param blocked the reason why this node cannot read the next final event; null if the feed is
+   *     not blocked
    */
   public record Result(Page page, List<Unreadable> unreadable, @Nullable String blocked) {
     public Result {
@@ -153,26 +158,26 @@ public final class FinalFeed {
   }
 
   /**
-   * Returns the next events behind a cursor; fewer than {@code limit} also where more follow. It
-   * cannot get past an entity whose code fails, and leaves out the types that no node has; {@link
-   * #read} reports both and continues.
+   * Returns the next events after a cursor. A page may have fewer than {@code limit} events
+   * even if more follow. This method cannot advance past an entity whose code fails, and it omits
+   * types that no node hosts; {@link #read} reports both cases and continues.
    *
-   * @param limit at most so many, at least 1
-   * @return fails with {@link dev.converge.pekko.feed.FeedGoneException} if events behind the
-   *     cursor have left the journal, with {@link HistoryGivenUpException} if the cluster was
-   *     restored to before the cursor, or as an {@link EntityRef} does if the next event's entity
-   *     cannot be read
+   * @param limit the maximum number of events, at least 1
+   * @return the page. Fails with {@link dev.converge.pekko.feed.FeedGoneException} if events
+   *     after the cursor were compacted, with {@link HistoryGivenUpException} if the cluster was
+   *     restored to a point before the cursor, and like an {@link EntityRef} if the next event's
+   *     entity cannot be read
    */
   public CompletionStage<Page> page(FeedCursor from, int limit) {
     return read(from, limit, entity -> true, false).thenApply(Result::page);
   }
 
   /**
-   * Works like {@link #page} for some entities, and reports the events that cannot be delivered.
-   * Other entities are not loaded, so they cannot delay or fail the page.
+   * Works like {@link #page} for selected entities, and reports the events that cannot be
+   * delivered. Other entities are not loaded, so they cannot delay or fail the page.
    *
-   * @param limit the most events to examine, wanted or not
-   * @param wanted must not block
+   * @param limit the maximum number of events to examine, whether selected or not
+   * @param wanted selects the entities; must not block
    */
   public CompletionStage<Result> read(FeedCursor from, int limit, Predicate<EntityKey> wanted) {
     return read(from, limit, wanted, true);
@@ -181,7 +186,7 @@ public final class FinalFeed {
   private CompletionStage<Result> read(
       FeedCursor from, int limit, Predicate<EntityKey> filter, boolean reportsUnreadable) {
     if (limit < 1) {
-      throw new IllegalArgumentException("a page has at least 1 event, not " + limit);
+      throw new IllegalArgumentException("limit must be at least 1, but was " + limit);
     }
     if (replicas.isGivenUp(from.rows())) {
       return CompletableFuture.failedFuture(new HistoryGivenUpException());
@@ -264,18 +269,21 @@ public final class FinalFeed {
         .thenApply(done -> care.types().differences().stream().map(Difference::type).toList());
   }
 
-  /** Returns whether this node has an entity type. */
+  /** Returns whether this node hosts an entity type. */
   public boolean isHosted(String type) {
     return types.containsKey(type);
   }
 
-  /** Returns whether this node lacks an entity type that a reachable member has. */
+  /** Returns whether an entity type is hosted by a reachable member but not by this node. */
   public CompletionStage<Boolean> isOnlyElsewhere(String type) {
     return differingTypes()
         .thenApply(all -> !isHosted(type) && !type.equals(Difference.ALL) && all.contains(type));
   }
 
-  /** Returns the members for which finality, and so the feed, has waited for a second or more. */
+  /**
+   * Returns the members that have delayed finality, and therefore the feed, for a second or
+   * more.
+   */
   public CompletionStage<List<ReplicaId>> heldBackBy() {
     return replicas.heldBackBy();
   }
@@ -287,8 +295,8 @@ public final class FinalFeed {
   }
 
   /**
-   * Completes when more may be final than at this call. To be asked for before the page that it is
-   * to follow.
+   * Completes when more events may have become final since this call. To avoid missing a
+   * notification, call it before reading a page, and wait for it afterwards.
    */
   public synchronized CompletionStage<Void> moved() {
     return moved.minimalCompletionStage();

@@ -7,23 +7,23 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Administration of the {@linkplain FinalHook hooks} that one node calls: those for its own events,
- * and for the events of retired replicas that it has taken over. Thread-safe; nothing blocks.
+ * Manages the {@linkplain FinalHook hooks} that one node calls: those for its own events,
+ * and those that it has taken over from retired replicas. Thread-safe and non-blocking.
  */
 public interface FinalHooks {
   /**
-   * An entity whose hook fails. It is retried with pauses from one second to about a minute, and
-   * its waiting events are not compacted.
+   * An entity whose hook is failing. The call is retried with a backoff from one second to
+   * about a minute, and the entity's waiting events are not compacted.
    *
    * @param event the event whose call fails; null if the journal could not be read
-   * @param waiting the number of its events that wait, including that one
+   * @param waiting the number of the entity's waiting events, including the failing one
    * @param since the time of the first failure
    * @param error the last error
    */
   record Failure(
       EntityKey entity, @Nullable Dot event, long waiting, Instant since, String error) {}
 
-  /** Returns the number of events known to wait for finality or for their hook. */
+  /** Returns the number of events known to be waiting for finality or for their hook. */
   long waiting();
 
   /** Returns the entities whose hook fails, sorted. */
@@ -33,12 +33,13 @@ public interface FinalHooks {
   boolean retry(EntityKey entity);
 
   /**
-   * Gives up an entity's failing call permanently, and continues with its next event.
+   * Permanently skips an entity's failing call, and continues with its next event.
    *
-   * @return the number of skipped events, once that is stored; 0 if no call of the entity fails
+   * @return the number of skipped events, once the skip is stored; 0 if the entity has no failing
+   *     call
    */
   CompletionStage<Long> skip(EntityKey entity);
 
-  /** Works like {@link #skip} for all events of the entity that wait now. */
+  /** Works like {@link #skip} for all events of the entity that are currently waiting. */
   CompletionStage<Long> skipAll(EntityKey entity);
 }

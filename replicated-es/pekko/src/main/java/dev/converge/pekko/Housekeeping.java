@@ -74,10 +74,10 @@ public final class Housekeeping implements AutoCloseable {
   }
 
   /**
-   * Begins.
+   * Starts the background work.
    *
-   * @param retention how long rows stay in the journal that could leave it
-   * @param archive the folder that they go to first; empty: they are dropped
+   * @param retention how long rows that are eligible for compaction stay in the journal
+   * @param archive the directory to which compacted rows are moved; if empty, they are deleted
    */
   public static Housekeeping start(
       Replication replication, Entities entities, Duration retention, Optional<Path> archive) {
@@ -85,10 +85,10 @@ public final class Housekeeping implements AutoCloseable {
   }
 
   /**
-   * Begins, with a veto over compaction.
+   * Starts the background work, with a callback that can veto compaction.
    *
-   * @param release asked with an entity's key and a position before rows up to there leave; may
-   *     block
+   * @param release called with an entity's key and a position before the rows up to that position
+   *     are compacted; may block
    */
   public static Housekeeping start(
       Replication replication,
@@ -124,7 +124,7 @@ public final class Housekeeping implements AutoCloseable {
         batch = entities.compareBatch().toCompletableFuture();
       }
     } catch (JournalException | UncheckedIOException e) {
-      LOG.warn("housekeeping goes on later: {}", e.getMessage());
+      LOG.warn("housekeeping failed and will be retried: {}", e.getMessage());
     }
   }
 
@@ -137,7 +137,7 @@ public final class Housekeeping implements AutoCloseable {
       Thread.currentThread().interrupt();
       return false;
     } catch (ExecutionException | TimeoutException e) {
-      LOG.warn("compaction waits, because the members' types are unknown: {}", e.toString());
+      LOG.warn("compaction is postponed because the members' entity types are unknown: {}", e.toString());
       return false;
     }
   }
@@ -151,7 +151,7 @@ public final class Housekeeping implements AutoCloseable {
     if (archive != null && !keys.isEmpty()) {
       archive.erase(keys);
       database.archiveErased(keys);
-      LOG.info("the archive has nothing any more of {} erased entities", keys.size());
+      LOG.info("removed {} erased entities from the archive", keys.size());
     }
   }
 
@@ -173,11 +173,11 @@ public final class Housekeeping implements AutoCloseable {
             ENTITIES_A_STEP);
     last = report.last().orElse("");
     if (report.rows() > 0) {
-      LOG.info("{} rows of {} entities have left the journal", report.rows(), report.compacted());
+      LOG.info("compaction removed {} rows of {} entities from the journal", report.rows(), report.compacted());
     }
   }
 
-  /** Completes if its thread met an {@link Error}. */
+  /** Completes if the housekeeping thread fails with an {@link Error}. */
   public CompletionStage<Throwable> ended() {
     return ended;
   }
@@ -187,7 +187,7 @@ public final class Housekeeping implements AutoCloseable {
     timer.shutdownNow();
     try {
       if (!timer.awaitTermination(5, TimeUnit.SECONDS)) {
-        LOG.warn("housekeeping has not ended in time");
+        LOG.warn("timed out waiting for housekeeping to stop");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

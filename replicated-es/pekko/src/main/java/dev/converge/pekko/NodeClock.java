@@ -10,13 +10,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /**
- * A node's hybrid logical clock, shared by all that writes on it, with the writes that are under
- * way. Thread-safe; readings are lock-free.
+ * A node's hybrid logical clock. It is shared by all writers on the node and tracks the
+ * writes in flight. Thread-safe; reading the clock is lock-free.
  */
 public final class NodeClock implements HybridClock {
   /**
-   * The longest time for which a pending write holds back promises; the journal then refuses a
-   * stuck one.
+   * The maximum time for which a pending write holds back the watermark. After that, the
+   * journal rejects the write.
    */
   public static final Duration MOST_HELD = Duration.ofSeconds(5);
 
@@ -28,7 +28,7 @@ public final class NodeClock implements HybridClock {
   /** The pending writes in start order, which is also timestamp order. Guarded by itself. */
   private final ArrayDeque<Minting> underWay = new ArrayDeque<>();
 
-  /** Own events that are being made and stored. All of them are later than its beginning. */
+  /** A pending write of local events. All its events have timestamps after its start. */
   public static final class Minting implements AutoCloseable {
     private final HybridTimestamp after;
     private final long since;
@@ -78,11 +78,11 @@ public final class NodeClock implements HybridClock {
   }
 
   /**
-   * Returns the first of {@code count} consecutive readings, like {@link #now()} for several events
-   * of one request. If two nodes take the request, each event of the one that comes second in the
-   * total order is then behind the one that it repeats.
+   * Reserves {@code count} consecutive timestamps for the events of one request, and returns
+   * the first; see {@link #now()}. If two nodes accept the same request, each event of the copy
+   * that comes second in the total order is therefore ordered after the event that it duplicates.
    *
-   * @param count 1 or more
+   * @param count at least 1
    */
   @Override
   public HybridTimestamp now(int count) {
@@ -125,8 +125,8 @@ public final class NodeClock implements HybridClock {
   }
 
   /**
-   * Returns a time that is safe to promise: all unstored and future local events are later, except
-   * those pending for longer than {@link #MOST_HELD}.
+   * Returns a time that is safe to publish as a watermark: all unstored and future local
+   * events are later, except those pending for longer than {@link #MOST_HELD}.
    */
   @Override
   public HybridTimestamp promisable() {

@@ -15,15 +15,15 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * The parts of a node that its entities rest on.
+ * The components of a node that its entities depend on.
  *
- * @param log its journal
- * @param checkpoints where states are kept
- * @param rows what else is asked of the journal
- * @param replicas who has what
- * @param peers questions to other nodes
- * @param clock its clock
- * @param traces the spans of its writes
+ * @param log the journal
+ * @param checkpoints the store of entity snapshots
+ * @param rows additional journal queries
+ * @param replicas the replication progress of each replica
+ * @param peers requests to other nodes
+ * @param clock the node's clock
+ * @param traces the tracing spans of writes
  * @deprecated Internal wiring of a node. Start one with {@code ConvergeNode.builder} instead.
  */
 @Deprecated
@@ -37,7 +37,7 @@ public record NodeParts(
     WriteTraces traces)
     implements EntityEnvironment {
 
-  /** Parts whose writes nobody follows. */
+  /** Creates the components without tracing. */
   public NodeParts(
       ReplicaLog log,
       CheckpointStore checkpoints,
@@ -57,10 +57,11 @@ public record NodeParts(
     List<DamagedRowException> damaged(String key);
 
     /**
-     * Puts a good copy in the place of a damaged row.
+     * Replaces a damaged row with an intact copy.
      *
      * @return false if the row is not damaged
-     * @throws dev.converge.pekko.journal.JournalException if the copy is not what was there
+     * @throws dev.converge.pekko.journal.JournalException if the copy does not match the original
+     *     row
      */
     @Override
     boolean repair(LogRow copy);
@@ -106,7 +107,7 @@ public record NodeParts(
     return new NodeParts(log, checkpoints, rows, replicas, peers, clock, spans);
   }
 
-  /** Returns the parts of a node on a database. */
+  /** Returns the components of a node that uses {@code database}. */
   public static NodeParts on(
       JournalDatabase database, ReplicaState replicas, PeerQuestions peers, NodeClock clock) {
     return new NodeParts(

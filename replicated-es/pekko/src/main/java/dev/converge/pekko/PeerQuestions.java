@@ -8,11 +8,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Questions to other nodes that expect one answer each, beside the streams of rows: to repair a
- * row, to compare states. Thread-safe; nothing blocks.
+ * Request-response messaging with other nodes, separate from log replication. It is used to
+ * repair rows and to compare states. Thread-safe and non-blocking.
  */
 public interface PeerQuestions extends PeerRequests {
-  /** No peers, no questions. */
+  /** An implementation for a node without peers. */
   PeerQuestions NONE =
       new PeerQuestions() {
         @Override
@@ -24,20 +24,20 @@ public interface PeerQuestions extends PeerRequests {
         public CompletionStage<byte[]> ask(
             String peer, String topic, byte[] question, Duration limit) {
           return CompletableFuture.failedFuture(
-              new IllegalArgumentException("there is no peer '" + peer + "'"));
+              new IllegalArgumentException("peer '" + peer + "' not found"));
         }
 
         @Override
         public void answer(String topic, Answerer answerer) {}
       };
 
-  /** Answers the questions of one topic. Must not block. */
+  /** Handles the requests of one topic. Must not block. */
   @FunctionalInterface
   interface Answerer {
     /**
-     * Answers a request; a failure is reported to the requester.
+     * Responds to a request; a failure is reported to the requester.
      *
-     * @param question as it came from a peer: to be read as hostile
+     * @param question the request as received from a peer; treat it as untrusted input
      */
     CompletionStage<byte[]> answer(byte[] question);
   }
@@ -48,7 +48,7 @@ public interface PeerQuestions extends PeerRequests {
   @Override
   CompletionStage<byte[]> ask(String peer, String topic, byte[] question, Duration limit);
 
-  /** Answers questions of {@code topic} from now on, in place of who did before. */
+  /** Registers the handler for requests on {@code topic}, replacing any previous handler. */
   void answer(String topic, Answerer answerer);
 
   @Override

@@ -16,13 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The databases of a replica: that of its present incarnation, and in an attic those of former
- * ones, of which something has to be brought back yet. The attic is a folder beside a file, and
- * schemas beside the tables in PostgreSQL.
+ * The databases of a replica: that of its current incarnation, and those of former
+ * incarnations whose writes have not been fully recovered. Former databases are kept in the
+ * <em>attic</em>, which is a directory next to the database file, or additional schemas in
+ * PostgreSQL.
  *
- * <p>Opening moves a database whose incarnation is over to the attic, and makes an empty one. A
- * database with a successor stays, under the new id. A crash at any point leaves something that the
- * next opening goes on from. Not thread-safe.
+ * <p>If the database's incarnation has ended, opening moves it to the attic and creates an
+ * empty one. A database with a successor incarnation stays in place under the new id. After a
+ * crash at any point, the next open resumes the operation. Not thread-safe.
  */
 public final class ReplicaHome implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaHome.class);
@@ -44,24 +45,24 @@ public final class ReplicaHome implements AutoCloseable {
   }
 
   /**
-   * Opens the databases at a server, or creates the present one.
+   * Opens the databases on a server, and creates the current one if necessary.
    *
    * @param name the replica's configured name
    * @param newIncarnation as for {@link JournalDatabase#open}
-   * @throws JournalException if one of them cannot be opened, or moved
+   * @throws JournalException if a database cannot be opened or moved
    */
   public static ReplicaHome at(DatabaseAddress address, String name, LongSupplier newIncarnation) {
     return open(new DatabaseLocation.Server(address), name, newIncarnation);
   }
 
   /**
-   * Opens the databases in {@code folder}, or creates the present one, in files of SQLite. Files of
-   * H2, which former releases wrote, are carried over: with a large one that takes minutes.
+   * Opens the SQLite databases in {@code folder}, and creates the current one if necessary. H2
+   * files written by earlier releases are migrated, which takes minutes for a large file.
    *
    * @param name the replica's configured name
    * @param flushed see {@link DatabaseAddress#flushed}
    * @param newIncarnation as for {@link JournalDatabase#open}
-   * @throws JournalException if one of them cannot be opened, or moved
+   * @throws JournalException if a database cannot be opened or moved
    */
   public static ReplicaHome open(
       Path folder, String name, boolean flushed, LongSupplier newIncarnation) {
@@ -69,7 +70,7 @@ public final class ReplicaHome implements AutoCloseable {
   }
 
   /**
-   * Opens a replica's folder with the given kind of database files.
+   * Opens a replica's directory with the given kind of database files.
    *
    * @param dialect SQLite or H2
    */
@@ -89,7 +90,7 @@ public final class ReplicaHome implements AutoCloseable {
         database.close();
         place.moveUp(former);
         database = JournalDatabase.open(place.present(), place.shown(), name, newIncarnation);
-        LOG.info("{} is over, and begins anew as {}", former, database.self());
+        LOG.info("incarnation {} has ended; starting with an empty database as {}", former, database.self());
       }
       ReplicaId successor = Replicas.successor(database).orElse(null);
       if (successor != null) {
@@ -110,7 +111,7 @@ public final class ReplicaHome implements AutoCloseable {
     }
   }
 
-  /** Returns the database of the present incarnation. */
+  /** Returns the database of the current incarnation. */
   public JournalDatabase database() {
     return database;
   }
@@ -125,8 +126,8 @@ public final class ReplicaHome implements AutoCloseable {
   }
 
   /**
-   * Marks a former incarnation as fully recovered. Its database is closed, and kept under another
-   * name: an operator may delete it.
+   * Marks a former incarnation as fully recovered. Its database is closed and renamed, and an
+   * operator may then delete it.
    */
   public synchronized void done(ReplicaId former) {
     for (JournalDatabase old : List.copyOf(attics)) {
@@ -134,9 +135,9 @@ public final class ReplicaHome implements AutoCloseable {
         old.close();
         attics.remove(old);
         try {
-          LOG.info("all of {} is back; {} may be deleted", former, place.done(former));
+          LOG.info("all data of {} is recovered; {} can be deleted", former, place.done(former));
         } catch (JournalException e) {
-          LOG.warn("{}; nothing of it is lost", e.getMessage());
+          LOG.warn("{}; no data is lost", e.getMessage());
         }
       }
     }

@@ -8,14 +8,14 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * Display names of replicas: the first incarnation of a name as {@code node-1}, the next as {@code
- * node-1~2}. The number is the rank among the incarnations that this node has heard of.
+ * Display names of replicas: the first incarnation of a name is shown as {@code node-1}, the
+ * next as {@code node-1~2}. The number is the rank among the incarnations that this node knows.
  * Thread-safe.
  */
 public final class ReplicaNames {
   private final ConcurrentSkipListSet<ReplicaId> known;
 
-  /** Creates names for these replicas, and for all learned later. */
+  /** Creates display names for the given replicas; more can be registered later. */
   public ReplicaNames(Collection<ReplicaId> known) {
     this.known = new ConcurrentSkipListSet<>(known);
   }
@@ -25,7 +25,10 @@ public final class ReplicaNames {
     known.add(replica);
   }
 
-  /** Returns the name of {@code replica}. O(its incarnations). */
+  /**
+   * Returns the display name of {@code replica}, in time linear in the number of its
+   * incarnations.
+   */
   public String display(ReplicaId replica) {
     int rank = 1 + known.subSet(new ReplicaId(replica.name(), 0), true, replica, false).size();
     return rank == 1 ? replica.name() : replica.name() + "~" + rank;

@@ -29,9 +29,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All of a node's replication but the entities: the link to the peers, and the set of replicas,
- * over the node's journal. Lives as long as the journal is open, whatever actor systems come and
- * go. Thread-safe.
+ * A node's replication layer: the peer link and the replica set, on top of the node's
+ * journal. It runs as long as the journal is open, independently of any actor system.
+ * Thread-safe.
  *
  * @deprecated Internal wiring of a node. Start one with {@code ConvergeNode.builder} instead.
  */
@@ -57,7 +57,7 @@ public final class Replication implements AutoCloseable {
     MembershipSide membership() {
       MembershipSide made = membership;
       if (made == null) {
-        throw new IllegalStateException("the link was started before the set of replicas");
+        throw new IllegalStateException("the peer link was started before the replica set");
       }
       return made;
     }
@@ -68,7 +68,7 @@ public final class Replication implements AutoCloseable {
     /** Signals that an import replaced all stored data, so entities must reload. */
     void imported();
 
-    /** Returns the dots of an entity that are stored here. */
+    /** Returns the dots of an entity's locally stored events. */
     CompletionStage<VersionVector> dots(String key);
 
     /** See {@link ReplicasHost#bring}. */
@@ -76,21 +76,21 @@ public final class Replication implements AutoCloseable {
   }
 
   /**
-   * The settings of the link and of membership.
+   * The settings of the peer link and of membership.
    *
-   * @param link of the link between nodes
-   * @param replicas of the set of replicas
+   * @param link the settings of the link between nodes
+   * @param replicas the settings of the replica set
    */
   public record Settings(LinkSettings link, ReplicasSettings replicas) {
-    /** The defaults of both. */
+    /** The default settings. */
     public static final Settings DEFAULT =
         new Settings(LinkSettings.DEFAULT, ReplicasSettings.DEFAULT);
   }
 
   /**
-   * Puts the parts together; {@link #start} begins.
+   * Creates the replication layer; call {@link #start} to start it.
    *
-   * @param peers the names of the configured peers, which the transport knows
+   * @param peers the names of the configured peers, which the transport must know
    */
   public Replication(
       ReplicaHome home,
@@ -129,9 +129,9 @@ public final class Replication implements AutoCloseable {
   }
 
   /**
-   * Begins, once the entities are there. Blocks on the database.
+   * Starts replication. Call it once the entities exist. Blocks on the database.
    *
-   * @throws dev.converge.pekko.journal.JournalException if it cannot be read
+   * @throws dev.converge.pekko.journal.JournalException if the database cannot be read
    */
   public void start(EntitySide entities) {
     late.entities = entities;
@@ -140,7 +140,7 @@ public final class Replication implements AutoCloseable {
     link.start();
   }
 
-  /** Returns the set of replicas. */
+  /** Returns the replica set. */
   public Replicas replicas() {
     return replicas;
   }
@@ -161,19 +161,23 @@ public final class Replication implements AutoCloseable {
   }
 
   /**
-   * Completes when this incarnation is over, or its database lacks what it had confirmed: the node
-   * is to be stopped, and started again, by which it gets a new one, or back what is missing.
+   * Completes when this incarnation has ended, or when its database has lost acknowledged
+   * commits. The node must then be restarted, so that it starts a new incarnation or recovers the
+   * missing data.
    */
   public CompletionStage<Void> over() {
     return over;
   }
 
-  /** Completes if a thread met an {@link Error}: what it has left undone is not known. */
+  /**
+   * Completes if a replication thread fails with an {@link Error}, which leaves its work in
+   * an unknown state.
+   */
   public CompletionStage<Throwable> ended() {
     return ended;
   }
 
-  /** Ends. The databases stay open. */
+  /** Stops replication. The databases stay open. */
   @Override
   public void close() {
     try {
@@ -192,7 +196,7 @@ public final class Replication implements AutoCloseable {
     private EntitySide entities() {
       EntitySide side = late.entities;
       if (side == null) {
-        throw new IllegalStateException("the set of replicas was started before the entities");
+        throw new IllegalStateException("the replica set was started before the entities");
       }
       return side;
     }

@@ -1,9 +1,10 @@
 /**
- * Replicated entities: event-sourced actors that every node may write for the same id.
+ * Replicated entities: event-sourced actors that accept writes for the same id on every node
+ * (active-active).
  *
- * <p>Most users extend {@link dev.converge.pekko.ReplicatedEntity}, name it with an {@link
- * dev.converge.pekko.EntityType}, and talk to it through an {@link dev.converge.pekko.EntityRef}
- * from {@link dev.converge.pekko.Entities}.
+ * <p>Most users extend {@link dev.converge.pekko.ReplicatedEntity}, define an {@link
+ * dev.converge.pekko.EntityType} for it, and send it commands through an {@link
+ * dev.converge.pekko.EntityRef} from {@link dev.converge.pekko.Entities}.
  */
 @NullMarked
 package dev.converge.pekko;

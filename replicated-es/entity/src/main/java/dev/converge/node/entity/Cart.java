@@ -109,7 +109,7 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
   @Override
   public Effect<CartEvent> onCommand(State state, CartEvent command, CommandAuthor<State> author) {
     if (state.checkedOut()) {
-      return Effect.refuse("the cart is checked out; nothing can be changed in it");
+      return Effect.refuse("the cart is checked out and cannot be changed");
     }
     if (command instanceof CheckedOut) {
       return Effect.persist(new CheckedOut(author.state().quantities()));
@@ -126,11 +126,11 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
     if (command instanceof Added
         && state.items().getOrDefault(item, Map.of()).size() >= MAX_CONTRIBUTIONS) {
       return Effect.refuse(
-          "'"
+          "item '"
               + item
-              + "' was added "
+              + "' has reached the limit of "
               + MAX_CONTRIBUTIONS
-              + " times; set its quantity, which makes one of all these additions");
+              + " additions; set its quantity to merge them into one");
     }
     return Effect.persist(command);
   }
@@ -170,7 +170,9 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
 
   private static void requireRoom(State state, String item) {
     if (state.items().size() >= MAX_ITEMS && !state.items().containsKey(item)) {
-      throw new IllegalArgumentException("a cart has at most " + MAX_ITEMS + " different items");
+      throw new IllegalArgumentException("a cart can hold at most "
+          + MAX_ITEMS
+          + " distinct items");
     }
   }
 

@@ -145,9 +145,9 @@ public final class CartType implements HostedType<CartEvent, CartEvent, Cart.Sta
       case "checkedOut" -> new CartEvent.CheckedOut(quantities(fields));
       default ->
           throw new BadInputException(
-              "a cart has no event '"
+              "unknown cart event '"
                   + event
-                  + "' to be taken over; it has added, removed, quantitySet, checkedOut");
+                  + "'; the events that can be migrated are added, removed, quantitySet, checkedOut");
     };
   }
 

@@ -132,7 +132,7 @@ public final class CounterType
       case "decremented" -> new Added(by.negate());
       default ->
           throw new BadInputException(
-              "a counter has no event '" + event + "'; it has incremented, decremented");
+              "unknown counter event '" + event + "'; expected one of incremented, decremented");
     };
   }
 }

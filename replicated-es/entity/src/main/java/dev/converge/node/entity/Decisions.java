@@ -42,6 +42,6 @@ final class Decisions {
         return one.event().payload();
       }
     }
-    throw new IllegalArgumentException(side + " is no side of the conflict");
+    throw new IllegalArgumentException(side + " is not a side of the conflict");
   }
 }

@@ -86,7 +86,8 @@ final class DerivedCommands<C> {
       throw new IllegalArgumentException(
           "The commands of '"
               + entityType
-              + "' are served over HTTP if they are a record, or a sealed interface of records; "
+              + "' must be a record or a sealed interface of records to be served over"
+              + " HTTP, but "
               + type.toCanonical()
               + " is neither. Wrap it in a record, or implement HostedType");
     }
@@ -96,7 +97,8 @@ final class DerivedCommands<C> {
       if (property.getName().equals("command")) {
         throw new IllegalArgumentException(
             type.toCanonical()
-                + " has a component 'command', which over HTTP names the command itself: rename it by @JsonProperty");
+                + " has a component named 'command', which is reserved for the command name"
+                    + " in HTTP requests: rename it with @JsonProperty");
       }
       if (property.hasConstructorParameter()) {
         fields.add(
@@ -149,7 +151,7 @@ final class DerivedCommands<C> {
           ? new BadInputException(what)
           : new BadInputException("field '" + path + "' of " + what, path);
     } catch (IOException e) {
-      throw new UncheckedIOException("a tree in memory cannot be read", e);
+      throw new UncheckedIOException("cannot read an in-memory JSON tree", e);
     }
   }
 
@@ -160,11 +162,11 @@ final class DerivedCommands<C> {
     } else if (e instanceof InvalidNullException) {
       return "is missing or null";
     } else if (e instanceof UnrecognizedPropertyException unknown) {
-      return "is unknown; known here: " + unknown.getKnownPropertyIds();
+      return "is unknown; known fields: " + unknown.getKnownPropertyIds();
     } else if (e instanceof InvalidTypeIdException subtype) {
-      return "must fit the schema " + schemas.of(subtype.getBaseType());
+      return "must match the schema " + schemas.of(subtype.getBaseType());
     } else if (e instanceof MismatchedInputException wrong && wrong.getTargetType() != null) {
-      return "must fit the schema " + schemas.of(mapper.constructType(wrong.getTargetType()));
+      return "must match the schema " + schemas.of(mapper.constructType(wrong.getTargetType()));
     }
     return "cannot be read: " + e.getOriginalMessage();
   }

@@ -17,17 +17,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A {@link HostedType} whose JSON follows from the entity's own classes. Commands are a record, or
- * a sealed interface of records: {@code record SetTitle(String title)} is {@code {"command":
- * "setTitle", "title": "..."}}. Every component is required and not null, unless it is an {@code
- * Optional}. Jackson's annotations apply.
+ * A {@link HostedType} whose JSON representation is derived from the entity's classes.
+ * Commands must be a record, or a sealed interface of records: {@code record SetTitle(String
+ * title)} is represented as {@code {"command": "setTitle", "title": "..."}}. Every component is
+ * required and non-null unless it is an {@code Optional}. Jackson annotations are supported.
  *
- * <p>Programs call {@link HostedType#of}. A plug-in extends this class by a constructor without
- * arguments. Thread-safe.
+ * <p>Applications call {@link HostedType#of}. A plug-in subclasses this class and adds a
+ * no-argument constructor. Thread-safe.
  *
- * @param <C> commands
- * @param <E> events
- * @param <S> states
+ * @param <C> the command type
+ * @param <E> the event type
+ * @param <S> the state type
  */
 public class DerivedType<C, E, S> implements HostedType<C, E, S> {
   private static final ObjectMapper WRITING =
@@ -47,10 +47,10 @@ public class DerivedType<C, E, S> implements HostedType<C, E, S> {
   private final EntityClasses classes;
 
   /**
-   * Derives the forms of {@code type}.
+   * Derives the JSON representations of {@code type}.
    *
-   * @throws IllegalArgumentException if its commands cannot be read; the message says what to
-   *     change
+   * @throws IllegalArgumentException if its commands cannot be deserialized; the message explains
+   *     what to change
    */
   protected DerivedType(EntityType<C, E, S> type) {
     this.type = type;
@@ -102,7 +102,8 @@ public class DerivedType<C, E, S> implements HostedType<C, E, S> {
     } catch (IOException e) {
       throw new IllegalStateException(
           declared.toCanonical()
-              + " cannot be shown as JSON: make it a record, or annotate its fields with @JsonProperty",
+              + " cannot be serialized to JSON: make it a record, or annotate its fields"
+                  + " with @JsonProperty",
           e);
     }
   }

@@ -178,8 +178,8 @@ public final class Document
     }
     if (seen.status() == Status.ABSENT && state.status() == Status.DELETED && deletionsStand()) {
       return Effect.refuse(
-          "not-loaded: the document was deleted, and the write was made without loading it; load"
-              + " it and write again to create it anew");
+          "not-loaded: the document was deleted, and this write was made without"
+              + " loading it; load the document and repeat the write to recreate it");
     }
     if (command instanceof Command.Patch patch) {
       Map<String, JsonNode> whole = (isWhole ? seen : state).values();
@@ -255,9 +255,9 @@ public final class Document
     }
     if (characters > MAX_CHARACTERS) {
       throw new IllegalArgumentException(
-          "a document has at most "
+          "a document is limited to "
               + MAX_CHARACTERS
-              + " characters as JSON; this one would have "
+              + " characters of JSON, but this one would have "
               + characters);
     }
   }

@@ -43,7 +43,7 @@ public record DocumentPolicy(
   private static <T> T constant(T[] all, int ordinal) {
     if (ordinal >= all.length) {
       throw new IllegalArgumentException(
-          "the event names document settings of a newer version; upgrade this node");
+          "the event uses document settings from a newer release; upgrade this node");
     }
     return all[ordinal];
   }

@@ -127,7 +127,7 @@ public final class DocumentType
       case "patch" -> {
         Map<String, JsonNode> changed = fields.object("fields");
         if (changed.isEmpty()) {
-          throw new BadInputException("a patch sets at least one field; 'fields' is empty");
+          throw new BadInputException("a patch must set at least one field, but 'fields' is empty");
         }
         yield new Document.Command.Patch(changed);
       }
@@ -135,7 +135,7 @@ public final class DocumentType
       case "edit" -> {
         List<PathEdit> edits = edits(fields);
         if (edits.isEmpty() || edits.size() > MAX_EDITS) {
-          throw new BadInputException("'edits' has 1 to " + MAX_EDITS + " edits", "edits");
+          throw new BadInputException("'edits' must contain 1 to " + MAX_EDITS + " edits", "edits");
         }
         yield new Document.Command.Edit(edits);
       }
@@ -205,9 +205,10 @@ public final class DocumentType
       case "deleted" -> new DocumentEvent.Deleted();
       default ->
           throw new BadInputException(
-              "a document has no event '"
+              "unknown document event '"
                   + event
-                  + "' to be taken over; it has patched, replaced, written, deleted, edited");
+                  + "'; the events that can be migrated are patched, replaced, written,"
+                  + " deleted, edited");
     };
   }
 }

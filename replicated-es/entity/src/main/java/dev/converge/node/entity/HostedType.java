@@ -9,21 +9,22 @@ import dev.converge.pekko.EntityType;
 import java.util.List;
 
 /**
- * An entity type that a node serves over HTTP: the type, and the JSON forms of its commands, states
- * and events. Implementations are stateless. Those of a user's own have a constructor without
- * arguments, and are named in {@code META-INF/services} of a jar in the node's folder {@code
- * plugins}, or on its class path.
+ * An entity type that a node serves over HTTP, with the JSON representations of its
+ * commands, states and events. Implementations must be stateless. A custom implementation needs
+ * a no-argument constructor, and must be listed in {@code META-INF/services} of a jar in the
+ * node's {@code plugins} directory or on its class path.
  *
- * @param <C> commands
- * @param <E> events
- * @param <S> states
+ * @param <C> the command type
+ * @param <E> the event type
+ * @param <S> the state type
  */
 public interface HostedType<C, E, S> {
   /**
-   * Serves a type in the JSON of its own classes; see {@link DerivedType}.
+   * Returns a hosted type whose JSON is derived from the entity's classes; see {@link
+   * DerivedType}.
    *
-   * @throws IllegalArgumentException if its commands cannot be read; the message says what to
-   *     change
+   * @throws IllegalArgumentException if its commands cannot be deserialized; the message explains
+   *     what to change
    */
   static <C, E, S> HostedType<C, E, S> of(EntityType<C, E, S> type) {
     return new DerivedType<>(type);
@@ -36,23 +37,25 @@ public interface HostedType<C, E, S> {
    * Parses a command.
    *
    * @param name the command's name
-   * @param fields the other fields of the body; every one not taken is an error
-   * @throws BadInputException if it is none of this type's
+   * @param fields the other fields of the request body; any field that is not read causes an
+   *     error
+   * @throws BadInputException if the input is not a valid command of this type
    */
   C command(String name, Fields fields);
 
   /**
-   * Tells a command when a device's user gave it, for types whose rules depend on that.
+   * Returns the command with the time at which a device's user issued it, for types whose
+   * rules depend on that time.
    *
-   * @param millis since 1970, by the device's corrected clock
+   * @param millis milliseconds since 1970, by the device's corrected clock
    */
   default C madeAt(C command, long millis) {
     return command;
   }
 
   /**
-   * Returns the names of its commands, for descriptions; none if the type does not tell. What each
-   * takes is what {@link #command} asks for.
+   * Returns the names of the type's commands for the API description; empty by default. The
+   * fields of each command are inferred from those that {@link #command} reads.
    */
   default List<String> commands() {
     return List.of();
@@ -63,28 +66,29 @@ public interface HostedType<C, E, S> {
     return Schemas.any();
   }
 
-  /** Returns the JSON form of a state. */
+  /** Returns the JSON representation of a state. */
   JsonNode state(S state);
 
-  /** Returns the JSON form of an event, in a history. */
+  /** Returns the JSON representation of an event, as shown in a history. */
   JsonNode event(E event);
 
   /**
-   * Parses an event of an external history, in the form that {@link #event} shows. Not every type
-   * reads them.
+   * Parses an event of an external history, in the format that {@link #event} returns.
+   * Supporting this is optional.
    *
-   * @throws BadInputException if it is none of this type's
+   * @throws BadInputException if the input is not a valid event of this type
    */
   default E event(Fields fields) {
     throw new BadInputException(
         "entity type '"
             + type().name()
-            + "' reads no events as JSON; put a MigrationAdapter for it on the class path");
+            + "' cannot read events from JSON; put a MigrationAdapter for it on the"
+            + " class path");
   }
 
-  /** Returns the error for a command that the type does not have. */
+  /** Returns the exception for an unknown command. */
   static BadInputException unknownCommand(String type, String name, String known) {
     return new BadInputException(
-        "entity type '" + type + "' has no command '" + name + "'; it has " + known, "command");
+        "entity type '" + type + "' has no command '" + name + "'; supported commands: " + known, "command");
   }
 }

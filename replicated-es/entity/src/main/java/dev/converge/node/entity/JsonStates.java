@@ -72,11 +72,11 @@ abstract class JsonStates<S> implements StateCodec<S> {
       S state = state(form);
       // Also finds fields that nobody asked for.
       if (!form(state).equals(form)) {
-        throw new IllegalArgumentException("it would not be written like that");
+        throw new IllegalArgumentException("the JSON has unknown fields or is not in canonical form");
       }
       return state;
     } catch (IOException | IllegalArgumentException e) {
-      throw new WireException("not a state of type '" + type + "': " + e.getMessage(), e);
+      throw new WireException("cannot decode a state of type '" + type + "': " + e.getMessage(), e);
     }
   }
 
@@ -86,11 +86,11 @@ abstract class JsonStates<S> implements StateCodec<S> {
       throw new WireException(
           "a state of type '"
               + type
-              + "' in form "
+              + "' has format version "
               + version
-              + "; this node reads form "
+              + ", but this node reads version "
               + version()
-              + (version > version() ? ": a newer node wrote it, upgrade this one" : ""),
+              + (version > version() ? "; a newer release wrote it, so upgrade this node" : ""),
           null);
     }
     return decode(bytes);
@@ -108,7 +108,7 @@ abstract class JsonStates<S> implements StateCodec<S> {
   /** Returns the text that a node is. */
   static String text(JsonNode node) {
     if (!node.isTextual()) {
-      throw new IllegalArgumentException("a string is expected, not " + node.getNodeType());
+      throw new IllegalArgumentException("expected a string, found " + node.getNodeType());
     }
     return node.textValue();
   }

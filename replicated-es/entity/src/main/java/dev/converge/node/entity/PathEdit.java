@@ -24,11 +24,11 @@ public record PathEdit(Op op, List<String> path, JsonNode value) {
 
   /** The kinds of change. */
   public enum Op {
-    /** Assigns the value, and creates the objects on the way. */
+    /** Assigns the value, and creates any missing parent objects. */
     SET,
     /** Removes the field. */
     UNSET,
-    /** Adds a number; a missing field counts as 0. */
+    /** Adds a number; a missing field is treated as 0. */
     INCREMENT,
     /** Appends to an array, or replaces the element that is equal or has the same {@code id}. */
     PUSH,
@@ -45,14 +45,14 @@ public record PathEdit(Op op, List<String> path, JsonNode value) {
     path = List.copyOf(path);
     value = JsonValues.canonical(value);
     if (path.isEmpty() || path.size() > MAX_DEPTH) {
-      throw new BadInputException("a path has 1 to " + MAX_DEPTH + " field names", "path");
+      throw new BadInputException("a path must have 1 to " + MAX_DEPTH + " field names", "path");
     }
     if (op == Op.INCREMENT && !value.isNumber()) {
       throw new BadInputException("the value of an increment must be a number", "value");
     }
   }
 
-  /** Sets the value at a path, or unsets it if there is none. */
+  /** Returns an edit that sets the value at a path, or unsets it if {@code value} is null. */
   public static PathEdit assign(List<String> path, @Nullable JsonNode value) {
     return value == null
         ? new PathEdit(Op.UNSET, path, NullNode.instance)
@@ -60,10 +60,10 @@ public record PathEdit(Op op, List<String> path, JsonNode value) {
   }
 
   /**
-   * Reads {@code {"op":"set","path":"a.b","value":1}}. A path is an array of names where one of
-   * them is empty or has a dot.
+   * Parses an edit such as {@code {"op":"set","path":"a.b","value":1}}. If a field name is
+   * empty or contains a dot, the path must be given as an array of names.
    *
-   * @throws BadInputException if it is no edit
+   * @throws BadInputException if the JSON is not a valid edit
    */
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public static PathEdit read(JsonNode json) {
@@ -78,14 +78,15 @@ public record PathEdit(Op op, List<String> path, JsonNode value) {
     List<String> path =
         isDotted ? List.of(fields.text("path").split("\\.", -1)) : fields.texts("path");
     if (isDotted && path.contains("")) {
-      throw new BadInputException("a path has field names between its dots, such as a.b.c", "path");
+      throw new BadInputException("a path must not have an empty field name between dots; use a path such as"
+          + " a.b.c", "path");
     }
     JsonNode value = op == Op.UNSET ? NullNode.instance : fields.any("value");
     fields.end();
     return new PathEdit(op, path, value);
   }
 
-  /** Returns the form that {@link #read} takes. */
+  /** Returns the JSON representation, which {@link #read} accepts. */
   @JsonValue
   public JsonNode json() {
     boolean isDotted = path.stream().noneMatch(name -> name.isEmpty() || name.contains("."));
@@ -103,7 +104,7 @@ public record PathEdit(Op op, List<String> path, JsonNode value) {
     return path.get(0);
   }
 
-  /** Tells whether this sets or removes a top-level field as a whole. */
+  /** Returns whether this edit sets or removes an entire top-level field. */
   public boolean assignsField() {
     return assigns() && path.size() == 1;
   }

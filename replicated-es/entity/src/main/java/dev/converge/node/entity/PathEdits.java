@@ -50,7 +50,9 @@ public final class PathEdits {
       int last = edit.path().size();
       if (last + depth(edit.value()) > MAX_NESTING) {
         throw new IllegalArgumentException(
-            "a path and its value are nested at most " + MAX_NESTING + " deep together");
+            "a path and its value together must not be nested more than "
+                + MAX_NESTING
+                + " levels deep");
       }
       for (int depth = 1; depth <= (edit.assigns() ? last - 1 : last); depth++) {
         List<String> path = edit.path().subList(0, depth);
@@ -67,7 +69,7 @@ public final class PathEdits {
                   + edit.dotted()
                   + "': '"
                   + String.join(".", path)
-                  + "' is no "
+                  + "' is not of type "
                   + wanted);
         }
       }

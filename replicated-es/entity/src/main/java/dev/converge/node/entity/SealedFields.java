@@ -4,12 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Set;
 
 /**
- * The fields of a document type that devices encrypt. Nodes store and merge their values as wholes.
+ * The fields of a document type that devices encrypt end to end. Nodes store and merge each
+ * value as an opaque unit.
  *
- * @param names of top-level fields; {@code *} for all
+ * @param names the names of top-level fields; {@code *} for all
  */
 public record SealedFields(Set<String> names) {
-  /** No field. */
+  /** No encrypted fields. */
   public static final SealedFields NONE = new SealedFields(Set.of());
 
   public SealedFields {
@@ -17,7 +18,10 @@ public record SealedFields(Set<String> names) {
     for (String name : names) {
       if (!isName(name)) {
         throw new IllegalArgumentException(
-            "a sealed field is \"*\" or a top-level field without '.' and '*', not '" + name + "'");
+            "a sealed field must be \"*\" or the name of a top-level field without '.'"
+                + " or '*', but was '"
+                + name
+                + "'");
       }
     }
   }
@@ -27,7 +31,7 @@ public record SealedFields(Set<String> names) {
     return name.matches("\\*|[^.*]+");
   }
 
-  /** Tells whether a field is encrypted. */
+  /** Returns whether a field is encrypted. */
   public boolean contains(String field) {
     return names.contains(field) || names.contains("*");
   }
@@ -60,7 +64,8 @@ public record SealedFields(Set<String> names) {
       throw new IllegalArgumentException(
           "field '"
               + field
-              + "' is sealed and takes no plaintext: write it from a client that has its key");
+              + "' is sealed and does not accept plaintext: write it from a client that"
+              + " has its key");
     }
   }
 }

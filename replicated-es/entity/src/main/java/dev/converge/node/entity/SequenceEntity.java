@@ -59,11 +59,12 @@ final class SequenceEntity<S extends Crdt<S>, C>
     Pending pending = kind.pending(after);
     if (pending.elements() > before.elements() || pending.deletions() > before.deletions()) {
       return Effect.refuse(
-          "the change names elements that are not here; send earlier changes first");
+          "the change refers to elements that this replica does not have; send the"
+              + " earlier changes first");
     }
     if (!delta.runs().isEmpty() && kind.characters(after) > Document.MAX_CHARACTERS) {
       return Effect.refuse(
-          "a text or a list has at most " + Document.MAX_CHARACTERS + " characters");
+          "a text or list is limited to " + Document.MAX_CHARACTERS + " characters");
     }
     return Effect.persist(delta);
   }
@@ -87,7 +88,7 @@ final class SequenceEntity<S extends Crdt<S>, C>
               + splice.index()
               + " and delete "
               + splice.delete()
-              + " do not fit the length of "
+              + " are out of range for length "
               + length);
     }
     C content =

@@ -113,7 +113,7 @@ abstract class SequenceKind<S extends Crdt<S>, C> {
 
   static int count(BigInteger number) {
     if (number.bitLength() >= Integer.SIZE) {
-      throw new BadInputException("a position or a length is at most " + Integer.MAX_VALUE);
+      throw new BadInputException("a position or length must be at most " + Integer.MAX_VALUE);
     }
     return number.intValue();
   }
@@ -122,7 +122,8 @@ abstract class SequenceKind<S extends Crdt<S>, C> {
     Dot id = Dot.parse(text);
     if (id.replica().incarnation() != 0 || id.sequence() > MAX_NUMBER) {
       throw new BadInputException(
-          "an id is an author of [A-Za-z0-9._-], a colon and a number up to 2^52, not " + id);
+          "an id must be an author name of [A-Za-z0-9._-], a colon and a number up"
+              + " to 2^52, but was " + id);
     }
     return id;
   }

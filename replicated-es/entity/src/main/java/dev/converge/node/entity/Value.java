@@ -106,7 +106,7 @@ public final class Value extends ReplicatedEntity<ValueOperation, ValueOperation
       }
     }
     return characters > Document.MAX_CHARACTERS && !operation.removes()
-        ? Effect.refuse("a value has at most " + Document.MAX_CHARACTERS + " characters")
+        ? Effect.refuse("a value is limited to " + Document.MAX_CHARACTERS + " characters")
         : Effect.persist(operation);
   }
 

@@ -64,10 +64,10 @@ public record ValueOperation(
   private static void check(String type, String op) {
     List<String> known = OPERATIONS.get(type);
     if (known == null) {
-      throw new BadInputException("the type of a value is one of " + OPERATIONS.keySet(), "type");
+      throw new BadInputException("the type of a value must be one of " + OPERATIONS.keySet(), "type");
     }
     if (!known.contains(op)) {
-      throw new BadInputException("the operations of " + type + " are " + known, "op");
+      throw new BadInputException("the operation for type " + type + " must be one of " + known, "op");
     }
   }
 
@@ -88,7 +88,7 @@ public record ValueOperation(
     } else if (type.endsWith("set")) {
       key = fields.any("element");
       if (!key.isTextual() && !key.isNumber()) {
-        throw new BadInputException("an element is a string or a number", "element");
+        throw new BadInputException("an element must be a string or a number", "element");
       }
     }
     return new ValueOperation(type, op, key, value);

@@ -1,7 +1,7 @@
 /**
- * The ready-made entity types: counter, cart, and documents under a policy; each as plain events
- * and states, with its JSON forms beside it. Types of one's own have the same shape: {@link
- * dev.converge.node.entity.HostedType}.
+ * The built-in entity types, such as the counter, the cart, and documents with a conflict
+ * policy. Each consists of plain event and state classes and their JSON representations. Custom
+ * types have the same structure; see {@link dev.converge.node.entity.HostedType}.
  */
 @NullMarked
 package dev.converge.node.entity;

@@ -3,8 +3,8 @@ package dev.converge.node.json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An error in external input; the message says what is wrong and how to fix it. Nothing was
- * changed.
+ * Thrown when external input is invalid. The message explains the problem and how to fix it.
+ * Nothing was changed.
  */
 public final class BadInputException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -22,7 +22,10 @@ public final class BadInputException extends RuntimeException {
     this.field = field;
   }
 
-  /** Returns the field that is wrong, missing or unknown; null if it is not one field. */
+  /**
+   * Returns the invalid, missing or unknown field; null if the error is not about a single
+   * field.
+   */
   public @Nullable String field() {
     return field;
   }

@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of a JSON object, taken out one by one; {@link #end} complains about what nobody took.
- * Not thread-safe. Every method throws {@link BadInputException} that names the field, what was
- * found and what is allowed.
+ * A strict reader for the fields of a JSON object. Read each field, then call {@link #end}
+ * to reject unknown fields. On invalid input, every method throws a {@link BadInputException}
+ * that names the field, the value found and the values allowed. Not thread-safe.
  */
 public final class Fields {
   private static final JsonNode ONE = BigIntegerNode.valueOf(BigInteger.ONE);
@@ -51,7 +51,7 @@ public final class Fields {
    */
   public static Fields of(String where, JsonNode node) {
     if (!node.isObject()) {
-      throw new BadInputException(where + " is " + kind(node) + "; a JSON object is expected");
+      throw new BadInputException(where + " must be a JSON object, but is " + kind(node));
     }
     return new Fields(where, node, null);
   }
@@ -74,7 +74,7 @@ public final class Fields {
     return value;
   }
 
-  /** Reads an integer above 0, or {@code ifAbsent}; of any size. */
+  /** Reads a positive integer of any size, or returns {@code ifAbsent}. */
   public BigInteger positive(String field, BigInteger ifAbsent) {
     JsonNode value = optional(field, () -> orElse(atLeast(1), ifAbsent), ONE);
     return value == null ? ifAbsent : integer(field, value, BigInteger.ONE, "a positive integer");
@@ -89,7 +89,7 @@ public final class Fields {
   /** Reads a required non-negative integer of any size. */
   public BigInteger notNegative(String field) {
     JsonNode value = required(field, () -> atLeast(0), ONE);
-    return integer(field, value, BigInteger.ZERO, "an integer from 0 up");
+    return integer(field, value, BigInteger.ZERO, "a non-negative integer");
   }
 
   private BigInteger integer(String field, JsonNode value, BigInteger least, String allowed) {
@@ -115,7 +115,10 @@ public final class Fields {
     return object.has(field);
   }
 
-  /** As {@link #has}, and descriptions list the field as an optional one of that schema. */
+  /**
+   * Works like {@link #has}, and lists the field as optional with the given schema in the API
+   * description.
+   */
   public boolean offers(String field, Supplier<ObjectNode> schema) {
     if (asked != null) {
       asked.asks(field, schema.get(), false);
@@ -123,7 +126,7 @@ public final class Fields {
     return has(field);
   }
 
-  /** An array that must be there, as its elements. */
+  /** Reads the elements of a required array. */
   public List<JsonNode> array(String field) {
     JsonNode value = required(field, () -> Schemas.array(Schemas.any()), Json.array());
     if (!value.isArray()) {
@@ -147,13 +150,13 @@ public final class Fields {
   /**
    * Reads a required JSON value, which the caller validates.
    *
-   * @param schema what it may be, for descriptions
+   * @param schema the value's schema, for the API description
    */
   public JsonNode any(String field, Supplier<ObjectNode> schema) {
     return required(field, schema, TEXT);
   }
 
-  /** Takes a JSON value that may be absent, and is checked by the caller; null if it is absent. */
+  /** Reads an optional JSON value, which the caller validates; returns null if it is absent. */
   public @Nullable JsonNode anyIfPresent(String field, Supplier<ObjectNode> schema) {
     return optional(field, schema, TEXT);
   }
@@ -203,14 +206,14 @@ public final class Fields {
     return value == null ? ifAbsent : value.booleanValue();
   }
 
-  /** Complains if a field is left. */
+  /** Throws a {@link BadInputException} if any field has not been read. */
   public void end() {
     Set<String> unknown = new TreeSet<>();
     object.fieldNames().forEachRemaining(unknown::add);
     unknown.removeAll(taken);
     if (!unknown.isEmpty()) {
       throw new BadInputException(
-          "unknown field " + unknown + " in " + where + "; known here: " + taken,
+          "unknown field " + unknown + " in " + where + "; known fields: " + taken,
           unknown.iterator().next());
     }
   }
@@ -220,7 +223,7 @@ public final class Fields {
    * required.
    */
   private static ObjectNode orElse(ObjectNode schema, Object ifAbsent) {
-    return schema.put("description", ifAbsent + " if it is not there");
+    return schema.put("description", ifAbsent + " by default");
   }
 
   private static ObjectNode atLeast(int least) {
@@ -270,7 +273,7 @@ public final class Fields {
       case NULL -> "null";
       case NUMBER -> "a number";
       case STRING -> "a string";
-      default -> "something else";
+      default -> "another kind of value";
     };
   }
 }

@@ -113,7 +113,8 @@ final class JavaValues {
     String why =
         cause instanceof InvalidDefinitionException unknown && unknown.getType() != null
             ? unknown.getType().getRawClass().getName()
-                + " has no JSON form; use a map, list, record, string, number or boolean"
+                + " cannot be converted to JSON; use a map, list, record, string, number or"
+                    + " boolean"
             : cause.getOriginalMessage();
     return refusal(path.toString(), why, cause);
   }
@@ -149,7 +150,8 @@ final class JavaValues {
 
   private static void check(String text, StringBuilder path) {
     if (!Json.isWellFormed(text)) {
-      String why = "a string has half of a surrogate pair; cut strings at code points";
+      String why = "a string contains an unpaired surrogate; split strings only at code point"
+          + " boundaries";
       throw refusal(path.toString(), why, null);
     }
   }

@@ -25,8 +25,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The one JSON mapper: exact numbers, no duplicate fields, nothing after the value, at most 64
- * levels deep. Thread-safe.
+ * JSON parsing and serialization with shared settings: numbers are exact, duplicate fields
+ * and trailing content are rejected, and nesting is limited to 64 levels. Thread-safe.
  */
 public final class Json {
   private static final JsonFactory FACTORY =
@@ -55,9 +55,9 @@ public final class Json {
   private Json() {}
 
   /**
-   * Reads one JSON value.
+   * Parses one JSON value.
    *
-   * @throws BadInputException if the bytes are no JSON; the message says where
+   * @throws BadInputException if the bytes are not valid JSON; the message gives the location
    */
   public static JsonNode read(byte[] bytes) {
     try {
@@ -67,7 +67,7 @@ public final class Json {
       }
       if (!isWellFormed(node)) {
         throw new BadInputException(
-            "a text in it has half a surrogate pair, which is no valid Unicode");
+            "a string contains an unpaired surrogate, which is not valid Unicode");
       }
       return node;
     } catch (JsonProcessingException e) {
@@ -79,15 +79,15 @@ public final class Json {
                   + ", column "
                   + e.getLocation().getColumnNr();
       throw new BadInputException(
-          "not JSON" + where + ": " + ADVICE.matcher(e.getOriginalMessage()).replaceAll(""));
+          "invalid JSON" + where + ": " + ADVICE.matcher(e.getOriginalMessage()).replaceAll(""));
     } catch (NumberFormatException e) {
-      throw new BadInputException("a number with an exponent that is out of any range");
+      throw new BadInputException("the exponent of a number is out of range");
     } catch (IOException e) {
-      throw new BadInputException("not JSON: " + e.getMessage());
+      throw new BadInputException("invalid JSON: " + e.getMessage());
     }
   }
 
-  /** Returns whether all texts in {@code node} have a form in UTF-8. O(size). */
+  /** Returns whether all strings in {@code node} can be encoded in UTF-8. Runs in linear time. */
   public static boolean isWellFormed(JsonNode node) {
     if (node.isTextual()) {
       return isWellFormed(node.textValue());
@@ -106,8 +106,8 @@ public final class Json {
   }
 
   /**
-   * Returns whether every surrogate has its other half, so that the text has a form in UTF-8.
-   * O(size).
+   * Returns whether a string has no unpaired surrogates, so that it can be encoded in UTF-8.
+   * Runs in linear time.
    */
   public static boolean isWellFormed(String text) {
     for (int i = 0; i < text.length(); i++) {
@@ -118,56 +118,58 @@ public final class Json {
     return true; // as nearly all are, and no encoder was made for it
   }
 
-  /** Returns an empty object to fill. */
+  /** Returns a new, empty object. */
   public static ObjectNode object() {
     return JsonNodeFactory.instance.objectNode();
   }
 
-  /** Returns an empty array to fill. */
+  /** Returns a new, empty array. */
   public static ArrayNode array() {
     return JsonNodeFactory.instance.arrayNode();
   }
 
-  /** Returns a text. */
+  /** Returns a string node. */
   public static TextNode text(String value) {
     return JsonNodeFactory.instance.textNode(value);
   }
 
   /**
-   * Returns {@code value} as a JSON tree. The classes of {@code java.time} become ISO 8601 strings.
+   * Returns {@code value} as a JSON tree. The classes of {@code java.time} become ISO 8601
+   * strings.
    *
-   * @throws IllegalArgumentException if a part is of a class without a JSON form; names its path
+   * @throws IllegalArgumentException if a part of the value cannot be converted to JSON; the
+   *     message gives its path
    */
   public static JsonNode tree(Object value) {
     return VALUES.tree(value);
   }
 
-  /** Works like {@link #tree}, and also refuses NaN, infinity and invalid Unicode. */
+  /** Works like {@link #tree}, and also rejects NaN, infinity and invalid Unicode. */
   public static JsonNode validTree(Object value) {
     JsonNode tree = tree(value);
     JavaValues.check(tree, new StringBuilder());
     return tree;
   }
 
-  /** Returns the bytes of {@code node}, UTF-8. */
+  /** Serializes {@code node} as UTF-8. */
   public static byte[] write(JsonNode node) {
     try {
       return MAPPER.writeValueAsBytes(node);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a JSON tree that cannot be written", e);
+      throw new IllegalStateException("cannot serialize a JSON tree", e);
     }
   }
 
   /**
-   * Returns the bytes of {@code node} for a client, UTF-8: texts as they are, numbers as people
-   * write.
+   * Serializes {@code node} as UTF-8 for a client, with strings unchanged and numbers in
+   * human-readable notation.
    */
   public static byte[] show(JsonNode node) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (JsonGenerator to = showing(bytes)) {
       MAPPER.writeTree(to, node);
     } catch (IOException e) {
-      throw new IllegalStateException("a JSON tree that cannot be written", e);
+      throw new IllegalStateException("cannot serialize a JSON tree", e);
     }
     return bytes.toByteArray();
   }
@@ -178,7 +180,7 @@ public final class Json {
       return Numbers.showing(MAPPER.createGenerator(bytes))
           .enable(JsonGenerator.Feature.COMBINE_UNICODE_SURROGATES_IN_UTF8);
     } catch (IOException e) {
-      throw new UncheckedIOException("no stream is behind it", e);
+      throw new UncheckedIOException("cannot write JSON to an in-memory buffer", e);
     }
   }
 
@@ -192,9 +194,8 @@ public final class Json {
   }
 
   /**
-   * Returns bytes that are the same however a value is spelled: in any order of its fields, with or
-   * without escapes, 1 as 1.0. They are compared with those of other versions, so they never
-   * change.
+   * Returns a canonical encoding that does not depend on field order, escapes or number
+   * notation (1 equals 1.0). The encoding is compared across releases, so it never changes.
    */
   public static byte[] canonical(JsonNode node) {
     return write(sorted(node));

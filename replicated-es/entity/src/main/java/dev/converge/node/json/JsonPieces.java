@@ -51,7 +51,7 @@ final class JsonPieces implements Iterator<byte[]> {
   @Override
   public byte[] next() {
     if (open.isEmpty()) {
-      throw new NoSuchElementException("all is written");
+      throw new NoSuchElementException("no JSON output remains");
     }
     try {
       while (bytes.size() < PIECE_BYTES && !open.isEmpty()) {
@@ -61,7 +61,7 @@ final class JsonPieces implements Iterator<byte[]> {
         }
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("JSON that cannot be written", e);
+      throw new UncheckedIOException("cannot serialize JSON", e);
     }
     byte[] piece = bytes.toByteArray();
     bytes.reset();

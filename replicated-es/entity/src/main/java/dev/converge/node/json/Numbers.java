@@ -30,9 +30,9 @@ public final class Numbers {
       BigDecimal number = node.decimalValue();
       if (digitsBefore(number) > MAX_DIGITS || number.scale() > MAX_DIGITS) {
         throw new BadInputException(
-            "a number has at most "
+            "a number in plain notation is limited to "
                 + MAX_DIGITS
-                + " digits before and after the decimal point when written out, unlike "
+                + " digits before and after the decimal point, but was "
                 + number);
       }
     }

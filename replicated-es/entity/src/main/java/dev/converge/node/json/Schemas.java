@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Pieces of JSON Schema, in the part of it that OpenAPI 3.0 has too. Each call makes its own. */
+/**
+ * Builders for the subset of JSON Schema that OpenAPI 3.0 supports. Each call returns a new
+ * node.
+ */
 public final class Schemas {
   private Schemas() {}
 
@@ -19,7 +22,7 @@ public final class Schemas {
     return Json.object().put("type", "string");
   }
 
-  /** Returns the schema of one of these strings. */
+  /** Returns the schema of a string that must be one of {@code names}. */
   public static ObjectNode oneOf(String... names) {
     return text().set("enum", Json.tree(names));
   }
@@ -30,8 +33,8 @@ public final class Schemas {
   }
 
   /**
-   * Returns the schema of a whole number. It may be larger than what generated clients have for it,
-   * which is 64 bits.
+   * Returns the schema of an integer. Values may exceed the 64 bits that generated clients
+   * use.
    */
   public static ObjectNode integer() {
     return Json.object().put("type", "integer").put("format", "int64");
@@ -49,14 +52,14 @@ public final class Schemas {
     return Json.object().put("type", "array").set("items", elements);
   }
 
-  /** Returns the schema of an object with values of one kind under any names. */
+  /** Returns the schema of an object with arbitrary keys whose values match {@code values}. */
   public static ObjectNode map(ObjectNode values) {
     return Json.object().put("type", "object").set("additionalProperties", values);
   }
 
   /**
-   * Returns the schema of an object with these fields, and others that may come with a later
-   * version.
+   * Returns the schema of an object with these fields. Additional fields are allowed, because
+   * later releases may add them.
    */
   public static ObjectNode object(Map<String, ObjectNode> fields) {
     ObjectNode schema = Json.object().put("type", "object");
@@ -66,7 +69,7 @@ public final class Schemas {
     return schema.put("additionalProperties", true);
   }
 
-  /** Returns a schema that is described elsewhere in the document. */
+  /** Returns a reference to a schema that is defined elsewhere in the document. */
   public static ObjectNode named(String name) {
     return Json.object().put("$ref", "#/components/schemas/" + name);
   }

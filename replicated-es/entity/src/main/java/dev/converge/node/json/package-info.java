@@ -1,4 +1,4 @@
-/** JSON from outside: read strictly, every complaint names the field. */
+/** Strict parsing of external JSON input, with errors that name the offending field. */
 @NullMarked
 package dev.converge.node.json;
 

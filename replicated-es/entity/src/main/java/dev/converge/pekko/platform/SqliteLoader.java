@@ -55,10 +55,10 @@ public record SqliteLoader(@Nullable Source source, String name, Callable<?> ini
         IS_LOADED.set(true);
       } catch (Exception | LinkageError e) { // the driver's own signature
         throw new IOException(
-            "SQLite's library cannot be loaded: "
+            "cannot load the SQLite native library: "
                 + e.getMessage()
-                + "; put the data folder where programs may run, or name a folder that has the"
-                + " library by -Dorg.sqlite.lib.path",
+                + "; put the data directory on a file system that allows execution, or set"
+                + " -Dorg.sqlite.lib.path to a directory that contains the library",
             e);
       }
     }
@@ -103,7 +103,7 @@ public record SqliteLoader(@Nullable Source source, String name, Callable<?> ini
       return library;
     }
     remove(library);
-    throw new IOException("no program may run from " + own + why + ", nor from " + temporary);
+    throw new IOException("cannot execute files in " + own + why + " or in " + temporary);
   }
 
   private byte[] read() throws IOException {

@@ -221,7 +221,7 @@ public final class TypeGraph {
     if (info != null
         && (info.use() == JsonTypeInfo.Id.CLASS || info.use() == JsonTypeInfo.Id.MINIMAL_CLASS)) {
       problems.add(
-          type.getName() + " would load classes that its input names: use JsonTypeInfo.Id.NAME");
+          type.getName() + " would load classes named in its input: use JsonTypeInfo.Id.NAME");
     } else if (info != null && listed != null) {
       for (JsonSubTypes.Type each : listed.value()) {
         visit(base.constructType(each.value()));

@@ -90,7 +90,8 @@ public final class AddressExchange implements AutoCloseable {
   private void warn(PeerStatus status, int pauses) {
     if (pauses == WARN_AFTER && status.isUp()) {
       LOG.warn(
-          "{} is there, but takes no connection: {}. What is for it goes by Pekko remoting",
+          "{} is reachable but does not accept peer connections: {}. Messages to it"
+              + " use Pekko remoting",
           status.name(),
           connections.trouble(status.name()));
     }
@@ -111,7 +112,7 @@ public final class AddressExchange implements AutoCloseable {
             (called, error) -> {
               if (error != null) {
                 LOG.debug(
-                    "{} does not say who takes connections where: {}", peer, error.toString());
+                    "cannot get peer connection addresses from {}: {}", peer, error.toString());
               }
             });
   }

@@ -125,7 +125,7 @@ final class Connection {
     }
     if (frame.kind() == Kind.REFUSED) {
       String why = new String(frame.payload(), StandardCharsets.UTF_8);
-      end = peer() + " says: " + why.replaceAll("\\p{Cntrl}", " ");
+      end = peer() + " reports: " + why.replaceAll("\\p{Cntrl}", " ");
     } else if (!handshake.isDone()) {
       Frame answer = handshake.take(frame);
       if (answer != null) {
@@ -136,7 +136,7 @@ final class Connection {
     } else if (frame.kind() == Kind.PART || frame.kind() == Kind.LAST) {
       part(frame, messages);
     } else {
-      throw new WireException("a " + frame.kind() + " where none belongs", null);
+      throw new WireException("unexpected " + frame.kind() + " frame", null);
     }
   }
 
@@ -144,7 +144,7 @@ final class Connection {
     parts.add(frame.payload());
     partBytes += frame.payload().length;
     if (partBytes > QUEUE_BYTES) {
-      throw new WireException("a message of more than " + QUEUE_BYTES + " bytes", null);
+      throw new WireException("a message exceeds " + QUEUE_BYTES + " bytes", null);
     }
     if (frame.kind() == Kind.LAST) {
       ByteBuffer whole = ByteBuffer.allocate(partBytes);
@@ -176,7 +176,7 @@ final class Connection {
     heardAt = Math.min(now, heardAt + Math.max(0, now - lookedAt - LOOK));
     lookedAt = now;
     if (end == null && now - heardAt >= SILENCE) {
-      end = peer() + " was silent for " + SILENCE + " ms";
+      end = peer() + " timed out after " + SILENCE + " ms without data";
     }
     return end;
   }

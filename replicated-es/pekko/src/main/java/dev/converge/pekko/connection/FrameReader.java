@@ -30,7 +30,7 @@ final class FrameReader {
       int length = ((header[2] & 0xff) << 8) | (header[3] & 0xff);
       if (header[0] < 0 || header[0] >= KINDS.length || length > maxPayload) {
         throw new WireException(
-            "a frame of the kind " + header[0] + " with " + length + " bytes", null);
+            "invalid frame of kind " + header[0] + " with " + length + " bytes", null);
       }
       payload = new byte[length];
       read = 0;

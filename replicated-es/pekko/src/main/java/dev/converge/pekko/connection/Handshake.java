@@ -142,7 +142,7 @@ final class Handshake {
     }
     byte[] all = said;
     if (frame.kind() != Kind.PROOF || all == null) {
-      throw new WireException("a " + frame.kind() + " where none belongs", null);
+      throw new WireException("unexpected " + frame.kind() + " frame", null);
     }
     secret = provedBy(frame.payload(), about(all, !isCaller));
     isDone = true;
@@ -163,7 +163,7 @@ final class Handshake {
     byte[] id =
         Arrays.copyOfRange(challenge, Math.min(NUMBER_BYTES, challenge.length), challenge.length);
     if (process.length > 0 && !Arrays.equals(process, id)) {
-      throw new WireException("the former port of " + peer() + " belongs to another process", null);
+      throw new WireException("the previous port of " + peer() + " is now used by another process", null);
     }
     process = id;
   }
@@ -174,22 +174,28 @@ final class Handshake {
       int version = in.readByte();
       if (version != VERSION) {
         throw new WireException(
-            "version " + version + " of connections; " + self + " reads 1", null);
+            "unsupported connection protocol version "
+                + version
+                + "; "
+                + self
+                + " supports version 1", null);
       }
       String caller = in.readString();
       String called = in.readString();
       String from = in.readString();
       if (!ReplicaId.isValidName(caller) || in.remaining() != NUMBER_BYTES) {
-        throw new WireException("not a greeting", null);
+        throw new WireException("invalid handshake", null);
       }
       if (!called.equals(self)) {
-        throw new WireException("this is " + self + ", and not the node that was called", null);
+        throw new WireException("the connection reached "
+            + self
+            + " instead of the requested node", null);
       }
       Sockets.check(from);
       peer = caller;
       address = from;
     } catch (DecodingException | IllegalArgumentException e) {
-      throw new WireException("not a greeting: " + e.getMessage(), e);
+      throw new WireException("invalid handshake: " + e.getMessage(), e);
     }
     byte[] challenge = Arrays.copyOf(number, number.length + process.length);
     System.arraycopy(process, 0, challenge, number.length, process.length);

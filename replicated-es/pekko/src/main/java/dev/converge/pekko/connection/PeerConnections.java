@@ -59,7 +59,7 @@ public final class PeerConnections implements AutoCloseable {
     final String name;
     final Caller caller = new Caller(random);
     volatile @Nullable Line line;
-    volatile String trouble = "it was not called yet";
+    volatile String trouble = "no connection attempt has been made yet";
 
     /** The process that has answered at the peer's address. */
     byte[] knownProcess = ANY_PROCESS;
@@ -102,7 +102,7 @@ public final class PeerConnections implements AutoCloseable {
     @Override
     public void proved(Line proved) {
       if (!equals(peers.get(name))) {
-        proved.close(name + " is no peer any more");
+        proved.close(name + " is no longer a peer");
         return;
       }
       synchronized (this) {
@@ -119,7 +119,7 @@ public final class PeerConnections implements AutoCloseable {
 
     @Override
     public void received(Message message) {
-      LOG.debug("{} answers where it only listens; a message is dropped", name);
+      LOG.debug("dropping an unexpected message from {} on an outbound connection", name);
     }
 
     @Override
@@ -134,7 +134,7 @@ public final class PeerConnections implements AutoCloseable {
       trouble = why;
       if (ended.equals(line)) {
         line = null;
-        LOG.info("{} has lost its connection to {}: {}", self, name, why);
+        LOG.info("{} lost its connection to {}: {}", self, name, why);
         listeners.forEach(listener -> listener.accept(name));
       }
     }
@@ -165,7 +165,7 @@ public final class PeerConnections implements AutoCloseable {
         guests.remove(line.peer(), line.address());
       } else {
         strangers.decrementAndGet();
-        LOG.debug("{} was not let in: {}", line.peer(), why);
+        LOG.debug("rejected a connection from {}: {}", line.peer(), why);
       }
     }
   }
@@ -296,7 +296,7 @@ public final class PeerConnections implements AutoCloseable {
   /** Returns the reason why the last connection attempt to the peer failed. */
   String trouble(String peer) {
     Peer known = peers.get(peer);
-    return known == null ? "it does not say where it takes them" : known.trouble;
+    return known == null ? "it has not advertised a connection address" : known.trouble;
   }
 
   /**
@@ -332,7 +332,7 @@ public final class PeerConnections implements AutoCloseable {
     Peer known = peers.remove(peer);
     Line line = known == null ? null : known.line;
     if (line != null) {
-      line.close(peer + " is no peer any more");
+      line.close(peer + " is no longer a peer");
     }
   }
 

@@ -111,7 +111,7 @@ public final class Secret {
       mac.init(key);
       return mac.doFinal(what);
     } catch (NoSuchAlgorithmException | InvalidKeyException e) {
-      throw new IllegalStateException("every JDK has " + ALGORITHM, e);
+      throw new IllegalStateException("the JDK does not provide " + ALGORITHM, e);
     }
   }
 

@@ -70,7 +70,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
             @Override
             public void onUpstreamFinish() {
-              why = line.peer() + " has closed the connection";
+              why = line.peer() + " closed the connection";
               completeStage();
             }
 
@@ -148,7 +148,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
     @Override
     public void postStop() {
-      owner.ended(line, why == null ? "the node's actor system ends" : why);
+      owner.ended(line, why == null ? "the node's actor system is terminating" : why);
     }
   }
 }

@@ -87,7 +87,7 @@ record Sockets(
           .join();
     } catch (CompletionException e) {
       throw new IllegalStateException(
-          "Cannot listen for the peers on " + host + ":" + port + ": " + e.getCause(), e);
+          "Cannot listen for peer connections on " + host + ":" + port + ": " + e.getCause(), e);
     }
   }
 
@@ -121,7 +121,9 @@ record Sockets(
    */
   static InetSocketAddress check(String address) {
     if (!ADDRESS.matcher(address).matches()) {
-      throw new IllegalArgumentException("not an address as host:port: '" + address + "'");
+      throw new IllegalArgumentException("expected an address as host:port, but was '"
+          + address
+          + "'");
     }
     int colon = address.lastIndexOf(':');
     return InetSocketAddress.createUnresolved(

@@ -157,7 +157,7 @@ final class Batch<C, E, S> {
           e instanceof RuntimeException unchecked
               ? unchecked
               : UserCode.failure("the command handler of " + EntityRuntime.shown(key), e);
-      LOG.warn("a command of {} failed in its handler", key, failure);
+      LOG.warn("the command handler of {} failed", key, failure);
       fail(write, failure);
       return;
     }

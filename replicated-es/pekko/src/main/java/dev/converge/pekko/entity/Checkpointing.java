@@ -146,11 +146,11 @@ final class Checkpointing<S, E> {
           .whenComplete(
               (done, error) -> {
                 if (error != null) {
-                  LOG.info("a checkpoint of {} is not stored: {}", key, error.getMessage());
+                  LOG.info("cannot store a snapshot of {}: {}", key, error.getMessage());
                 }
               });
     } catch (RuntimeException e) {
-      LOG.warn("a checkpoint of {} cannot be made: {}", key, e.getMessage());
+      LOG.warn("cannot create a snapshot of {}: {}", key, e.getMessage());
     }
   }
 }

@@ -66,7 +66,7 @@ final class ConflictWatch {
                     .forEach(key -> conflicted.add(key));
                 stored.notLoaded().stream().filter(this::escalates).forEach(toLook::add);
               } catch (WireException e) {
-                LOG.warn("conflicts are looked for from the beginning: {}", e.getMessage());
+                LOG.warn("cannot read the progress of the conflict scan; scanning from the beginning: {}", e.getMessage());
               }
             });
   }
@@ -131,7 +131,7 @@ final class ConflictWatch {
         .whenComplete(
             (done, error) -> {
               if (error != null) {
-                LOG.info("conflicts are looked for later: {}", error.getMessage());
+                LOG.info("the conflict scan failed and will be retried: {}", error.getMessage());
               }
               synchronized (this) {
                 busy = false;
@@ -181,7 +181,7 @@ final class ConflictWatch {
   private synchronized void looked(String key, @Nullable Throwable error) {
     boolean isOver = error == null || hosting.isErased(key);
     if (!isOver) {
-      LOG.debug("{} is looked at again later", key, error);
+      LOG.debug("the conflict scan of {} failed and will be retried", key, error);
     }
     toLook.ended(key, isOver, ticks);
     changed = true;
@@ -212,7 +212,7 @@ final class ConflictWatch {
           }
         }
       } catch (JournalException e) {
-        LOG.info("the log of {} is looked at later: {}", end.getKey(), e.getMessage());
+        LOG.info("the conflict scan of the log of {} failed and will be retried: {}", end.getKey(), e.getMessage());
       }
     }
   }

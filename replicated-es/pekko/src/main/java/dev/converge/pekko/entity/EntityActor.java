@@ -129,9 +129,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
         UserCode.failure("its factory, emptyState, a codec or an upcaster", thrown);
     String message =
         EntityRuntime.shown(key)
-            + " cannot be loaded: "
-            + failure.getMessage()
-            + "; correct the code of its type";
+            + " cannot be loaded: " + failure.getMessage() + "; fix the code of its entity type";
     if (host.failing(key, message)) {
       LOG.error("{}", message, thrown);
     }
@@ -209,7 +207,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof DamagedRowException || cause instanceof UnreadableException) {
         return new EntityDamagedException(
-            cause.getMessage() + "; the entity answers again when it is repaired");
+            cause.getMessage() + "; the entity is unavailable until it is repaired");
       }
     }
     return new EntityUnavailableException("the journal failed: " + failure.getMessage(), failure);
@@ -247,7 +245,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     if (hasManyRows && (!hasLoggedLongFold || live == null)) {
       hasLoggedLongFold = true;
       LOG.info(
-          "{} is folded in the background; {} requests wait for that",
+          "folding {} in the background; {} requests are waiting",
           key,
           live == null ? "all" : "some");
     }
@@ -280,7 +278,8 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   private boolean reloadIfInexact(LiveEntity<C, E, S> present) {
     TailWanted missed = present.memory().missed();
     if (missed != null) {
-      LOG.info("{} is loaded again, as a decision needs concurrent events that left memory", key);
+      LOG.info("reloading {} because a decision needs concurrent events that were evicted"
+          + " from memory", key);
       discard(List.of(missed));
     }
     return missed != null;
@@ -374,9 +373,9 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       work.answer()
           .completeExceptionally(
               new EntityUnavailableException(
-                  "the journal no longer has the events of "
+                  "the journal no longer contains the events of "
                       + EntityRuntime.shown(key)
-                      + " that this write is concurrent with",
+                      + " that are concurrent with this write",
                   null));
       return true;
     }
@@ -539,7 +538,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       return false;
     }
     if (slot.inbox.rows.areOwnLost()) {
-      LOG.info("more rows of {} came than it could take in; it reads its journal again", key);
+      LOG.info("{} received more rows than it can buffer; reloading it from the journal", key);
       stop(null);
       return false;
     }
@@ -550,7 +549,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       }
       return true;
     } catch (UnreadableException e) {
-      LOG.error("{} stops: {}", key, e.getMessage());
+      LOG.error("stopping {}: {}", key, e.getMessage());
       stop(reason(e));
       return false;
     }
@@ -561,7 +560,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     try {
       present.take(rows.stream().filter(row -> !Erased.shows(row.record())).toList());
     } catch (UnreadableException | WireException e) {
-      LOG.debug("{} is erased, whatever was wrong with it", key, e);
+      LOG.debug("ignoring unreadable rows of {} because it is erased", key, e);
     }
   }
 

@@ -159,7 +159,7 @@ final class EntityHandle {
       case FULL ->
           answer.completeExceptionally(
               new EntityUnavailableException(
-                  "too many requests at once for this entity; try again", null));
+                  "too many concurrent requests for this entity; retry later", null));
       case YES -> wake();
     }
     answer.whenComplete((value, error) -> asked.remove(answer));

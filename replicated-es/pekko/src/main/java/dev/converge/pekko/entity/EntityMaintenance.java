@@ -83,7 +83,7 @@ public final class EntityMaintenance {
 
   private static RepairReport withState(RepairReport rows, String source) {
     List<String> repaired = new ArrayList<>(rows.repaired());
-    repaired.add("the state, folded again from the history of " + source);
+    repaired.add("the state, rebuilt from the history of " + source);
     return new RepairReport(rows.type(), rows.id(), rows.checked(), repaired, rows.lost());
   }
 
@@ -123,7 +123,7 @@ public final class EntityMaintenance {
       return baseOf(type, key).prepare(checkpoint);
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
-      LOG.warn("{} is not compacted, because preparing its checkpoint threw {}", key, e.toString());
+      LOG.warn("skipping compaction of {} because preparing its snapshot threw {}", key, e.toString());
       return false;
     }
   }
@@ -298,15 +298,15 @@ public final class EntityMaintenance {
       }
       if (outcome == StateComparison.Outcome.DIFFERENT) {
         LOG.error(
-            "the states of {} differ at equal versions: here {}, at {} {}. Compare code and"
-                + " configuration of both nodes, then run 'converge repair'",
+            "the states of {} differ at equal versions: this node has {}, and {} has {}."
+                + " Compare the code and configuration of both nodes, then run 'converge repair'",
             EntityRuntime.shown(key),
             own,
             peer,
             other);
       }
     } catch (WireException e) {
-      LOG.warn("{} answers nothing that can be read about {}: {}", peer, key, e.getMessage());
+      LOG.warn("cannot decode the response of {} about {}: {}", peer, key, e.getMessage());
     }
   }
 }

@@ -208,13 +208,13 @@ final class EntityMemory<S, E> {
           .ifPresent(
               held ->
                   LOG.error(
-                      "two events of {} have the dot {}: {} is kept, the one in {} is passed over",
+                      "two events of {} have the dot {}: keeping {} and ignoring the one in {}",
                       entity,
                       dot,
                       held.event(),
                       read.row().where()));
     } catch (FoldException e) {
-      LOG.debug("nothing can be compared, as {} cannot be folded", entity, e);
+      LOG.debug("skipping the comparison of duplicate events because {} cannot be folded", entity, e);
     }
   }
 
@@ -314,13 +314,17 @@ final class EntityMemory<S, E> {
     }
     if (!result.waiting().isEmpty()) {
       throw notWhole(
-          "event " + result.waiting().get(0) + " follows " + replica.gaps() + ", which no row has");
+          "event "
+              + result.waiting().get(0)
+              + " depends on "
+              + replica.gaps()
+              + ", which no row contains");
     }
     replica.applied(result.toPersist());
   }
 
   private UnreadableException notWhole(String why) {
-    return new UnreadableException("the journal of " + entity + " is not whole: " + why, null);
+    return new UnreadableException("the journal of " + entity + " is incomplete: " + why, null);
   }
 
   private void added(byte[] payload, int index) {

@@ -164,7 +164,7 @@ public final class EntityRuntime implements EntityHost {
   private Mailbox.@Nullable Actor actor(String key, EntityHandle slot) {
     EntityType<?, ?, ?> type = types.get(Keys.typeOf(key));
     if (type == null) {
-      throw new IllegalStateException("no entity type for '" + key + "'");
+      throw new IllegalStateException("entity type not found for '" + key + "'");
     }
     return EntityActor.create(type, Keys.idOf(key), this, slot);
   }
@@ -291,7 +291,10 @@ public final class EntityRuntime implements EntityHost {
     if (!types.containsKey(Keys.typeOf(key))) {
       return CompletableFuture.failedFuture(
           new EntityUnavailableException(
-              "the type of '" + key + "' is not hosted here; host it, or delete the attic", null));
+              "the entity type of '"
+                  + key
+                  + "' is not hosted on this node; deploy it, or delete the former"
+                  + " incarnation's database (attic)", null));
     }
     if (Erased.isRecord(former)) {
       return erase(key, Erasure.of(former).reason()).thenApply(EventRecord::dot);

@@ -205,7 +205,7 @@ final class EntityStorage<S, E> {
       return kind.form().decode(stored.bytes());
     } catch (WireException e) {
       LOG.debug(
-          "a checkpoint of {} at position {} is skipped: {}",
+          "skipping a snapshot of {} at position {}: {}",
           key,
           stored.position(),
           e.getMessage());

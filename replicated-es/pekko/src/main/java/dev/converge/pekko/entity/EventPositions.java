@@ -64,7 +64,7 @@ final class EventPositions {
   void add(Dot dot, HybridTimestamp time, long lsn, long position) {
     OriginPositions line = line(dot.replica());
     if (dot.sequence() != line.last() + 1) {
-      throw new IllegalStateException("the place of " + dot + " is not the next of its replica");
+      throw new IllegalStateException("event " + dot + " is not the next event of its replica");
     }
     line.add(time);
     line.learned(dot.sequence(), lsn, position);

@@ -76,7 +76,7 @@ public final class Feed<S> implements Flow.Subscription {
   public void request(long n) {
     if (n < 1) {
       ended.completeExceptionally(
-          new IllegalArgumentException("a subscriber asks for 1 or more, not " + n));
+          new IllegalArgumentException("a subscriber must request at least 1 item, but requested " + n));
       return;
     }
     requested.accumulateAndGet(
@@ -136,7 +136,7 @@ public final class Feed<S> implements Flow.Subscription {
       call.run();
     } catch (Throwable e) {
       RuntimeException failure = UserCode.failure("a subscriber to an entity's changes", e);
-      LOG.warn("a subscription ends", failure);
+      LOG.warn("cancelling a subscription because its subscriber failed", failure);
       ended.completeExceptionally(failure);
     }
   }

@@ -109,7 +109,7 @@ final class FoldSearch<S, E> {
         if (!candidate.isCache()) {
           throw e;
         }
-        LOG.debug("a mark of {} is skipped: {}", storage.key(), e.getMessage());
+        LOG.debug("skipping a history mark of {}: {}", storage.key(), e.getMessage());
       }
     }
     return fromEarliest(storage.earliest(checkpoints), attempt);
@@ -120,13 +120,14 @@ final class FoldSearch<S, E> {
     JournalFold<S, E> fold = from(earliest, attempt, false);
     if (fold == null) {
       LOG.error(
-          "no checkpoint of {} is old enough for all its events, and the journal no longer goes"
-              + " back to the first; the oldest is used, and replicas may differ",
+          "no snapshot of {} is old enough for all its events, and the journal no"
+              + " longer starts at the first event; using the oldest snapshot, so replicas"
+              + " may diverge",
           storage.key());
       fold = from(earliest, attempt, true);
     }
     if (fold == null) {
-      throw new IllegalStateException("no fold of " + storage.key() + " meets " + needs);
+      throw new IllegalStateException("no fold of " + storage.key() + " satisfies " + needs);
     }
     fold.memory().startedAtEarliest(earliest);
     return fold;

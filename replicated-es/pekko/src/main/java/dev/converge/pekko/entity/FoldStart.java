@@ -128,9 +128,10 @@ final class FoldStart {
     } catch (WireException e) {
       if (WARNED.add(type)) {
         LOG.warn(
-            "compacted entities of type '{}', such as {}, cannot be folded again. Their states are"
-                + " migrated, and new components come from emptyState(). If nodes differ"
-                + " afterwards, run 'converge repair {} --from NODE'",
+            "compacted entities of type '{}', such as {}, cannot be rebuilt from their"
+                + " events. Their states are migrated, and new components come from"
+                + " emptyState(). If nodes diverge afterwards, run 'converge repair {}"
+                + " --from NODE'",
             kind.type().name(),
             EntityRuntime.shown(key),
             kind.type().name());
@@ -143,7 +144,7 @@ final class FoldStart {
     return new IncompatibleDataException(
         "the events of "
             + EntityRuntime.shown(key)
-            + " were compacted, and its checkpoint cannot be read as "
+            + " were compacted, and its snapshot cannot be read as "
             + kind.model().emptyState().getClass().getName()
             + ": "
             + why,

@@ -54,7 +54,7 @@ final class HookCalls {
   CompletionStage<?> call(HookQueue.Entry entry) {
     EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(entry.key()));
     return type == null
-        ? failedFuture(new EntityUnavailableException("this node does not host its type", null))
+        ? failedFuture(new EntityUnavailableException("this node does not host the entity's type", null))
         : call(type, entry);
   }
 
@@ -76,13 +76,13 @@ final class HookCalls {
     }
     Folded<E> folded = found.outcomes().get(entry.dot());
     if (folded == null && found.parked().isEmpty()) {
-      LOG.warn("event {} of {} is not in the journal any more", entry.dot(), key);
+      LOG.warn("event {} of {} is no longer in the journal", entry.dot(), key);
       return completedFuture(entry);
     }
     if (folded == null || !folded.isFinal()) {
       return failedFuture(
           new EntityUnavailableException(
-              "it is held back by events that this node cannot read", null));
+              "the event is blocked by events that this node cannot read", null));
     }
     return withTimeout(hook, new FinalEvent<>(Keys.typeOf(key), Keys.idOf(key), folded));
   }

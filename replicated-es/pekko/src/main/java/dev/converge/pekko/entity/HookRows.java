@@ -47,7 +47,7 @@ final class HookRows {
       EventRecord record = event.record();
       return new Entry(row.lsn(), event.key(), record.dot(), record.time());
     } catch (WireException e) {
-      LOG.error("row {} of {} cannot be read; its hook is not called", row.lsn(), origin, e);
+      LOG.error("cannot read row {} of {}; its hook is not called", row.lsn(), origin, e);
       return null;
     }
   }

@@ -147,7 +147,7 @@ final class Hooks {
   private void exchanged(@Nullable Throwable error) {
     exchanging.set(false);
     if (error != null) {
-      LOG.info("hooks of retired replicas have to wait: {}", error.getMessage());
+      LOG.info("hooks of retired replicas are postponed: {}", error.getMessage());
     }
   }
 
@@ -181,7 +181,7 @@ final class Hooks {
         .thenCompose(saved -> exchange(STOP_EXCHANGE))
         .exceptionally(
             error -> {
-              LOG.warn("the progress of hooks is not stored; some will be called again", error);
+              LOG.warn("cannot store the progress of hooks; some will be called again", error);
               return null;
             });
   }
@@ -224,7 +224,7 @@ final class Hooks {
       ledger.merge(PeerForms.hookReport(report), hosting.self());
       store();
     } catch (WireException e) {
-      LOG.warn("a peer's report on its hooks cannot be read: {}", e.getMessage());
+      LOG.warn("cannot decode a peer's hook progress report: {}", e.getMessage());
     }
   }
 
@@ -258,7 +258,7 @@ final class Hooks {
         handOver(origin);
       } else if (!logs.containsKey(origin)
           && (set.contains(origin) || hasAskedAll || ledger.knows(origin))) {
-        LOG.info("this node calls the hooks of the former replica {}", origin);
+        LOG.info("this node takes over the hooks of the former replica {}", origin);
         logs.put(origin, new OriginHooks(hosting, origin, calls, ledger));
       }
     }

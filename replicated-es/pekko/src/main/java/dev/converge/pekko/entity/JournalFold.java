@@ -173,9 +173,9 @@ final class JournalFold<S, E> {
         pasts.stream().mapToLong(AuthorPast::kept).sum() * memory.trimmer().eventBytes();
     if (memory.trimmer().bytes() + ofAuthors > limits.maxBytes()) {
       throw new TooLargeException(
-          ("%s cannot be folded in %d MB: too many of its events are concurrent for a resolver that"
-                  + " lists all rivals or has many conflict keys, or its handler fails. Give the"
-                  + " node a larger heap")
+          ("%s cannot be folded within %d MB: it has too many concurrent events for a"
+              + " resolver that lists all conflicting events or has many conflict keys, or"
+              + " its handler fails. Increase the node's heap")
               .formatted(EntityRuntime.shown(key), limits.maxBytes() >> 20));
     }
   }

@@ -185,11 +185,11 @@ final class LiveEntity<C, E, S> {
                   .filter(one -> one.escalation().id().equals(conflict))
                   .findFirst()
                   .orElseThrow(
-                      () -> new CommandRefusedException("no conflict " + conflict + " is open"));
+                      () -> new CommandRefusedException("open conflict " + conflict + " not found"));
           if (choice instanceof Choice.Side<C> side
               && !open.escalation().sides().contains(side.side())) {
             throw new CommandRefusedException(
-                side.side() + " is no side of the conflict; it has " + open.escalation().sides());
+                side.side() + " is not a side of the conflict; the sides are " + open.escalation().sides());
           }
           return entity.onDecision(state, open, choice);
         });
@@ -234,7 +234,8 @@ final class LiveEntity<C, E, S> {
   EventRecord erase(String reason) {
     if (memory.parked().hasOf(replica().self())) {
       throw new EntityUnavailableException(
-          "this node wrote events of it with newer code than it runs now; upgrade it", null);
+          "this node wrote events of the entity with newer code than it now runs;"
+              + " upgrade this node", null);
     }
     clock.observe(replica().latestTime());
     Dot next = replica().vector().next(replica().self());
@@ -244,7 +245,9 @@ final class LiveEntity<C, E, S> {
   private E decoded(EventRecord former) {
     if (!kind.schema().reads(former.schemaVersion())) {
       throw new EntityUnavailableException(
-          "event " + former.dot() + " was written by newer code than runs here; upgrade the node",
+          "event "
+              + former.dot()
+              + " was written by newer code than this node runs; upgrade this node",
           null);
     }
     return kind.schema().decode(former.payload(), former.schemaVersion());
@@ -276,7 +279,7 @@ final class LiveEntity<C, E, S> {
       throw new EntityUnavailableException(
           "this node wrote events of "
               + kind.type().key(id)
-              + " with newer code than it runs now; upgrade it",
+              + " with newer code than it now runs; upgrade this node",
           null);
     }
     OriginId name = storedName(request);

@@ -134,7 +134,7 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
     CompletionStage<EntityAnswer<S>> written =
         (seen == null
                 ? write(options, null, span, deadline, message)
-                : here(seen, "what the client has seen", deadline)
+                : here(seen, "the history that the client has seen", deadline)
                     .thenCompose(here -> write(options, seen, span, deadline, message)))
             .thenApply(this::requireStanding);
     return options.level() instanceof WriteLevel.Local
@@ -151,7 +151,9 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
     String why = hosting.parts().replicas().refusesWrites();
     if (why != null && !answer.written().isEmpty()) {
       throw new EntityUnavailableException(
-          "the write is stored here, but meanwhile " + why + "; ask later whether it stands", null);
+          "the write is stored on this node, but the node has stopped accepting writes ("
+              + why
+              + "); check later whether the write took effect", null);
     }
     return answer;
   }
@@ -227,7 +229,7 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
         deadline,
         (reason, error) ->
             new EntityUnavailableException(
-                "the entity is erased here, and will be everywhere; " + reason, error));
+                "the entity is erased on this node and the erasure will be replicated; " + reason, error));
   }
 
   private CompletionStage<EntityAnswer<S>> spread(
@@ -245,7 +247,7 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
         deadline,
         (reason, error) ->
             new WriteLevelNotReachedException(
-                "the write stands here and will spread; " + reason, answer));
+                "the write is committed on this node and will be replicated; " + reason, answer));
   }
 
   /** Waits until enough replicas have the rows of what was written. */
@@ -264,9 +266,7 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
             (held, error) -> {
               if (error != null) {
                 throw failure.apply(
-                    "within "
-                        + deadline.limit.toMillis()
-                        + " ms it was not known to be on "
+                    "within " + deadline.limit.toMillis() + " ms it was not acknowledged by "
                         + (count == 0 ? "a majority of the replicas" : count + " replicas"),
                     error);
               }
@@ -292,9 +292,9 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
             error -> {
               throw new EntityUnavailableException(
                   what
-                      + " has not come to this node within "
-                      + deadline.limit.toMillis()
-                      + " ms; ask again, or at the node where it was",
+                      + " was not replicated to this node within "
+                          + deadline.limit.toMillis()
+                          + " ms; retry, or use a node that has it",
                   error);
             });
   }
@@ -306,7 +306,7 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
       if (isGivenUp(session.token())) {
         return CompletableFuture.failedFuture(new HistoryGivenUpException());
       }
-      return here(reachable(session.token()), "what the session has seen", deadline)
+      return here(reachable(session.token()), "the history that the session has seen", deadline)
           .thenCompose(here -> look(LiveEntity::answer, deadline))
           .thenApply(this::typed);
     }
@@ -319,14 +319,14 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
               (held, error) -> {
                 if (error != null) {
                   throw new EntityUnavailableException(
-                      "no majority of the replicas has answered within "
+                      "a majority of the replicas did not respond within "
                           + deadline.limit.toMillis()
                           + " ms",
                       error);
                 }
                 return held;
               })
-          .thenCompose(held -> here(held, "what a majority has", deadline))
+          .thenCompose(held -> here(held, "the history held by a majority", deadline))
           .thenCompose(here -> look(LiveEntity::answer, deadline))
           .thenApply(this::typed);
     }
@@ -342,7 +342,7 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
   @Override
   public CompletionStage<HistoryPage<E>> history(int from, int limit, long maxBytes) {
     if (from < 0 || limit < 1) {
-      throw new IllegalArgumentException("from is at least 0 and limit at least 1");
+      throw new IllegalArgumentException("from must be at least 0 and limit at least 1");
     }
     Deadline deadline = new Deadline(null);
     return this.<InMemory<?>>look(
@@ -385,7 +385,7 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
     Predicate<LiveEntity<?, ?, ?>> isFinal = finality(version);
     return this.<Optional<?>>await(
             live -> isFinal.test(live) ? live.event(event) : null,
-            "event " + event + " is not final here",
+            "event " + event + " did not become final on this node",
             new Deadline(limit))
         .thenApply(this::typed);
   }
@@ -395,7 +395,7 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
     Predicate<LiveEntity<?, ?, ?>> isFinal = finality(version);
     return this.<EntityAnswer<?>>await(
             live -> isFinal.test(live) ? live.answer() : null,
-            version + " is not final here",
+            version + " did not become final on this node",
             new Deadline(limit))
         .thenApply(this::typed);
   }
@@ -457,7 +457,7 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
             .handle(
                 (value, error) -> {
                   hosting.backlog().finish(1);
-                  return known(value, error, "there is no answer", deadline);
+                  return known(value, error, "the entity did not respond", deadline);
                 });
   }
 
@@ -473,6 +473,6 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
           ? e
           : new EntityUnavailableException(String.valueOf(cause), cause);
     }
-    return Objects.requireNonNull(value, "an answer");
+    return Objects.requireNonNull(value, "response");
   }
 }

@@ -92,7 +92,7 @@ final class Mailbox {
     try {
       goesOn = receive();
     } catch (RuntimeException e) {
-      LOG.error("an entity stops because of an unexpected error", e);
+      LOG.error("stopping an entity because of an unexpected error", e);
     } finally {
       if (!goesOn) {
         stop();

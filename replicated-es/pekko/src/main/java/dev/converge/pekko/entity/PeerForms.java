@@ -92,11 +92,11 @@ final class PeerForms {
     try {
       T read = reader.readValue(bytes);
       if (read == null) {
-        throw new WireException("null is no " + form.getSimpleName(), null);
+        throw new WireException("null is not a valid " + form.getSimpleName(), null);
       }
       return read;
     } catch (IOException e) {
-      throw new WireException("not a " + form.getSimpleName() + ": " + e.getMessage(), e);
+      throw new WireException("cannot decode " + form.getSimpleName() + ": " + e.getMessage(), e);
     }
   }
 
@@ -109,7 +109,7 @@ final class PeerForms {
     try {
       return SessionToken.parse(text).positions();
     } catch (IllegalArgumentException e) {
-      throw new WireException("not a vector: " + e.getMessage(), e);
+      throw new WireException("invalid version vector: " + e.getMessage(), e);
     }
   }
 

@@ -71,7 +71,8 @@ final class PostponedWork {
       work.answer()
           .completeExceptionally(
               new EntityUnavailableException(
-                  "the entity is merging late events, and too many requests wait for that; try again",
+                  "the entity is merging late events, and too many requests are waiting;"
+                      + " retry later",
                   null));
     } else {
       waiting.add(work);

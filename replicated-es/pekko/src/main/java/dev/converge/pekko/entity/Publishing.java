@@ -35,7 +35,7 @@ final class Publishing<S> {
       await
           .answer()
           .completeExceptionally(
-              new EntityUnavailableException("too many wait for this entity; try again", null));
+              new EntityUnavailableException("too many requests are waiting for this entity; retry later", null));
     } else {
       slot.waiters.add(await);
     }
@@ -49,8 +49,9 @@ final class Publishing<S> {
           .completeExceptionally(
               new EntityUnavailableException(
                   EntityRuntime.shown(slot.key)
-                      + " cannot be followed: large entities with subscribers fill their share of"
-                      + " converge.memory.budget; read it instead, use another node, or raise the heap",
+                      + " cannot be subscribed to: large entities with subscribers have used up"
+                          + " their share of converge.memory.budget; read it instead, use another"
+                          + " node, or increase the heap",
                   null));
       return;
     }

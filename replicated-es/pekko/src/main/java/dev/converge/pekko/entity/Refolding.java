@@ -102,7 +102,7 @@ final class Refolding<S, E> {
     if (!memory.mayStoreCheckpoint()
         || (compacted == null ? fold.released() == 0 : !fold.releasedVector().covers(compacted))) {
       throw new EntityUnavailableException(
-          "it does not have all compacted events yet, or its code cannot read them", null);
+          "the node does not have all compacted events yet, or its code cannot read them", null);
     }
     return fold.released() == 0
         ? null
@@ -136,7 +136,7 @@ final class Refolding<S, E> {
             new EntityCheckpoint<>(theirs.fold(), theirs.covered(), start), null, List.of());
     if (memory == null) {
       throw new UnreadableException(
-          "an event of " + EntityRuntime.shown(key) + " needs an older checkpoint than the peer's",
+          "an event of " + EntityRuntime.shown(key) + " needs an older snapshot than the peer's",
           null);
     }
     return new Plan(

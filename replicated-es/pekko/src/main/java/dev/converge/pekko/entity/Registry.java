@@ -215,7 +215,9 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       }
       slot = residents.admit(key);
       if (slot == null) {
-        refuse(work, "all " + maxLive + " entities that may be in memory are busy; try again");
+        refuse(work, "the limit of "
+            + maxLive
+            + " entities in memory is reached and all are busy; retry later");
         return;
       }
     }
@@ -226,7 +228,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       directory.underway.sent(key);
       slot.waiting.add(work);
     } else {
-      refuse(work, "too many requests at once for this entity; try again");
+      refuse(work, "too many concurrent requests for this entity; retry later");
     }
   }
 
@@ -262,7 +264,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     List<EntityMsg.Work> again = goesOn ? unanswered(slot) : List.of();
     if (reason instanceof EntityDamagedException) {
       LOG.error(
-          "{} stays down until it is repaired; the others go on: {}",
+          "{} is unavailable until it is repaired; other entities are not affected: {}",
           slot.key,
           reason.getMessage());
       remember(directory.damaged, slot.key, reason);
@@ -276,7 +278,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
           reason != null
               ? reason
               : new EntityUnavailableException(
-                  "the entity stopped before it answered; the node's log says why", null);
+                  "the entity stopped before it responded; see the node's log", null);
       slot.asked.forEach(answer -> answer.completeExceptionally(why));
     }
     for (Repaired repaired : List.copyOf(repairs)) {
@@ -315,7 +317,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       if (work instanceof EntityMsg.Write write
           && slot.fenced
           && !write.fenced().compareAndSet(false, true)) {
-        refuse(work, "the journal refused it twice as too old: the node may have been stopped");
+        refuse(work, "the journal rejected the write twice as too old; the node may have been paused");
       } else {
         again.add(work);
       }

@@ -61,7 +61,7 @@ final class Repair {
       for (DamagedRowException damage : hosting.parts().rows().damaged(type.key(id))) {
         Copy copy = copy(damage);
         if (copy == null) {
-          lost.add(damage.getMessage() + "; no peer that can be reached has a copy");
+          lost.add(damage.getMessage() + "; no reachable peer has a copy");
         } else {
           copies.add(copy);
         }
@@ -116,7 +116,7 @@ final class Repair {
           return new Copy(row, peer);
         }
       } catch (CompletionException | WireException e) {
-        LOG.info("{} gives no copy of row {} of {}: {}", peer, damage.lsn(), origin, e.toString());
+        LOG.info("cannot get a copy from {} of row {} of {}: {}", peer, damage.lsn(), origin, e.toString());
       }
     }
     return null;

@@ -107,7 +107,7 @@ final class Schema<E> implements CheckpointForm.Payloads<E> {
         List<String> skipped = new ArrayList<>(0);
         E event = Schema.this.decode(bytes, from, skipped::add);
         if (!skipped.isEmpty()) {
-          throw new WireException("an event in it has the unknown property " + skipped, null);
+          throw new WireException("a stored event has the unknown property " + skipped, null);
         }
         return event;
       }
@@ -134,9 +134,9 @@ final class Schema<E> implements CheckpointForm.Payloads<E> {
       E payload = payload(entity, record, skipped::add);
       if (!skipped.isEmpty() && WARNED.add(type.name())) {
         LOG.warn(
-            "an event of {} has the property {}, which this code does not know. Entities of its"
-                + " type get no checkpoints past such events. If the property was removed on"
-                + " purpose, name it in @JsonIgnoreProperties",
+            "an event of {} has the property {}, which is unknown to this code."
+                + " Entities of its type are not snapshotted past such events. If the"
+                + " property was removed deliberately, list it in @JsonIgnoreProperties",
             EntityRuntime.shown(entity),
             skipped.get(0));
       }
@@ -164,8 +164,8 @@ final class Schema<E> implements CheckpointForm.Payloads<E> {
               + EntityRuntime.shown(entity)
               + " is intact, but the deployed code rejects it: "
               + e.getMessage()
-              + ". Deploy code that reads it: check new input in onCommand and not in the event's"
-              + " constructor, and convert old events with an upcaster";
+              + ". Deploy code that can read it: validate new input in onCommand instead"
+              + " of the event's constructor, and convert old events with an upcaster";
       throw new UnreadableException(why, new IncompatibleDataException(why, e));
     }
   }

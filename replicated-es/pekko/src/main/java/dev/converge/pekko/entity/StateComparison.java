@@ -61,7 +61,7 @@ final class StateComparison {
   Outcome compared(String entity, StateHash own, String peer, StateHash other) {
     String name = entity + " at " + peer;
     if (own.contradicts(other)) {
-      String evidence = "here " + own + ", at " + peer + " " + other;
+      String evidence = "this node has " + own + ", and " + peer + " has " + other;
       boolean known = differing.containsKey(name);
       if (known || differing.size() < MAX_DIFFERING) {
         differing.put(name, evidence);

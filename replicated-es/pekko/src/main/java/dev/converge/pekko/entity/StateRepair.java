@@ -48,7 +48,7 @@ final class StateRepair {
     Request request = PeerForms.read(bytes, Request.class);
     EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(request.key()));
     if (type == null || type.states() == null || hosting.isErased(request.key())) {
-      throw new EntityUnavailableException("it keeps no checkpoints of that entity", null);
+      throw new EntityUnavailableException("the node keeps no snapshots of that entity", null);
     }
     VersionVector compacted =
         request.compacted() == null ? null : PeerForms.vector(request.compacted());
@@ -56,7 +56,7 @@ final class StateRepair {
         PeerForms.write(
             new Response(refolding(type, request.key()).forPeer(compacted, hosting.frontier())));
     if (response.length > MAX_BYTES) {
-      throw new EntityUnavailableException("its checkpoint is too large for one message", null);
+      throw new EntityUnavailableException("the snapshot is too large for one message", null);
     }
     return response;
   }
@@ -80,7 +80,7 @@ final class StateRepair {
     if (!refolding.add(key)) {
       return CompletableFuture.failedFuture(
           new EntityUnavailableException(
-              "a repair of " + EntityRuntime.shown(key) + " is in progress; try again", null));
+              "a repair of " + EntityRuntime.shown(key) + " is already in progress; retry later", null));
     }
     // The first eviction ends a checkpoint write in progress. The second ends an actor that loaded
     // the old checkpoints in between, and which writes none while the key is in the set.
@@ -129,11 +129,11 @@ final class StateRepair {
     } catch (CompletionException | WireException | UnreadableException e) {
       throw new EntityUnavailableException(
           EntityRuntime.shown(key)
-              + " is unchanged, because "
-              + peer
-              + " gave no checkpoint that this node can use: "
-              + Failures.cause(e).getMessage()
-              + ". Both nodes must be up and run the same code",
+              + " is unchanged because "
+                  + peer
+                  + " did not provide a snapshot that this node can use: "
+                  + Failures.cause(e).getMessage()
+                  + ". Both nodes must be up and run the same code",
           null);
     }
   }

@@ -7,7 +7,7 @@ final class TailWantedException extends RuntimeException {
   private final transient TailWanted wanted;
 
   TailWantedException(TailWanted wanted) {
-    super("events that have left memory are needed: " + wanted, null, false, false);
+    super("events that were evicted from memory are needed: " + wanted, null, false, false);
     this.wanted = wanted;
   }
 

@@ -103,7 +103,7 @@ final class TentativeCheckpoints<S, E> {
           .saveMark(storage.key(), new HistoryMark(-1L - slot, checkpoint.position(), dots), bytes);
       return checkpoint;
     } catch (RuntimeException e) {
-      LOG.warn("a checkpoint of {} cannot be made: {}", storage.key(), e.getMessage());
+      LOG.warn("cannot create a snapshot of {}: {}", storage.key(), e.getMessage());
       return null;
     }
   }

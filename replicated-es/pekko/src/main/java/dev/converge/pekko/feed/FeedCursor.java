@@ -10,12 +10,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reader's position in the feed. Valid at every node of the cluster, and over restarts.
- * Immutable.
+ * A reader's position in the feed. It is valid on every node of the cluster and across
+ * restarts. Immutable.
  *
- * @param last the last event that was read; null before the first
- * @param whole {origin → LSN}: all of the log up to there was read; where reading goes on. Further
- *     entries are opaque, and must be kept
+ * @param last the position of the last event that was read; null before the first
+ * @param whole for each origin replica, the log sequence number (LSN) up to which its log was
+ *     read completely, and from which reading resumes. Additional entries are opaque and must
+ *     be preserved
  */
 public record FeedCursor(@Nullable FeedPlace last, VersionVector whole) {
   /** The position before the first event. */
@@ -27,7 +28,7 @@ public record FeedCursor(@Nullable FeedPlace last, VersionVector whole) {
     return last == null || last.compareTo(place) < 0;
   }
 
-  /** Returns the rows that the cursor's holder may have read: {origin → LSN}. */
+  /** Returns the highest LSN of each origin replica that the reader may have read. */
   public VersionVector rows() {
     VersionVector read = AcceptedHoles.removedFrom(whole);
     return last == null || last.lsn() == Long.MAX_VALUE
@@ -35,7 +36,10 @@ public record FeedCursor(@Nullable FeedPlace last, VersionVector whole) {
         : read.merge(VersionVector.empty().with(last.origin(), last.lsn()));
   }
 
-  /** Returns opaque text without characters that a URL or a header would escape. O(origins). */
+  /**
+   * Returns an opaque string that needs no escaping in a URL or header. Its length is linear
+   * in the number of origin replicas.
+   */
   public String text() {
     if (last == null) {
       return "start";
@@ -50,9 +54,9 @@ public record FeedCursor(@Nullable FeedPlace last, VersionVector whole) {
   }
 
   /**
-   * Reads what {@link #text} gave.
+   * Parses the output of {@link #text}.
    *
-   * @throws IllegalArgumentException if it is anything else
+   * @throws IllegalArgumentException if the string is not a valid cursor
    */
   public static FeedCursor parse(String text) {
     if (text.equals("start")) {
@@ -62,7 +66,7 @@ public record FeedCursor(@Nullable FeedPlace last, VersionVector whole) {
       String[] parts =
           new String(Base64.getUrlDecoder().decode(text), StandardCharsets.UTF_8).split(" ", -1);
       if (parts.length < 4 || parts.length % 2 != 0 || !parts[0].equals(FORM)) {
-        throw new IllegalArgumentException("of another form");
+        throw new IllegalArgumentException("unsupported format");
       }
       FeedPlace last =
           new FeedPlace(
@@ -75,14 +79,14 @@ public record FeedCursor(@Nullable FeedPlace last, VersionVector whole) {
       }
       return new FeedCursor(last, VersionVector.of(whole));
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("no cursor of this feed: " + e.getMessage(), e);
+      throw new IllegalArgumentException("invalid feed cursor: " + e.getMessage(), e);
     }
   }
 
   private static long number(String text) {
     long number = Long.parseLong(text);
     if (number < 1) {
-      throw new IllegalArgumentException("log numbers begin at 1");
+      throw new IllegalArgumentException("log sequence numbers start at 1");
     }
     return number;
   }

@@ -1,10 +1,13 @@
 package dev.converge.pekko.feed;
 
-/** Events behind the cursor have left this node's journal: begin anew, or ask another node. */
+/**
+ * Thrown when compaction has removed events after the cursor from this node's journal. Read
+ * from the start again, or use another node.
+ */
 public final class FeedGoneException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Says what is missing. */
+  /** Creates the exception with a message that describes the missing events. */
   public FeedGoneException(String message) {
     super(message);
   }

@@ -4,12 +4,12 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 
 /**
- * An event's place in the order of all events of all entities: by time, then by replica, then by
- * the replica's log. Within one entity that is the order of its fold.
+ * An event's position in the total order of all events of all entities: by timestamp, then
+ * by replica, then by log sequence number. Within one entity, this is the fold order.
  *
- * @param time the event's
- * @param origin whose log
- * @param lsn the place in that log, from 1
+ * @param time the event's timestamp
+ * @param origin the replica whose log contains the event
+ * @param lsn the log sequence number, starting at 1
  */
 public record FeedPlace(HybridTimestamp time, ReplicaId origin, long lsn)
     implements Comparable<FeedPlace> {

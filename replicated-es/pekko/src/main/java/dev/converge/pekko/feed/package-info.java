@@ -1,6 +1,7 @@
 /**
- * All final events of a node in one order. One idea: what is final never changes its place, so
- * (time, replica, log number) is a cursor that stays valid for ever, at every node.
+ * The feed of all final events in one total order. A final event never changes its position,
+ * so its timestamp, replica and log sequence number form a cursor that identifies the same
+ * position on every node.
  */
 @NullMarked
 package dev.converge.pekko.feed;

@@ -130,7 +130,7 @@ final class CommitThread implements AutoCloseable {
     } else if (!queue.offer(job)) {
       job.fail(
           new JournalException(
-              "the journal has " + MAX_WAITING + " writes waiting; try again later", null));
+              "the journal has " + MAX_WAITING + " pending writes; retry later", null));
     } else if (closed) {
       failQueued();
     }
@@ -146,20 +146,20 @@ final class CommitThread implements AutoCloseable {
       } catch (InterruptedException e) {
         break; // by close
       } catch (RuntimeException e) {
-        LOG.error("the journal's thread met an error that it does not know; it goes on", e);
+        LOG.error("unexpected error in the journal thread; continuing", e);
         jobs.forEach(job -> job.fail(new JournalException("the journal failed: " + e, e)));
         renew.run();
       } catch (Error e) {
         closed = true; // before all that may fail as well, when memory is short
         ended.complete(e);
-        jobs.forEach(job -> job.fail(new JournalException("the journal has ended: " + e, e)));
+        jobs.forEach(job -> job.fail(new JournalException("the journal has stopped: " + e, e)));
       }
       committingSince = IDLE;
       jobs.clear();
     }
     failQueued();
     if (ended.getNow(null) instanceof Error error) {
-      LOG.error("the journal's thread has ended; nothing is written any more", error);
+      LOG.error("the journal thread has stopped; no further writes are possible", error);
     }
   }
 
@@ -189,7 +189,7 @@ final class CommitThread implements AutoCloseable {
       committingSince = IDLE;
       if (failure != null) {
         failure = null;
-        LOG.info("the database takes writes again");
+        LOG.info("the database accepts writes again");
       }
       done(outcome);
     } catch (SQLException e) {
@@ -200,19 +200,19 @@ final class CommitThread implements AutoCloseable {
       }
       SQLException cause = cause(e);
       if (isOfOneRow) {
-        LOG.warn("{} is refused by the database", jobs.get(0).what(), cause);
+        LOG.warn("the database rejected {}", jobs.get(0).what(), cause);
       } else {
         CommitFailure now = CommitFailure.of(cause);
         if (!now.repeats(failure)) {
-          LOG.warn("the database takes no writes, and is asked again: {}", now.message());
+          LOG.warn("the database does not accept writes; retrying: {}", now.message());
         }
         failure = now;
         renew.run();
       }
       String what =
           sql.isDoubtful()
-              ? "it is not known whether the database took "
-              : "the database does not take ";
+              ? "it is unknown whether the database committed "
+              : "the database did not accept ";
       for (Job job : jobs) {
         job.fail(new JournalException(what + job.what() + ": " + Standby.said(cause), cause));
       }
@@ -249,7 +249,7 @@ final class CommitThread implements AutoCloseable {
         try {
           listener.committed(rows);
         } catch (RuntimeException e) {
-          LOG.error("a listener of the journal failed; the rows are stored", e);
+          LOG.error("a journal listener failed; the rows are stored", e);
         }
       }
     }

@@ -102,7 +102,7 @@ final class Compactor {
         compacted += gone > 0 ? 1 : 0;
         withoutBase += gone < 0 ? 1 : 0;
       } catch (DamagedRowException e) {
-        LOG.warn("not compacted: {}", e.getMessage());
+        LOG.warn("skipping compaction: {}", e.getMessage());
         damaged++;
       }
     }
@@ -124,7 +124,7 @@ final class Compactor {
       done.join();
     } catch (CompletionException e) {
       throw new JournalException(
-          "cannot replace the checkpoints of " + id + ": " + e.getCause(), e.getCause());
+          "cannot replace the snapshots of " + id + ": " + e.getCause(), e.getCause());
     }
   }
 
@@ -303,7 +303,7 @@ final class Compactor {
       long from = keys.get(at).position() - 1;
       List<LogRow> page = reader.entityRows(id, from, CHUNK);
       if (page.isEmpty() || page.get(0).position() != keys.get(at).position()) {
-        throw new SQLException("row " + keys.get(at).position() + " of " + id + " is gone");
+        throw new SQLException("row " + keys.get(at).position() + " of " + id + " not found");
       }
       for (LogRow row : page) {
         if (at < keys.size() && row.position() == keys.get(at).position()) {

@@ -8,6 +8,6 @@ final class DamagedRunException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   DamagedRunException(String key, long first) {
-    super("the list of rows of '" + key + "' from position " + first + " is damaged");
+    super("the row index of '" + key + "' from position " + first + " is damaged");
   }
 }

@@ -9,15 +9,16 @@ import java.time.Duration;
 /**
  * The location of a replica's database.
  *
- * @param dialect which database
- * @param url of JDBC, with the settings that our promises rest on
- * @param user who logs in
- * @param password may be empty
- * @param patience how long a statement waits for a lock before it fails. A transaction that does
- *     nothing for four fifths of that is ended by PostgreSQL, so that a writer that was stopped in
- *     the middle of one does not hold up its successor
- * @param flushed whether a commit is on the disk when it returns, and so survives a loss of power.
- *     PostgreSQL decides that itself ({@code fsync}, {@code synchronous_commit}); H2 is told to
+ * @param dialect the kind of database
+ * @param url the JDBC URL, including the settings that the durability guarantees depend on
+ * @param user the database user
+ * @param password the user's password; may be empty
+ * @param patience the lock timeout of a statement. PostgreSQL ends a transaction that is idle
+ *     for four fifths of this time, so that a writer that was paused in a transaction does not
+ *     block its successor
+ * @param flushed whether a commit is flushed to disk before it returns, so that it survives a
+ *     power failure. PostgreSQL uses its own settings instead ({@code fsync}, {@code
+ *     synchronous_commit})
  */
 public record DatabaseAddress(
     Dialect dialect, String url, String user, String password, Duration patience, boolean flushed) {
@@ -57,10 +58,11 @@ public record DatabaseAddress(
   private static final int IN_ROW = 1 << 30;
 
   /**
-   * Returns the address of the H2 database in {@code file}, which has no extension: H2 adds its
-   * own. Committed data survives the death of the process, at any moment, if everything is written
-   * by {@link WriteLock}. Space in the file is used again as that allows. Nothing is compacted when
-   * it is closed, because a kill at that moment takes the file back to where it was opened.
+   * Returns the address of the H2 database in {@code file}. Omit the file extension, which H2
+   * adds. Committed data survives a process crash at any moment, provided that all writes go
+   * through {@link WriteLock}, which also determines when space in the file is reused. The file
+   * is not compacted on close, because a crash at that moment would revert it to its state when
+   * it was opened.
    */
   public static DatabaseAddress h2(Path file) {
     return new DatabaseAddress(
@@ -77,20 +79,21 @@ public record DatabaseAddress(
   }
 
   /**
-   * Returns the address of the SQLite database {@code file}. Committed data survives the death of
-   * the process, at any moment: it is in the log beside the file, {@code -wal}, which belongs to
-   * it. Not on a network file system. Deleted rows leave the file by and by.
+   * Returns the address of the SQLite database {@code file}. Committed data survives a process
+   * crash at any moment. It may be in the write-ahead log ({@code -wal}) next to the file, which
+   * is part of the database. Do not use a network file system. The space of deleted rows is
+   * reclaimed gradually.
    */
   public static DatabaseAddress sqlite(Path file) {
     return new DatabaseAddress(Dialect.SQLITE, SQLITE + file.toAbsolutePath(), "", "", PATIENCE);
   }
 
   /**
-   * Returns the address of a PostgreSQL database. It has to run with {@code fsync} and {@code
-   * synchronous_commit} on, as it does unless told otherwise.
+   * Returns the address of a PostgreSQL database. The server must run with {@code fsync} and
+   * {@code synchronous_commit} on, which is the default.
    *
-   * @param url {@code jdbc:postgresql://host:port/name}; of several hosts, {@code
-   *     jdbc:postgresql://a,b/name}, the one that takes writes is used
+   * @param url {@code jdbc:postgresql://host:port/name}; with several hosts, as in {@code
+   *     jdbc:postgresql://a,b/name}, the primary is used
    */
   public static DatabaseAddress postgresql(String url, String user, String password) {
     String separator = url.indexOf('?') < 0 ? "?" : "&";

@@ -26,7 +26,7 @@ public record DatabaseFile(Dialect dialect, Path folder, String name) {
    */
   public DatabaseFile {
     if (!dialect.isFile()) {
-      throw new IllegalArgumentException(dialect + " is no file");
+      throw new IllegalArgumentException(dialect + " is not a file database");
     }
   }
 
@@ -42,18 +42,20 @@ public record DatabaseFile(Dialect dialect, Path folder, String name) {
     char separator = dialect == Dialect.H2 ? ';' : '?';
     if (folder.toAbsolutePath().toString().indexOf(separator) >= 0) {
       throw new JournalException(
-          "the data folder's path may not contain '" + separator + "': " + folder, null);
+          "the data directory path must not contain '" + separator + "': " + folder, null);
     }
     try {
       Files.createDirectories(folder);
     } catch (IOException e) {
-      throw new JournalException("cannot create the data folder " + folder + ": " + e, e);
+      throw new JournalException("cannot create the data directory " + folder + ": " + e, e);
     }
     if (dialect == Dialect.H2) {
       Path other = new DatabaseFile(Dialect.SQLITE, folder, name).path();
       if (Files.exists(other) || CarriedFile.isCarried(other)) {
         throw new JournalException(
-            "the data is in " + other + ", of SQLite; take out converge.database.kind = h2", null);
+            "the data is in the SQLite file "
+                + other
+                + "; remove the setting converge.database.kind = h2", null);
       }
       return DatabaseAddress.h2(folder.resolve(name)).flushing(isFlushed);
     }
@@ -92,7 +94,7 @@ public record DatabaseFile(Dialect dialect, Path folder, String name) {
         Statement statement = connection.createStatement()) {
       statement.execute("PRAGMA wal_checkpoint(TRUNCATE)");
     } catch (SQLException e) {
-      throw new IOException("cannot finish " + path() + ": " + e.getMessage(), e);
+      throw new IOException("cannot finalize " + path() + ": " + e.getMessage(), e);
     }
     if (Files.exists(log) && Files.size(log) > 0) {
       throw new IOException(path() + " is in use");

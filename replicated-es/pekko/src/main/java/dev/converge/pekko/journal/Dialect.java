@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 
 /** The differences between the supported databases. */
 public enum Dialect {
-  /** H2, a file of the node's own. */
+  /** H2, in a file that is private to the node. */
   H2 {
     @Override
     public String ddl(String ofH2) {
@@ -19,7 +19,7 @@ public enum Dialect {
       // it has no limit
     }
   },
-  /** SQLite, a file of the node's own. */
+  /** SQLite, in a file that is private to the node. */
   SQLITE {
     @Override
     public String ddl(String ofH2) {
@@ -54,7 +54,7 @@ public enum Dialect {
           .collect(Collectors.joining(",", "[", "]"));
     }
   },
-  /** PostgreSQL, a database of the node's own. */
+  /** PostgreSQL, in a database that is dedicated to the node. */
   POSTGRESQL {
     @Override
     public String ddl(String ofH2) {
@@ -70,7 +70,7 @@ public enum Dialect {
     }
   };
 
-  /** Returns whether it is a file that only this process has open. */
+  /** Returns whether the database is an embedded file that only this process has open. */
   public boolean isFile() {
     return this != POSTGRESQL;
   }

@@ -251,7 +251,7 @@ final class EntityRuns {
       for (; in.remaining() > 0; count++) {
         positions[count] = positions[count - 1] + in.readNatural();
         if (positions[count] <= positions[count - 1]) {
-          throw in.malformed("a position that does not rise");
+          throw in.malformed("positions must increase");
         }
       }
     } catch (DecodingException e) {

@@ -5,6 +5,6 @@ public final class ErasedException extends JournalException {
   private static final long serialVersionUID = 1L;
 
   ErasedException(String key) {
-    super(key + " is erased; nothing more is written to it", null);
+    super(key + " is erased and does not accept writes", null);
   }
 }

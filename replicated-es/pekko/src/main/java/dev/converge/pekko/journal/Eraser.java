@@ -68,7 +68,7 @@ final class Eraser implements AutoCloseable {
     try {
       worker.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
-      LOG.debug("closed; the next start goes on", e);
+      LOG.debug("the journal is closed; erasure resumes at the next start", e);
     }
   }
 
@@ -95,7 +95,7 @@ final class Eraser implements AutoCloseable {
     try {
       for (String key : keys) {
         reach(key, Stage.IN_JOURNAL);
-        LOG.info("{} is erased from the journal", key);
+        LOG.info("erased {} from the journal", key);
       }
     } catch (SQLException | RuntimeException e) {
       retry(e);
@@ -103,7 +103,7 @@ final class Eraser implements AutoCloseable {
   }
 
   private void retry(Exception cause) {
-    LOG.warn("an erasure goes on later: {}", cause.getMessage());
+    LOG.warn("an erasure failed and will be retried: {}", cause.getMessage());
     begin(AGAIN_MILLIS);
   }
 
@@ -168,7 +168,7 @@ final class Eraser implements AutoCloseable {
     worker.shutdown();
     try {
       if (!worker.awaitTermination(10, TimeUnit.SECONDS)) {
-        LOG.warn("an erasure under way has not ended in time; the next start goes on");
+        LOG.warn("timed out waiting for an erasure in progress; it resumes at the next start");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -32,7 +32,7 @@ public record ExportedPage(
     private Row(PositionedRow row) {
       ReplicaId of = row.origin();
       if (of == null) {
-        throw new IllegalArgumentException("a row of no log");
+        throw new IllegalArgumentException("the row belongs to no replica's log");
       }
       this.row = row;
       this.origin = of;
@@ -81,7 +81,7 @@ public record ExportedPage(
      */
     public void checkEvent() {
       if (!EventHead.of(row.payload()).time().equals(row.time())) {
-        throw new IllegalArgumentException("an event of another time than its row's");
+        throw new IllegalArgumentException("the timestamp of an event differs from that of its row");
       }
     }
 

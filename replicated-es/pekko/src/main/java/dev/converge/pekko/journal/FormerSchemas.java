@@ -53,9 +53,9 @@ public final class FormerSchemas {
               + ": "
               + e.getMessage()
               + (NO_PRIVILEGE.equals(e.getSQLState())
-                  ? "; let the user create schemas (GRANT CREATE ON DATABASE ... TO \""
+                  ? "; allow the user to create schemas (GRANT CREATE ON DATABASE ... TO \""
                       + address.user()
-                      + "\") and own the tables, or give the node an empty database"
+                      + "\") and make it the owner of the tables, or give the node an empty database"
                   : ""),
           e);
     }
@@ -67,7 +67,7 @@ public final class FormerSchemas {
       row.next();
       String schema = row.getString(1);
       if (schema == null) {
-        throw new SQLException("the connection's search_path names no schema that exists");
+        throw new SQLException("the connection's search_path contains no existing schema");
       }
       return schema;
     }
@@ -80,11 +80,11 @@ public final class FormerSchemas {
    */
   public void move(ReplicaId former) {
     transaction(
-        "move the tables of " + former + " to a schema of their own",
+        "move the tables of " + former + " to a separate schema",
         (connection, schema) -> {
           String attic = schema + ATTIC + former.incarnation();
           if (attic.getBytes(StandardCharsets.UTF_8).length > LONGEST_NAME) {
-            throw new SQLException("the name " + attic + " is too long for a schema");
+            throw new SQLException("the schema name " + attic + " is too long");
           }
           try (Statement statement = connection.createStatement()) {
             statement.execute("SET LOCAL lock_timeout = " + address.patience().toMillis());

@@ -22,7 +22,7 @@ sealed interface Importing extends Job {
       implements Importing {
     @Override
     public String what() {
-      return "the beginning of a transfer";
+      return "the start of a state transfer";
     }
 
     @Override
@@ -60,7 +60,7 @@ sealed interface Importing extends Job {
       implements Importing {
     @Override
     public String what() {
-      return "a page of a transfer";
+      return "a page of a state transfer";
     }
 
     @Override
@@ -122,7 +122,7 @@ sealed interface Importing extends Job {
       implements Importing {
     @Override
     public String what() {
-      return "the end of a transfer";
+      return "the end of a state transfer";
     }
 
     @Override
@@ -150,7 +150,7 @@ sealed interface Importing extends Job {
   private static void requireNew(LogHead head) {
     if (head.nextLsn() > 1 || !head.others().isEmpty()) {
       throw new IllegalStateException(
-          "only an empty replica takes in another's rows; this one holds " + head.held());
+          "only an empty replica can import another replica's rows, but this one holds " + head.held());
     }
   }
 }

@@ -110,7 +110,7 @@ sealed interface Job
   record Promising(HybridTimestamp time, CompletableFuture<Promise> done) implements Job {
     @Override
     public String what() {
-      return "a promise";
+      return "a watermark";
     }
 
     @Override
@@ -183,7 +183,7 @@ sealed interface Job
       implements Job {
     @Override
     public String what() {
-      return "a place in the history of " + persistenceId;
+      return "a history mark of " + persistenceId;
     }
 
     @Override
@@ -206,7 +206,7 @@ sealed interface Job
       implements Job {
     @Override
     public String what() {
-      return "the checkpoints of " + persistenceId;
+      return "the snapshots of " + persistenceId;
     }
 
     @Override

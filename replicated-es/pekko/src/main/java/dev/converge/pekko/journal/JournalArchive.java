@@ -187,7 +187,7 @@ public final class JournalArchive implements AutoCloseable {
           append(channel, rows);
         }
         if (!whole) {
-          LOG.warn("{} was not whole; what could not be read of it is erased too", old);
+          LOG.warn("{} was damaged; its unreadable part is erased too", old);
         }
         channel.force(true);
       }
@@ -259,13 +259,15 @@ public final class JournalArchive implements AutoCloseable {
       BinaryReader in = new BinaryReader(packed.readAllBytes(), DecodingLimits.INPUT_SIZE);
       int form = in.readByte();
       if (form != FORM) {
-        throw new IOException("a block of form " + form + "; read it with a newer release");
+        throw new IOException("a block has the unsupported format version "
+            + form
+            + "; read it with a newer release");
       }
       for (int left = in.readFixed32(); left > 0; left--) {
         consumer.accept(row(in));
       }
     } catch (DecodingException e) {
-      throw new IOException("a block cannot be read: " + e.getMessage(), e);
+      throw new IOException("cannot read a block: " + e.getMessage(), e);
     }
   }
 

@@ -86,9 +86,9 @@ record JournalConnections(
       throw new IllegalStateException(
           "it belongs to replica '"
               + found.name()
-              + "', this node is '"
+              + "', but this node is '"
               + name
-              + "'; point the node at its own data folder");
+              + "'; point the node at its own data directory");
     }
     return found;
   }
@@ -153,7 +153,7 @@ record JournalConnections(
     try (Connection connection = writers.getConnection()) {
       writing.turns().closing(connection);
     } catch (SQLException e) {
-      LOG.warn("the database was not there when it was closed: {}", e.getMessage());
+      LOG.warn("the database was unavailable while it was being closed: {}", e.getMessage());
     }
     writers.close();
     pool.close();

@@ -287,7 +287,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   @Override
   public List<LogRow> marks(long afterPosition, int maxRows) {
     return read(
-        "the records of replicas",
+        "the replica records",
         () -> reader.entityRows(EntryForm.NO_ENTITY, afterPosition, maxRows));
   }
 
@@ -341,7 +341,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   public List<StoredCheckpoint> checkpoints(String persistenceId) {
     return isErased(persistenceId) || !keys.mayHaveSnapshot(persistenceId)
         ? List.of()
-        : read("the checkpoints of " + persistenceId, () -> snapshots.checkpoints(persistenceId));
+        : read("the snapshots of " + persistenceId, () -> snapshots.checkpoints(persistenceId));
   }
 
   /**
@@ -357,7 +357,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     return isErased(persistenceId) || !keys.mayHaveSnapshot(persistenceId)
         ? List.of()
         : read(
-            "the checkpoints of " + persistenceId,
+            "the snapshots of " + persistenceId,
             () -> snapshots.withDamaged(persistenceId, limit));
   }
 
@@ -380,7 +380,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
 
   /** Returns the replicas of whose logs compaction has removed rows. */
   public Set<ReplicaId> compactedLogs() {
-    return read("which logs are compacted", () -> reader.fullFrom().keySet());
+    return read("the list of compacted logs", () -> reader.fullFrom().keySet());
   }
 
   /**
@@ -454,11 +454,11 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
       String afterId,
       int maxEntities) {
     if (transfer.isExporting()) {
-      LOG.debug("not compacted now: a replica joins with what is stored here");
+      LOG.debug("compaction is postponed while a joining replica copies this node's data");
       return new CompactionReport(0, 0, 0, 0, 0, Optional.empty());
     }
     return JournalConnections.once(
-        "the journal to compact it",
+        "the journal for compaction",
         () -> compactor.compact(retention, rule, archive, afterId, maxEntities));
   }
 
@@ -492,13 +492,13 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
    * #archiveErased} once they are removed.
    */
   public Set<String> toEraseInArchive() {
-    return read("which entities are erased", () -> erased.inArchive(connections.pool()));
+    return read("the list of erased entities", () -> erased.inArchive(connections.pool()));
   }
 
   /** Records that no archive holds events of these entities any more. */
   public void archiveErased(Set<String> keys) {
     JournalConnections.once(
-        "which entities are erased",
+        "the list of erased entities",
         () -> {
           eraser.archived(keys);
           return keys;
@@ -507,7 +507,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
 
   /** Returns the LSN from which a log has no holes from compaction; 1 if it has none at all. */
   public long firstFullLsn(ReplicaId origin) {
-    return read("what is left of " + origin, () -> compactor.firstFullLsn(origin));
+    return read("the uncompacted part of the log of " + origin, () -> compactor.firstFullLsn(origin));
   }
 
   /**
@@ -516,12 +516,12 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
    * they say.
    */
   public SortedMap<Long, TimeSpan> spans(ReplicaId origin, long from, long to, int stretch) {
-    return read("times of " + origin, () -> times.spans(origin, from, to, stretch));
+    return read("the timestamps of " + origin, () -> times.spans(origin, from, to, stretch));
   }
 
   /** Counts a log's rows strictly between two log numbers. O(rows). */
   public long count(ReplicaId origin, long after, long before) {
-    return read("rows of " + origin, () -> times.count(origin, after, before));
+    return read("the rows of " + origin, () -> times.count(origin, after, before));
   }
 
   /**

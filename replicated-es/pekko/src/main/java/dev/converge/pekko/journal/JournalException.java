@@ -3,7 +3,8 @@ package dev.converge.pekko.journal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replica's database cannot be opened, read or written; the message says which and what to do.
+ * Thrown when the replica's database cannot be opened, read or written. The message gives
+ * the cause and the remedy.
  */
 public class JournalException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -46,11 +46,12 @@ final class JournalTransfer {
   ReplicaLog.ExportPage exportPage(byte[] cursor, int maxBytes) {
     if (cursor.length > 0 && !isExporting()) {
       throw new IllegalArgumentException(
-          "the cursor is too old: what comes next may have left the journal; begin anew");
+          "the export cursor has expired, so the next rows may have been compacted;"
+              + " restart the transfer");
     }
     exportedAt = System.nanoTime() | 1;
     return connections.read(
-        "all that is stored", () -> export.page(cursor, commits.head(), maxBytes));
+        "the stored data", () -> export.page(cursor, commits.head(), maxBytes));
   }
 
   /** Returns whether a replica is reading an export, so that nothing may be deleted. */

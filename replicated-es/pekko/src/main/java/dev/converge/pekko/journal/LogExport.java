@@ -64,7 +64,7 @@ final class LogExport {
         return new Cursor(
             in.readLong(), ExportCodec.vector(in), in.readModifiedUtf8(), in.readLong());
       } catch (DecodingException e) {
-        throw new IllegalArgumentException("not the cursor of an export", e);
+        throw new IllegalArgumentException("invalid export cursor", e);
       }
     }
   }

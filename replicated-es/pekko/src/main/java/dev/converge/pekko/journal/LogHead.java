@@ -81,12 +81,12 @@ record LogHead(
         placed.add(PositionedRow.plain(key, row));
       } else if (!event.dot().replica().equals(self)) {
         throw new IllegalArgumentException(
-            "an event of " + event.dot().replica() + " comes with its log, not from " + key);
+            "an event of "
+                + event.dot().replica()
+                + " must be replicated through its log, and cannot be written by " + key);
       } else if (event.time().compareTo(promise) <= 0) {
         throw new FencedException(
-            "an event of "
-                + key
-                + " is older than what this replica has promised; run the command again");
+            "an event of " + key + " is older than this replica's watermark; retry the command");
       } else {
         LogEntry entry = new LogEntry.Event(key, row.payload(), event);
         LogRow listed = new LogRow(self, lsn++, others, entry, position++);
@@ -116,18 +116,18 @@ record LogHead(
         last = held.get(origin);
       }
       if (row.lsn() < 1) {
-        throw misfit(row, "the rows of a log begin at 1");
+        throw misfit(row, "the rows of a log start at 1");
       }
       if (row.lsn() <= last) {
         continue;
       }
       if (row.lsn() != last + 1) {
-        throw misfit(row, "the next of that log is " + (last + 1));
+        throw misfit(row, "the next row of that log is " + (last + 1));
       }
       if (!row.after().equals(fits)) {
         held = held.with(origin, last);
         if (!held.covers(row.after())) {
-          throw misfit(row, "it comes after " + row.after() + ", and held is " + held);
+          throw misfit(row, "it depends on " + row.after() + ", but this node holds " + held);
         }
         fits = row.after();
       }
@@ -161,7 +161,7 @@ record LogHead(
       throw misfit(row, e.getMessage());
     }
     if (!head.dot().replica().equals(row.origin())) {
-      throw misfit(row, "its event is of " + head.dot().replica());
+      throw misfit(row, "its event belongs to " + head.dot().replica());
     }
     return PositionedRow.of(row.at(position), head.time());
   }
@@ -175,7 +175,7 @@ record LogHead(
   Step append(BiFunction<Promise, VersionVector, LogEntry> make) {
     LogEntry entry = make.apply(asPromise(), held());
     if (entry instanceof LogEntry.Event) {
-      throw new IllegalArgumentException("an event is written by its entity, not appended");
+      throw new IllegalArgumentException("an event must be written by its entity and cannot be appended directly");
     }
     LogRow row = new LogRow(self, nextLsn, others, entry, nextPosition);
     return new Step(
@@ -187,7 +187,7 @@ record LogHead(
   LogHead imported(VersionVector theirs, long next) {
     if (theirs.get(self) > 0) {
       throw new IllegalArgumentException(
-          "a replica with rows of " + self + " cannot give it its beginning: " + theirs);
+          "cannot initialize " + self + " from a replica that already holds its rows: " + theirs);
     }
     return new LogHead(self, Math.max(nextPosition, next), nextLsn, theirs, promise);
   }

@@ -160,7 +160,7 @@ final class LogReader {
           requireNonNull(small.get(owners.get(row.position()))).add(row);
         }
       } catch (SQLException e) {
-        LOG.debug("rows are read entity by entity, to find the one that cannot be read", e);
+        LOG.debug("reading rows entity by entity to find the unreadable one", e);
         small.clear();
       }
     }
@@ -215,7 +215,7 @@ final class LogReader {
       }
     } catch (DamagedRunException e) {
       LOG.error(
-          "{}; its rows are looked for in the whole journal, which takes long", e.getMessage());
+          "{}; scanning the whole journal for its rows, which is slow", e.getMessage());
       runs = scan(connection, key, from, to);
     }
     long[] all = EntityIndex.merged(runs, EntityRuns.within(newest, from, to));

@@ -44,8 +44,9 @@ final class LogTransaction {
           + " \"promise\" = ? WHERE \"id\" = 1";
 
   static final String WENT_BACK =
-      "the database lacks commits that it had confirmed, as after a failover to a standby that was"
-          + " behind; this node starts again, and gets from its peers what they have";
+      "the database has lost commits that it had acknowledged, for example after"
+          + " a failover to a lagging standby; this node restarts and recovers what"
+          + " its peers have";
 
   static final String SET_INDEXED = "UPDATE \"log_head\" SET \"indexed_to\" = ? WHERE \"id\" = 1";
 
@@ -171,7 +172,7 @@ final class LogTransaction {
   }
 
   private static SQLException lostRow() {
-    return new SQLException("the table log_head has lost its row; restore the database");
+    return new SQLException("the row of table log_head is missing; restore the database");
   }
 
   private static LogHead head(
@@ -190,7 +191,7 @@ final class LogTransaction {
       while (rows.next()) {
         ReplicaId origin = replicas.replicaOf(rows.getInt(1));
         if (origin == null) {
-          throw new SQLException("log_held names replica number " + rows.getInt(1) + ", unknown");
+          throw new SQLException("log_held refers to the unknown replica number " + rows.getInt(1));
         }
         head = head.holding(origin, rows.getLong(2) - 1);
       }
@@ -422,7 +423,8 @@ final class LogTransaction {
 
   static FencedException takenOver() {
     return new FencedException(
-        "another process has opened this database since; this one cannot write any more, end it");
+        "another process has opened this database, so this process can no longer"
+            + " write to it; stop this process");
   }
 
   @Nullable String timeline() {

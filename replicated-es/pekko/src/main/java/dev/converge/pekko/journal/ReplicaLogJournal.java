@@ -109,10 +109,10 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
         opened -> {
           if (opened.reader().highest(persistenceId) > 0) {
             throw new JournalException(
-                "events of the replicated entity "
+                "the events of the replicated entity "
                     + persistenceId
-                    + " are not deleted by its actor: compaction does that once no replica needs"
-                    + " them",
+                    + " cannot be deleted by its actor: compaction removes them once no replica"
+                    + " needs them",
                 null);
           }
           opened.messages().delete(persistenceId, to);

@@ -71,7 +71,7 @@ public final class ReplicaSnapshotStore extends SnapshotStore {
               if (e == damage) {
                 throw e;
               }
-              LOG.warn("an older snapshot is used: {}", e.getMessage());
+              LOG.warn("falling back to an older snapshot: {}", e.getMessage());
               damage = e;
               to = e.position() - 1;
             }

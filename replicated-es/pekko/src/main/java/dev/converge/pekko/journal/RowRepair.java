@@ -66,7 +66,7 @@ final class RowRepair {
       if (row.kind() == RowKind.EVENT.code()) {
         EventRecord event = EventRecordCodec.decode(row.payload());
         if (!event.hasItsHash()) {
-          return row.damaged("its content hash is wrong", null);
+          return row.damaged("its content hash does not match", null);
         }
       }
       return null;
@@ -85,18 +85,22 @@ final class RowRepair {
     StoredRow old =
         reader
             .stored(copy.origin(), copy.lsn())
-            .orElseThrow(() -> refused(copy, "there is no such row here"));
+            .orElseThrow(() -> refused(copy, "the row was not found on this node"));
     if (damage(old) == null) {
       return false;
     }
     EntryForm form = EntryForm.of(copy.entry());
     if (!form.key().equals(old.key()) || form.kind().code() != old.kind()) {
       throw refused(
-          copy, "the row here is of '" + old.key() + "', the copy of '" + form.key() + "'");
+          copy, "the local row belongs to '"
+              + old.key()
+              + "', but the copy belongs to '"
+              + form.key()
+              + "'");
     }
     EventRecord event = copy.entry() instanceof LogEntry.Event entry ? good(copy, entry) : null;
     if (event != null && event.time().packed() != old.time()) {
-      throw refused(copy, "the times differ");
+      throw refused(copy, "the timestamps differ");
     }
     byte[] after = new DependencyCodec().bytes(copy.after(), id -> number(copy, id));
     int check =
@@ -112,7 +116,7 @@ final class RowRepair {
     // speak.
     // Of an erased one neither says anything any more: time and place do.
     if ((old.check() == null || check != old.check()) && !isErased && !isSame(event, old)) {
-      throw refused(copy, "it is not what was written here");
+      throw refused(copy, "the copy differs from the row that was written on this node");
     }
     writing.transaction(
         connection ->
@@ -144,7 +148,7 @@ final class RowRepair {
     } catch (WireException e) {
       throw refused(copy, String.valueOf(e.getMessage()));
     }
-    throw refused(copy, "the copy is damaged too");
+    throw refused(copy, "the copy is also damaged");
   }
 
   private static boolean isSame(@Nullable EventRecord event, StoredRow old) {
@@ -158,6 +162,6 @@ final class RowRepair {
 
   private static JournalException refused(LogRow copy, String why) {
     return new JournalException(
-        "row " + copy.lsn() + " of " + copy.origin() + " is not repaired: " + why, null);
+        "row " + copy.lsn() + " of " + copy.origin() + " cannot be repaired: " + why, null);
   }
 }

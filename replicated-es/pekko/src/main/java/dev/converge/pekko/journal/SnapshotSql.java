@@ -169,7 +169,7 @@ final class SnapshotSql {
         int check = row.getInt(6);
         if (!row.wasNull() && check != RowCheck.of(payload)) {
           throw new DamagedRowException(
-              persistenceId, row.getLong(1), null, 0, "its snapshot has a wrong checksum", null);
+              persistenceId, row.getLong(1), null, 0, "the checksum of its snapshot does not match", null);
         }
         return new Snapshot(
             persistenceId,

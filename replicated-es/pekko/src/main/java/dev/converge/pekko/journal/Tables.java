@@ -20,9 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tables for other data of a node than its journal, with what the journal's promises rest on: on H2
- * one transaction at a time writes, and what is committed survives a kill at any moment. An H2 file
- * must not be a journal's or that of other tables: writers of two objects would not take turns.
+ * Tables for node data other than the journal, with the same durability guarantees: on H2,
+ * only one transaction writes at a time, and committed data survives a process crash at any
+ * moment. An H2 file must not be shared with a journal or with another instance, because their
+ * writes would not be serialized.
  *
  * <p>Thread-safe. Every method blocks on the database.
  */
@@ -30,9 +31,9 @@ public final class Tables implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Tables.class);
 
   /**
-   * A suffix for a table definition that clusters rows by primary key; by default SQLite keeps them
-   * in insertion order with a separate key index. So rows that are next to each other by key are
-   * written, read and deleted together.
+   * A suffix for a table definition that clusters rows by primary key, so that rows with
+   * adjacent keys are written, read and deleted together. By default, SQLite keeps rows in
+   * insertion order with a separate key index.
    */
   public static final String BY_KEY = " /* by key */";
 
@@ -44,7 +45,7 @@ public final class Tables implements AutoCloseable {
 
   /** The body of a transaction. */
   public interface Work<T> {
-    /** Runs it, on a connection without auto-commit that is not to be kept. */
+    /** Runs the transaction. The connection has auto-commit disabled and must not be retained. */
     T run(Connection connection) throws SQLException;
   }
 
@@ -58,9 +59,9 @@ public final class Tables implements AutoCloseable {
   /**
    * Opens a database and creates the tables.
    *
-   * @param address an H2 file of their own, or a PostgreSQL database
-   * @param ddl statements that create what is not there, with the type names of H2
-   * @throws JournalException if it cannot be opened
+   * @param address a dedicated database file, or a PostgreSQL database
+   * @param ddl statements that create any missing tables, using H2's type names
+   * @throws JournalException if the database cannot be opened
    */
   public static Tables open(DatabaseAddress address, List<String> ddl) {
     CarriedFile.prepare(address, connection -> create(connection, address.dialect(), ddl));
@@ -95,7 +96,7 @@ public final class Tables implements AutoCloseable {
   /**
    * Returns the address of the H2 file {@code name} in {@code folder}.
    *
-   * @param isFlushed whether commits are forced to the disk
+   * @param isFlushed whether commits are flushed to disk
    */
   public static DatabaseAddress file(Path folder, String name, boolean isFlushed) {
     return new DatabaseFile(Dialect.H2, folder, name).address(isFlushed);
@@ -115,10 +116,10 @@ public final class Tables implements AutoCloseable {
   }
 
   /**
-   * Runs a transaction that writes, in turn; it is committed on return.
+   * Runs and commits a write transaction. Write transactions are serialized.
    *
-   * @throws SQLException if it did not take place, or (PostgreSQL) if that is not known
-   * @throws FencedException if another process has opened the tables since; nothing is written
+   * @throws SQLException if the transaction failed or, with PostgreSQL, if its outcome is unknown
+   * @throws FencedException if another process has since opened the tables; nothing is written
    */
   public <T> T write(Work<T> work) throws SQLException {
     try {
@@ -141,11 +142,13 @@ public final class Tables implements AutoCloseable {
   }
 
   /**
-   * Returns whether the database lacked commits that it had confirmed, as after a failover of its
-   * server to one that was behind, since the last call. What is not in memory is lost.
+   * Returns whether the database was found to have lost acknowledged commits since the last
+   * call, for example after a failover to a lagging standby. Such data is lost unless it is still
+   * in memory.
    *
-   * @param isAsked whether to ask a server now; else what the last writes have found
-   * @throws FencedException as above
+   * @param isAsked whether to query the server now; otherwise, the result reflects what recent
+   *     writes detected
+   * @throws FencedException if another process has since opened the tables
    */
   public boolean takeLost(boolean isAsked) throws SQLException {
     if (isAsked && isAtServer()) {
@@ -163,7 +166,7 @@ public final class Tables implements AutoCloseable {
     return scrubber.scrub();
   }
 
-  /** Runs a transaction that only reads. */
+  /** Runs a read-only transaction. */
   public <T> T read(Work<T> work) throws SQLException {
     try (Connection connection = pool.getConnection()) {
       connection.setAutoCommit(false);
@@ -178,7 +181,10 @@ public final class Tables implements AutoCloseable {
     }
   }
 
-  /** Runs a read of all data, during which the server may be silent for a long time. */
+  /**
+   * Runs a long read, such as a full scan, during which the server may not respond for a long
+   * time.
+   */
   public <T> T readAll(Work<T> work) throws SQLException {
     return read(
         connection -> {
@@ -204,7 +210,7 @@ public final class Tables implements AutoCloseable {
     try (Connection connection = pool.getConnection()) {
       writing.turns().closing(connection);
     } catch (SQLException e) {
-      LOG.warn("the database was not there when it was closed: {}", e.getMessage());
+      LOG.warn("the database was unavailable while it was being closed: {}", e.getMessage());
     }
     pool.close();
     scrubber.close();

@@ -62,7 +62,7 @@ final class TablesOwner {
     try (PreparedStatement query = connection.prepareStatement(sql);
         ResultSet row = query.executeQuery()) {
       if (!row.next()) {
-        throw new SQLException("the table tables_owner has lost its row; restore the database");
+        throw new SQLException("the row of table tables_owner is missing; restore the database");
       }
       found(row.getLong(1), row.getLong(2));
       return row.getLong(2);

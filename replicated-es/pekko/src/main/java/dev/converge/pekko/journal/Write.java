@@ -17,7 +17,7 @@ public record Write(String persistenceId, List<Row> rows, CompletableFuture<Void
     implements Job {
   @Override
   public String what() {
-    return "a write of " + persistenceId;
+    return "a write to " + persistenceId;
   }
 
   @Override

@@ -1,13 +1,13 @@
 /**
- * A replica's own database: its schema, its identity, and its log. Every event of every entity goes
- * through one thread into one table, in commit order and numbered; Pekko's journal plugin is a door
- * to it.
+ * A replica's database: its schema, its identity and its log. A single thread writes the
+ * events of all entities to one table, numbered in commit order. The Pekko journal plugin is an
+ * adapter for this log.
  *
- * <p>The replica id is created together with the database, so that an empty database is a new
+ * <p>The replica id is created together with the database, so an empty database is always a new
  * writer.
  *
- * <p>{@code journal.database} has the connections and locks below it, {@code journal.row} the forms
- * of a row; both are for this package alone.
+ * <p>{@code journal.database} contains the underlying connections and locks, and {@code
+ * journal.row} the row formats. Both are internal to this package.
  */
 @NullMarked
 package dev.converge.pekko.journal;

@@ -61,7 +61,7 @@ final class Admissions {
       return new Answer.TooLate();
     }
     if (!epochs.isMember()) {
-      return waits("this node is no member itself");
+      return waits("this node is not a member");
     }
     if (epochs.set().contains(joiner)) {
       return admitted(joiner);
@@ -69,14 +69,12 @@ final class Admissions {
     for (ReplicaId member : epochs.set().members()) {
       if (member.name().equals(joiner.name()) && isAlive.test(member)) {
         return waits(
-            "a replica by the name of "
-                + joiner.name()
-                + " lives; two nodes may not have one name");
+            "a replica named " + joiner.name() + " is still running; node names must be unique");
       }
     }
     proposals.join(joiner);
     String refusal = proposals.lastRefusal();
-    return waits("it is proposed" + (refusal.isEmpty() ? "" : "; lately refused: " + refusal));
+    return waits("the join has been proposed" + (refusal.isEmpty() ? "" : "; last rejection: " + refusal));
   }
 
   private Answer waits(String reason) {
@@ -88,14 +86,14 @@ final class Admissions {
     if (record != null) {
       return shell.log.held().covers(record.holds())
           ? new Answer.LetIn(record, MembershipForms.durable(epochs.membership().durable()))
-          : waits("this node lacks something that its sponsor had");
+          : waits("this node has not yet received all data that the sponsor held");
     }
     ReplicaId sponsor = sponsorOf(joiner);
     EpochChange end = sponsor == null ? null : epochs.membership().retirementOf(sponsor);
     if (sponsor != null && end != null && shell.log.held().get(sponsor) >= end.cutOff(sponsor)) {
       return new Answer.TooLate();
     }
-    return waits("the join record of " + sponsor + " has not come");
+    return waits("the join record of " + sponsor + " has not arrived");
   }
 
   private @Nullable ReplicaId sponsorOf(ReplicaId joiner) {
@@ -130,9 +128,9 @@ final class Admissions {
                   MembershipForms.joinRecord(
                       JoinRecord.write(change, promise, shell.clock.now(), held)));
             }),
-        row -> LOG.info("{} joins; its record is {} of this log", joiner, row.lsn()),
+        row -> LOG.info("{} is joining; its join record is row {} of this log", joiner, row.lsn()),
         error -> {
-          LOG.warn("the record for {} cannot be written yet: {}", joiner, error.toString());
+          LOG.warn("cannot write the join record for {} yet: {}", joiner, error.toString());
           shell.later(shell.settings.patience(), () -> writing.remove(joiner));
         });
   }
@@ -141,7 +139,7 @@ final class Admissions {
   CompletionStage<byte[]> export(ReplicaId joiner, byte[] question) {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     if (!epochs.set().contains(joiner)) {
-      answer.completeExceptionally(new MembershipException(joiner + " is no member"));
+      answer.completeExceptionally(new MembershipException(joiner + " is not a member"));
       return answer;
     }
     byte[] cursor = JoinForms.readCursor(question);

@@ -34,10 +34,12 @@ final class CatchUp {
         shell.then(
             shell.link.ask(name, MajorityReads.TOPIC, new byte[0], limit),
             bytes -> waiting.answered(name, bytes),
-            error -> waiting.fail(name + " does not say what it has: " + error.getMessage()));
+            error -> waiting.fail(name + " did not report its log positions: " + error.getMessage()));
       }
     }
-    shell.later(limit, () -> waiting.fail("within " + limit.toSeconds() + " s not all had come"));
+    shell.later(limit, () -> waiting.fail("catching up did not complete within "
+        + limit.toSeconds()
+        + " s"));
     waiting.look();
   }
 
@@ -46,7 +48,7 @@ final class CatchUp {
       wanted = wanted.merge(MajorityReads.vectorOf(bytes));
       asked.remove(name);
     } catch (WireException e) {
-      fail(name + " answers what this node cannot read: " + e.getMessage());
+      fail(name + " sent a response that this node cannot decode: " + e.getMessage());
     }
   }
 

@@ -65,7 +65,7 @@ final class Confirmations {
     CompletableFuture<Void> done = new CompletableFuture<>();
     if (replicas < 0) {
       done.completeExceptionally(
-          new IllegalArgumentException("a number of replicas is not negative: " + replicas));
+          new IllegalArgumentException("the number of replicas must not be negative, but was " + replicas));
       return done;
     }
     shell.runOrFail(
@@ -135,11 +135,9 @@ final class Confirmations {
             .completeExceptionally(
                 new TimeoutException(
                     wait.replicas() == 0
-                        ? "a majority has not confirmed in time"
+                        ? "a majority did not acknowledge in time"
                         : count(wait.rows(), wait.replicas())
-                            + " of "
-                            + wait.replicas()
-                            + " replicas have confirmed in time"));
+                            + " of " + wait.replicas() + " replicas acknowledged in time"));
       }
     }
   }

@@ -78,7 +78,7 @@ final class DiskCheck {
           done -> {},
           error -> {
             stored = null;
-            LOG.warn("the boot id cannot be stored: {}", error.toString());
+            LOG.warn("cannot store the boot id: {}", error.toString());
           });
     }
   }
@@ -102,9 +102,9 @@ final class DiskCheck {
   private static Last decode(byte[] bytes) {
     try {
       return FormReader.read(
-          "the last boot", FORM, bytes, in -> new Last(in.textOrNull(), in.flag()));
+          "the last boot record", FORM, bytes, in -> new Last(in.textOrNull(), in.flag()));
     } catch (WireException e) {
-      LOG.warn("{}; the disk is taken as sure", e.getMessage());
+      LOG.warn("{}; assuming that the disk lost no commits", e.getMessage());
       return new Last(null, true);
     }
   }

@@ -176,7 +176,7 @@ final class Epochs {
       Membership current = before.step(new MembershipInput.Stored(shell.log.held())).state();
       step = current.step(input);
     } catch (IllegalArgumentException e) {
-      LOG.error("the set of replicas cannot take {}: {}", input, e.getMessage());
+      LOG.error("the replica set cannot process {}: {}", input, e.getMessage());
       done();
       return;
     }
@@ -199,7 +199,7 @@ final class Epochs {
   }
 
   private void failed(Throwable error) {
-    LOG.warn("the set of replicas cannot be stored, and is tried again: {}", error.toString());
+    LOG.warn("cannot store the replica set; retrying: {}", error.toString());
     // Whoever waits for an answer asks again.
     shell.later(AFTER_ERROR, this::done);
   }

@@ -55,6 +55,6 @@ final class FinalityRequests {
 
   /** Returns the time that a peer's request asks for. */
   static HybridTimestamp decode(byte[] request) {
-    return FormReader.read("a request for a promise", FORM, request, FormReader::time);
+    return FormReader.read("a watermark request", FORM, request, FormReader::time);
   }
 }

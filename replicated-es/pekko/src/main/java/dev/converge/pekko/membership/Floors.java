@@ -107,10 +107,10 @@ final class Floors {
               hasInherited = true;
               store();
             } catch (WireException e) {
-              LOG.debug("the stable history of {} cannot be read", peer, e);
+              LOG.debug("cannot decode the stable history of {}", peer, e);
             }
           },
-          error -> LOG.debug("{} does not give its stable history", peer, error));
+          error -> LOG.debug("cannot get the stable history of {}", peer, error));
     }
   }
 
@@ -118,7 +118,7 @@ final class Floors {
     shell.then(
         shell.log.putState(STATE, history.encode()),
         stored -> {},
-        error -> LOG.debug("the stable history is stored with the next sample", error));
+        error -> LOG.debug("cannot store the stable history; retrying with the next sample", error));
   }
 
   private void announce(VersionVector next) {
@@ -135,7 +135,7 @@ final class Floors {
         },
         error -> {
           LOG.warn(
-              "a floor cannot be written; the next one stands in for it: {}", error.toString());
+              "cannot write a floor record; the next one will replace it: {}", error.toString());
           busy = false;
         });
   }

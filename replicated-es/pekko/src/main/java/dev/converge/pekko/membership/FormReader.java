@@ -42,16 +42,20 @@ final class FormReader {
       long found = in.number();
       if (found != form) {
         throw new WireException(
-            what + " of form " + found + "; this node reads form " + form + ", upgrade it", null);
+            what + " has format version "
+                + found
+                + ", but this node reads version "
+                + form
+                + "; upgrade this node", null);
       }
       T value = body.apply(in);
       in.expect(JsonToken.END_ARRAY, "the end of " + what);
       if (p.nextToken() != null) {
-        throw new WireException("more bytes behind " + what, null);
+        throw new WireException("unexpected bytes after " + what, null);
       }
       return value;
     } catch (IOException | IllegalArgumentException | ArithmeticException e) {
-      throw new WireException("not " + what + ": " + e.getMessage(), e);
+      throw new WireException("cannot decode " + what + ": " + e.getMessage(), e);
     }
   }
 
@@ -59,11 +63,11 @@ final class FormReader {
     try {
       JsonToken token = p.nextToken();
       if (token == null) {
-        throw new WireException("the bytes end early", null);
+        throw new WireException("unexpected end of input", null);
       }
       return token;
     } catch (IOException e) {
-      throw new WireException("not CBOR: " + e.getMessage(), e);
+      throw new WireException("invalid CBOR: " + e.getMessage(), e);
     }
   }
 
@@ -79,7 +83,7 @@ final class FormReader {
     try {
       return p.getLongValue();
     } catch (IOException e) {
-      throw new WireException("a number out of range: " + e.getMessage(), e);
+      throw new WireException("number out of range: " + e.getMessage(), e);
     }
   }
 
@@ -94,7 +98,7 @@ final class FormReader {
   String text() {
     String text = textOrNull();
     if (text == null) {
-      throw new WireException("expected a text, found null", null);
+      throw new WireException("expected a string, found null", null);
     }
     return text;
   }
@@ -105,12 +109,12 @@ final class FormReader {
       return null;
     }
     if (token != JsonToken.VALUE_STRING) {
-      throw new WireException("expected a text, found " + token, null);
+      throw new WireException("expected a string, found " + token, null);
     }
     try {
       return p.getText();
     } catch (IOException e) {
-      throw new WireException("not a text: " + e.getMessage(), e);
+      throw new WireException("invalid string: " + e.getMessage(), e);
     }
   }
 
@@ -119,7 +123,7 @@ final class FormReader {
     try {
       return p.getBinaryValue();
     } catch (IOException e) {
-      throw new WireException("not bytes: " + e.getMessage(), e);
+      throw new WireException("invalid binary value: " + e.getMessage(), e);
     }
   }
 
@@ -138,7 +142,7 @@ final class FormReader {
   <T> List<T> list(Function<FormReader, T> form) {
     long size = number();
     if (size < 0 || size > MAX_LIST) {
-      throw new WireException("a list of " + size + " entries", null);
+      throw new WireException("invalid list size " + size, null);
     }
     List<T> list = new ArrayList<>();
     for (long i = 0; i < size; i++) {
@@ -151,7 +155,7 @@ final class FormReader {
     TreeSet<ReplicaId> replicas = new TreeSet<>();
     for (ReplicaId replica : list(FormReader::replica)) {
       if (!replicas.add(replica)) {
-        throw new WireException("a set names " + replica + " twice", null);
+        throw new WireException("a set contains " + replica + " twice", null);
       }
     }
     return replicas;
@@ -161,7 +165,7 @@ final class FormReader {
     Map<ReplicaId, Long> entries = new TreeMap<>();
     for (Map.Entry<ReplicaId, Long> e : list(in -> Map.entry(in.replica(), in.number()))) {
       if (entries.put(e.getKey(), e.getValue()) != null) {
-        throw new WireException("a vector names " + e.getKey() + " twice", null);
+        throw new WireException("a version vector contains " + e.getKey() + " twice", null);
       }
     }
     return VersionVector.of(entries);

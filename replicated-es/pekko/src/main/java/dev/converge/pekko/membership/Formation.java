@@ -67,7 +67,7 @@ record Formation(
 
     static Durable decode(byte[] bytes) {
       return FormReader.read(
-          "the state of the formation",
+          "the cluster formation state",
           FORM,
           bytes,
           in -> new Durable(in.maybe(FormReader::replica), null, in.flag()));
@@ -233,18 +233,18 @@ record Formation(
         continue;
       }
       if (peer == null) {
-        return name + " has not been met";
+        return name + " has not been reached yet";
       }
       if (peer.greeting().state() == Greeting.State.JOINING) {
-        return name + " is about to join another set";
+        return name + " is about to join another replica set";
       }
       if (!peer.greeting().configured().equals(configured)) {
         return name
             + " is configured with the nodes "
-            + peer.greeting().configured()
-            + ", this one with "
-            + configured
-            + "; give all the same list";
+                + peer.greeting().configured()
+                + ", but this node with "
+                + configured
+                + "; configure the same list on all nodes";
       }
     }
     ReplicaId pledged = durable.pledged();

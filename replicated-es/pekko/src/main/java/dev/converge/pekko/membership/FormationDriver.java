@@ -94,7 +94,7 @@ final class FormationDriver {
           shell.log.putState(Epochs.STATE, MembershipForms.durable(set)),
           stored -> {
             formation = step.state();
-            LOG.info("{} belongs to the first set of replicas, {}", shell.self(), first.members());
+            LOG.info("{} is a member of the initial replica set {}", shell.self(), first.members());
             listener.formed(set);
           },
           this::failed);
@@ -107,7 +107,7 @@ final class FormationDriver {
 
   private void failed(Throwable error) {
     LOG.warn(
-        "the first set of replicas cannot be stored, and is tried again: {}", error.toString());
+        "cannot store the initial replica set; retrying: {}", error.toString());
     shell.later(AFTER_ERROR, this::done);
   }
 
@@ -117,7 +117,7 @@ final class FormationDriver {
       if (effect instanceof Formation.Effect.Say say) {
         peers.say(say.peer(), say.message());
       } else if (effect instanceof Formation.Effect.Join) {
-        LOG.info("others have formed a set of replicas without {}; it joins", shell.self());
+        LOG.info("other nodes have formed a replica set without {}; joining it", shell.self());
         listener.joins();
       }
     }
@@ -132,10 +132,9 @@ final class FormationDriver {
   @Nullable String refusesWrites() {
     boolean isEmpty = shell.log.held().get(shell.self()) == 0;
     return isEmpty && !graceIsOver && !formation.isKnownToBeFirst()
-        ? "the database is empty; this node first asks its peers whether they expect it, for at"
-            + " most "
+        ? "the database is empty; waiting up to "
             + shell.settings.grace().toMillis()
-            + " ms"
+            + " ms for peers to report whether this node was already a member"
         : null;
   }
 
@@ -143,7 +142,7 @@ final class FormationDriver {
   String status() {
     String waitsFor = formation.waitsFor();
     return waitsFor != null
-        ? "no set of replicas yet: " + waitsFor
-        : "the first set of replicas waits for " + formation.founder();
+        ? "no replica set has been formed yet: " + waitsFor
+        : "the initial replica set is waiting for " + formation.founder();
   }
 }

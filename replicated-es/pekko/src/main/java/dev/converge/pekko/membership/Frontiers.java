@@ -54,7 +54,7 @@ final class Frontiers {
       // No floor passes the sponsor's before the record is known, and the joiner starts from that.
       floors.join(record.joiner(), floors.vector());
     } catch (IllegalArgumentException e) {
-      LOG.error("{} joined too late, what is final may change: {}", record.joiner(), e.toString());
+      LOG.error("{} joined too late, so final events may change: {}", record.joiner(), e.toString());
     }
   }
 
@@ -81,7 +81,7 @@ final class Frontiers {
     try {
       members.promised(replica, promise);
     } catch (IllegalArgumentException e) {
-      LOG.error("{}: {}; it does not count", replica, e.getMessage());
+      LOG.error("ignoring the watermark of {}: {}", replica, e.getMessage());
     }
   }
 

@@ -41,7 +41,7 @@ record Greeting(
           return state;
         }
       }
-      throw new WireException("a state of a node by the number " + code, null);
+      throw new WireException("unknown node state " + code, null);
     }
   }
 
@@ -50,7 +50,7 @@ record Greeting(
     configured = Collections.unmodifiableNavigableSet(new TreeSet<>(configured));
     addresses = Collections.unmodifiableMap(new TreeMap<>(addresses));
     if ((state == State.FORMED) == first.isEmpty()) {
-      throw new IllegalArgumentException(state + " with the first set " + first);
+      throw new IllegalArgumentException(state + " is inconsistent with the initial replica set " + first);
     }
   }
 
@@ -66,7 +66,7 @@ record Greeting(
   }
 
   static Greeting decode(byte[] bytes) {
-    return FormReader.read("a greeting", FORM, bytes, Greeting::read);
+    return FormReader.read("a handshake", FORM, bytes, Greeting::read);
   }
 
   static Greeting read(FormReader in) {
@@ -84,7 +84,7 @@ record Greeting(
 
   private static String name(String name) {
     if (!ReplicaId.isValidName(name)) {
-      throw new WireException("not a replica's name: '" + name + "'", null);
+      throw new WireException("invalid replica name '" + name + "'", null);
     }
     return name;
   }

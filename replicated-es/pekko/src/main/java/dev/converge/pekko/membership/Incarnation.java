@@ -53,7 +53,7 @@ final class Incarnation {
   private volatile @Nullable Member member;
   private volatile Frontier frontier = Frontier.NONE;
   private volatile @Nullable Membership membership;
-  private volatile @Nullable String refusal = "this node starts";
+  private volatile @Nullable String refusal = "this node is starting";
   private volatile ReplicaLife.Phase phase = ReplicaLife.Phase.JOINING;
   private final CompletableFuture<Boolean> succeeded = new CompletableFuture<>();
   private Succession.@Nullable Choice choice;
@@ -170,7 +170,7 @@ final class Incarnation {
    * written, also in a process before, what is here is carried over by another one.
    */
   private void join(List<EpochChange> former) {
-    refusal = "this replica joins a set that others have formed";
+    refusal = "this replica is joining an existing replica set";
     shell.then(
         // Behind what was handed to the journal before.
         shell.log.putState(FormationDriver.STATE, new Formation.Durable(null, null, true).encode()),
@@ -182,7 +182,7 @@ final class Incarnation {
           }
         },
         error -> {
-          LOG.warn("that this replica joins cannot be stored: {}", error.toString());
+          LOG.warn("cannot store that this replica is joining: {}", error.toString());
           shell.later(Duration.ofMillis(500), () -> join(former));
         });
   }
@@ -269,7 +269,7 @@ final class Incarnation {
         stored -> comeBack(),
         error -> {
           LOG.warn(
-              "the end of {} cannot be stored, and is tried again: {}",
+              "cannot store the end of incarnation {}; retrying: {}",
               shell.self(),
               error.toString());
           shell.later(Duration.ofMillis(500), () -> over(after));
@@ -278,7 +278,8 @@ final class Incarnation {
 
   /** Ends this incarnation; the next start continues the database as the successor. */
   private void handOver(ReplicaId successor) {
-    end("this node restarts as a new incarnation, because a member is unreachable after a crash");
+    end("this node is restarting as a new incarnation because a member is"
+        + " unreachable after a crash");
     shell.then(
         shell.log.putState(Succession.STATE, new Succession.Choice(successor, true).encode()),
         stored -> {
@@ -302,7 +303,7 @@ final class Incarnation {
     if (over) {
       return;
     }
-    end("the database lacks commits that it had confirmed; this node starts again");
+    end("the database has lost commits that it had acknowledged; this node is" + " restarting");
     if (member != null) {
       member.stop();
     }
@@ -348,7 +349,7 @@ final class Incarnation {
       refusal =
           open != null
               ? open.refusesWrites()
-              : joining != null ? "this replica joins: " + joining.status() : refusal;
+              : joining != null ? "this replica is joining: " + joining.status() : refusal;
       return;
     }
     phase = now.lifetime().phase();
@@ -486,7 +487,7 @@ final class Incarnation {
       notes.add(unformed.status());
     }
     if (joining != null) {
-      notes.add("joins: " + joining.status());
+      notes.add("joining: " + joining.status());
     }
     notes.addAll(level.notes());
     return notes;

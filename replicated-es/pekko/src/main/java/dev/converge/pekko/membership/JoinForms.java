@@ -37,7 +37,7 @@ final class JoinForms {
 
     static Ask decode(byte[] bytes) {
       return FormReader.read(
-          "a wish to join",
+          "a join request",
           FORM,
           bytes,
           in -> new Ask(in.list(MembershipForms::readChange), Greeting.addresses(in)));
@@ -78,7 +78,7 @@ final class JoinForms {
 
     static Answer decode(byte[] bytes) {
       return FormReader.read(
-          "the answer to a wish to join",
+          "a join response",
           FORM,
           bytes,
           in -> {
@@ -87,7 +87,7 @@ final class JoinForms {
               case 1 -> new Wait(in.text(), in.vector(), in.vector());
               case 2 -> new LetIn(MembershipForms.readJoin(in), in.bytes());
               case 3 -> new TooLate();
-              default -> throw new WireException("an answer of kind " + kind, null);
+              default -> throw new WireException("unknown response kind " + kind, null);
             };
           });
     }
@@ -98,7 +98,7 @@ final class JoinForms {
   }
 
   static byte[] readCursor(byte[] bytes) {
-    return FormReader.read("a question for a page", FORM, bytes, FormReader::bytes);
+    return FormReader.read("a page request", FORM, bytes, FormReader::bytes);
   }
 
   static byte[] page(ExportPage page) {
@@ -108,7 +108,7 @@ final class JoinForms {
 
   static ExportPage readPage(byte[] bytes) {
     return FormReader.read(
-        "a page of a snapshot",
+        "a snapshot page",
         FORM,
         bytes,
         in -> new ExportPage(in.bytes(), in.bytes(), in.vector()));
@@ -144,7 +144,7 @@ final class JoinForms {
           case 1 -> new LogEntry.Event(in.text(), in.bytes());
           case 2 -> new LogEntry.Join(in.bytes());
           case 3 -> new LogEntry.Floor(in.vector());
-          default -> throw new WireException("a row of kind " + kind, null);
+          default -> throw new WireException("unknown row kind " + kind, null);
         };
     return new LogRow(origin, lsn, after, entry, 0);
   }

@@ -44,7 +44,7 @@ final class Joining {
   private final List<EpochChange> former;
   private int turn;
   private boolean importing;
-  private String status = "no peer has been asked yet";
+  private String status = "no peer has been contacted yet";
 
   Joining(
       MembershipContext shell,
@@ -81,7 +81,7 @@ final class Joining {
       }
     }
     if (reachable.isEmpty()) {
-      status = "no peer can be reached";
+      status = "no peer is reachable";
       again();
       return;
     }
@@ -91,7 +91,7 @@ final class Joining {
         shell.link.ask(peer, JoinForms.JOIN, question, LIMIT),
         answer -> answered(peer, answer),
         error -> {
-          status = peer + " does not answer: " + error.getMessage();
+          status = peer + " did not respond: " + error.getMessage();
           again();
         });
   }
@@ -102,14 +102,14 @@ final class Joining {
       if (answer instanceof Answer.LetIn letIn) {
         letIn(peer, letIn);
       } else if (answer instanceof Answer.Wait wait) {
-        status = peer + " says: " + wait.reason();
+        status = peer + " reports: " + wait.reason();
         bring(peer, wait);
         again();
       } else {
         listener.tooLate();
       }
     } catch (WireException e) {
-      status = peer + " answers what this node cannot read: " + e.getMessage();
+      status = peer + " sent a response that this node cannot decode: " + e.getMessage();
       again();
     }
   }
@@ -140,8 +140,8 @@ final class Joining {
                 () ->
                     shell.then(
                         shell.link.ask(peer, JoinForms.FORMER, JoinForms.rows(rows), LIMIT),
-                        taken -> LOG.info("{} takes what a former incarnation has", peer),
-                        error -> LOG.info("{} does not take it: {}", peer, error.toString())));
+                        taken -> LOG.info("{} accepted the rows of a former incarnation", peer),
+                        error -> LOG.info("{} did not accept the rows of a former incarnation: {}", peer, error.toString())));
           }
         });
   }
@@ -154,7 +154,7 @@ final class Joining {
     }
     importing = true;
     Membership.Durable sponsor = MembershipForms.durable(letIn.membership());
-    LOG.info("{} is let in by {}, and gets what that one holds", shell.self(), peer);
+    LOG.info("{} was admitted by {} and is copying its data", shell.self(), peer);
     shell.then(
         shell.log.importBegin(),
         begun -> nextPage(new Import(peer, record, sponsor), new byte[0]),
@@ -169,7 +169,7 @@ final class Joining {
       listener.tooLate();
       return;
     }
-    status = "taking over a member's data failed, and begins again: " + error.getMessage();
+    status = "copying a member's data failed and will be restarted: " + error.getMessage();
     LOG.warn("{}: {}", shell.self(), status);
     again();
   }
@@ -188,7 +188,7 @@ final class Joining {
   }
 
   private void take(Import from, ExportPage page) {
-    status = "takes over what " + from.peer() + " holds";
+    status = "copying the data of " + from.peer();
     shell.then(
         shell.log.importPage(page.body()),
         taken -> {
@@ -209,7 +209,7 @@ final class Joining {
       return;
     }
     if (!held.covers(from.record().holds())) {
-      failed(new MembershipException(from.peer() + " gave less than the join record says"));
+      failed(new MembershipException(from.peer() + " sent less data than the join record requires"));
       return;
     }
     Membership.Durable membership =
@@ -233,7 +233,7 @@ final class Joining {
           try {
             marks.load(shell.log);
           } catch (JournalException | WireException e) {
-            LOG.warn("what was taken over cannot be read yet: {}", e.toString());
+            LOG.warn("cannot read the copied data yet: {}", e.toString());
             shell.run(
                 () ->
                     shell.later(shell.settings.retryInterval(), () -> joined(record, membership)));

@@ -98,18 +98,18 @@ record Level(int number, Map<ReplicaId, Forms> said) {
    */
   static Level decode(byte[] bytes) {
     return FormReader.read(
-        "the level of the set",
+        "the format version of the replica set",
         FORM,
         bytes,
         in -> {
           int number = Math.toIntExact(in.number());
           if (number > Forms.NEWEST) {
             throw new WireException(
-                "the replicas write form "
+                "the replicas now write format version "
                     + number
-                    + " by now, and this version reads "
+                    + ", but this release reads up to "
                     + Forms.NEWEST
-                    + "; start the newer version again",
+                    + "; start the newer release again",
                 null);
           }
           Map<ReplicaId, Forms> said = new TreeMap<>();

@@ -69,15 +69,15 @@ final class LevelKeeper {
           stored = next;
           if (next.number() > known.number()) {
             LOG.info(
-                "all replicas read form {}, which is written from now on; a node of an older"
-                    + " version is refused",
+                "all replicas support format version {}, which is written from now on;"
+                    + " nodes of older releases are rejected",
                 next.number());
             take(new Level(next.number(), known.said()));
           }
         },
         error -> {
           stores = false;
-          LOG.debug("what the replicas read is stored later: {}", error.toString());
+          LOG.debug("cannot store the replicas' format versions; will retry: {}", error.toString());
         });
   }
 
@@ -91,11 +91,11 @@ final class LevelKeeper {
               if (!forms.fits(own)) {
                 notes.add(
                     replica.name()
-                        + " is refused: it speaks versions "
-                        + forms
-                        + " of the peers' protocol, this node "
-                        + own
-                        + "; upgrade the older one");
+                        + " is rejected: it supports peer protocol versions "
+                            + forms
+                            + ", and this node "
+                            + own
+                            + "; upgrade the older node");
               }
             });
     return notes;

@@ -155,7 +155,7 @@ final class Lifetime {
         raise(raise);
       }
     } else if (effect instanceof LifeEffect.Fetch fetch) {
-      LOG.info("{} gives back what is missing here, up to {}", fetch.peer(), fetch.upTo());
+      LOG.info("recovering missing rows from {}, up to {}", fetch.peer(), fetch.upTo());
       shell.link.fetch(fetch.peer().name(), fetch.upTo());
     } else if (effect instanceof LifeEffect.AcceptWrites) {
       listener.acceptsWrites(true);
@@ -175,7 +175,7 @@ final class Lifetime {
           next();
         },
         error -> {
-          LOG.warn("a promise cannot be stored, and is tried again: {}", error.toString());
+          LOG.warn("cannot store a watermark; retrying: {}", error.toString());
           shell.later(AFTER_ERROR, () -> raise(raise));
         });
   }
@@ -202,10 +202,10 @@ final class Lifetime {
   String waitsFor() {
     return switch (life.phase()) {
       case CHECKING ->
-          "the journal may lack its last commits after a crash; waiting for "
+          "the journal may have lost its last commits in a crash; waiting for "
               + life.awaited().stream().map(ReplicaId::name).distinct().toList()
-              + " to report what they hold";
-      case FETCHING -> "getting back what was lost here, up to " + life.wanted();
+              + " to report their log positions";
+      case FETCHING -> "recovering lost rows from peers, up to " + life.wanted();
       default -> "";
     };
   }

@@ -111,7 +111,7 @@ record LinkAdapter(MembershipContext shell, Incarnation incarnation) implements 
     try {
       came(peer, from, Message.decode(message));
     } catch (WireException e) {
-      LOG.warn("{} says what this node cannot read: {}", peer, e.getMessage());
+      LOG.warn("cannot decode a message from {}: {}", peer, e.getMessage());
     }
   }
 

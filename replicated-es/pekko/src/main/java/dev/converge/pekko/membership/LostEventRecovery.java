@@ -106,7 +106,7 @@ final class LostEventRecovery {
 
   private void again(Throwable error, Runnable task) {
     LOG.warn(
-        "what a former incarnation had acknowledged cannot be brought back yet: {}",
+        "cannot recover the acknowledged writes of a former incarnation yet: {}",
         error.toString());
     shell.later(AFTER_ERROR, task);
   }
@@ -140,7 +140,7 @@ final class LostEventRecovery {
         bring(event.key(), event.record(), goOn);
       } catch (WireException e) {
         LOG.error(
-            "row {} of {} is damaged, and cannot be brought back", row.lsn(), attic.self(), e);
+            "row {} of {} is damaged and cannot be recovered", row.lsn(), attic.self(), e);
         goOn.run();
       }
     } else {
@@ -174,7 +174,7 @@ final class LostEventRecovery {
     shell.then(
         shell.log.putState(doneState(attic), new byte[] {1}),
         stored -> {
-          LOG.info("all that {} alone had acknowledged is back", attic.self());
+          LOG.info("all writes that only {} had acknowledged are recovered", attic.self());
           attics.remove();
           brought.add(attic.self());
           nextAttic();

@@ -49,7 +49,7 @@ final class MajorityReads {
               limit,
               () ->
                   answer.completeExceptionally(
-                      new TimeoutException("no majority has answered in time")));
+                      new TimeoutException("a majority did not respond in time")));
           ask();
         });
     return answer;
@@ -151,6 +151,6 @@ final class MajorityReads {
   }
 
   private static Held decode(byte[] bytes) {
-    return FormReader.read("what is held", FORM, bytes, in -> new Held(in.replica(), in.vector()));
+    return FormReader.read("the log positions of a replica", FORM, bytes, in -> new Held(in.replica(), in.vector()));
   }
 }

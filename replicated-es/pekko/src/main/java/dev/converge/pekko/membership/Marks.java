@@ -103,7 +103,7 @@ final class Marks {
 
   static Marks decode(byte[] bytes) {
     return FormReader.read(
-        "the joins and floors",
+        "the join and floor records",
         FORM,
         bytes,
         in -> {

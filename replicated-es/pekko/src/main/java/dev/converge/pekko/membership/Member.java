@@ -166,7 +166,8 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     promised();
     if (isStuck()) {
       LOG.warn(
-          "{} may lack what {} had, whose database is gone; it goes on as a new incarnation",
+          "{} may lack data held by {}, whose database is lost; continuing as a new"
+              + " incarnation",
           shell.self(),
           lifetime.awaited());
       over(LostEventRecovery.AS_RETIRED);
@@ -182,7 +183,7 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
       stop();
       listener.handOver(successor);
     } else if (succession.isOldCopy()) {
-      LOG.warn("{} was continued on another database; this one is an old copy", shell.self());
+      LOG.warn("{} was continued on another database; this database is an outdated copy", shell.self());
       over(LostEventRecovery.AS_RETIRED);
     } else {
       if (!isUnsure || !shell.maySucceed) {
@@ -239,14 +240,14 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
 
   @Override
   public void fenced(Collection<ReplicaId> replicas) {
-    LOG.info("the logs of {} are closed: somebody proposes to retire them", replicas);
+    LOG.info("fenced the logs of {}: their retirement has been proposed", replicas);
     frontiers.fence(replicas);
     shell.link.changed();
   }
 
   @Override
   public void began(ReplicaSet set, EpochChange change) {
-    LOG.info("epoch {} begins, with {}", set.epoch(), set.members());
+    LOG.info("epoch {} begins with members {}", set.epoch(), set.members());
     frontiers.began(set, change, applied);
     proposals.began();
     lifetime.gone(change);
@@ -264,7 +265,8 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
   @Override
   public void retired(long cutOff) {
     LOG.warn(
-        "{} was retired: what it holds of its own log behind {} comes back under a new incarnation",
+        "{} was retired: the rows of its own log after {} will be recovered under"
+            + " a new incarnation",
         shell.self(),
         cutOff);
     lifetime.take(new LifeInput.Retired(cutOff));
@@ -272,13 +274,13 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
 
   @Override
   public void gaveUp(Change change, String reason) {
-    LOG.info("the proposal {} came to nothing for now: {}", change, reason);
+    LOG.info("proposal {} was abandoned for now: {}", change, reason);
     proposals.gaveUp();
   }
 
   @Override
   public void refused(Change change, String reason) {
-    LOG.warn("the proposal {} is not possible: {}", change, reason);
+    LOG.warn("proposal {} was rejected: {}", change, reason);
     proposals.refused(change, reason);
   }
 
@@ -287,12 +289,12 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     String note =
         "epoch "
             + here.epoch()
-            + " is another one at "
+            + " differs on "
             + peer
-            + ": somebody used force on both sides. Choose one side, and give the nodes of the"
-            + " other a new incarnation (restore)";
+            + ": a membership change was forced on both sides. Choose one side, and give"
+            + " the nodes of the other side a new incarnation ('converge rejoin')";
     if (!notes.contains(note)) {
-      LOG.error("{}; here {}, there {}", note, here, there);
+      LOG.error("{}; local {}, remote {}", note, here, there);
       notes.add(note);
     }
   }
@@ -533,8 +535,9 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
   @Nullable String refusesWrites() {
     String waits = lifetime.waitsFor();
     if (isUnsure && !lifetime.awaited().isEmpty() && !succession.isSupported()) {
-      waits += "; it cannot continue without them until all members are upgraded and write form 2";
+      waits += "; it cannot continue without them until all members are upgraded and"
+          + " write format version 2";
     }
-    return accepts ? null : waits.isEmpty() ? "this replica starts" : waits;
+    return accepts ? null : waits.isEmpty() ? "this replica is starting" : waits;
   }
 }

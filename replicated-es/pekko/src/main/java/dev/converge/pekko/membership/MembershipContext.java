@@ -91,7 +91,8 @@ final class MembershipContext {
 
   static MembershipException over() {
     return new MembershipException(
-        "this incarnation of the replica is over; the node goes on with a new one in a moment");
+        "this incarnation of the replica has ended; the node will continue with a"
+            + " new one shortly");
   }
 
   void later(Duration delay, Runnable task) {

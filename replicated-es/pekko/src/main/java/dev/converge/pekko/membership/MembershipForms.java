@@ -42,7 +42,7 @@ final class MembershipForms {
 
   static Membership.Durable durable(byte[] bytes) {
     return FormReader.read(
-        "the state of the set of replicas",
+        "the replica set state",
         FORM,
         bytes,
         in -> {
@@ -99,7 +99,7 @@ final class MembershipForms {
     long round = in.number();
     @Nullable ReplicaId coordinator = in.maybe(FormReader::replica);
     if (round < 0 || (round == 0) != (coordinator == null)) {
-      throw new WireException("no ballot: round " + round + " of " + coordinator, null);
+      throw new WireException("invalid ballot: round " + round + " of " + coordinator, null);
     }
     return new Ballot(round, coordinator);
   }
@@ -148,7 +148,7 @@ final class MembershipForms {
       case 5 -> new Overtaken(in.number(), readBallot(in));
       case 6 -> new Decided(in.list(MembershipForms::readChange));
       case 7 -> new InEpoch(in.number());
-      default -> throw new WireException("a message about the set of kind " + kind, null);
+      default -> throw new WireException("unknown membership message kind " + kind, null);
     };
   }
 }

@@ -65,6 +65,7 @@ final class MembershipRecords {
         shell.log.putState(Incarnation.MARKS, marks.encode()),
         stored -> {},
         error ->
-            LOG.debug("joins and floors are read again at the next start: {}", error.toString()));
+            LOG.debug("cannot store the join and floor records; they are read again at the next"
+                + " start: {}", error.toString()));
   }
 }

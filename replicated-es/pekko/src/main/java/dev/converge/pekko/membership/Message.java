@@ -56,7 +56,7 @@ sealed interface Message {
    */
   static Message decode(byte[] bytes) {
     return FormReader.read(
-        "a message about the set of replicas",
+        "a membership message",
         FORM,
         bytes,
         in -> {
@@ -66,7 +66,7 @@ sealed interface Message {
             case 2 -> new PledgeAsk(in.replicas());
             case 3 -> new Pledge(in.replica());
             case 4 -> new About(in.replica(), MembershipForms.readMessage(in));
-            default -> throw new WireException("a message of kind " + kind, null);
+            default -> throw new WireException("unknown message kind " + kind, null);
           };
         });
   }

@@ -55,7 +55,7 @@ final class OldCopy {
     if (!asks) {
       asks = true;
       LOG.warn(
-          "{} has {} rows of {}, whose database has {}: it is an older copy",
+          "{} has {} rows of {}, but the local database has {}: it is an outdated copy",
           has.peer(),
           has.lsn(),
           shell.self(),
@@ -84,7 +84,7 @@ final class OldCopy {
     try {
       active.add(MajorityReads.replicaOf(bytes));
     } catch (WireException e) {
-      LOG.warn("a peer answers what this node cannot read: {}", e.getMessage());
+      LOG.warn("cannot decode a peer's response: {}", e.getMessage());
     }
     if (!isDecided && quorum.isAmong(active)) {
       isDecided = true;

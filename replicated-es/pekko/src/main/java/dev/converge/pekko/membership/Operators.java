@@ -42,12 +42,12 @@ final class Operators {
       }
       if (member == null) {
         throw new MembershipException(
-            "no member is called '" + name + "'; the members are " + set.members());
+            "member '" + name + "' not found; the members are " + set.members());
       }
       found.add(member);
     }
     if (found.isEmpty()) {
-      throw new MembershipException("name at least one of the members " + set.members());
+      throw new MembershipException("specify at least one of the members " + set.members());
     }
     return found;
   }
@@ -77,7 +77,7 @@ final class Operators {
     all.addAll(member.notes());
     String refused = member.proposals().lastRefusal();
     if (!refused.isEmpty()) {
-      all.add("lately refused: " + refused);
+      all.add("last rejection: " + refused);
     }
     for (ReplicaId replica : member.set().members()) {
       Formation.Peer met = peers.met(replica.name());
@@ -85,7 +85,7 @@ final class Operators {
           && met.id().equals(replica)
           && met.greeting().state() == Greeting.State.FORMED
           && !peers.isOfSameSet(replica)) {
-        all.add(replica + " belongs to another set of replicas, that of " + met.greeting().first());
+        all.add(replica + " belongs to another replica set, which was formed by " + met.greeting().first());
       }
     }
     member.set().superseded().stream()

@@ -120,7 +120,7 @@ final class Peers {
         shell.log.putState(STATE, bytes),
         stored -> {},
         error ->
-            LOG.warn("addresses cannot be stored: {}; they are learned again", error.toString()));
+            LOG.warn("cannot store peer addresses: {}; they will be discovered again", error.toString()));
   }
 
   /** Returns the replica that last answered to a name, with its greeting. */
@@ -164,7 +164,7 @@ final class Peers {
     try {
       return Greeting.decode(greeting);
     } catch (WireException e) {
-      LOG.warn("{} greets in a way that this node cannot read: {}", peer, e.getMessage());
+      LOG.warn("cannot decode the handshake of {}: {}", peer, e.getMessage());
       return null;
     }
   }

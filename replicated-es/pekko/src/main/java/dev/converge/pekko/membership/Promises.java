@@ -81,7 +81,7 @@ final class Promises {
         },
         error -> {
           // The journal logs the cause, once.
-          LOG.debug("a promise cannot be stored, and is tried again: {}", error.toString());
+          LOG.debug("cannot store a watermark; retrying: {}", error.toString());
           shell.later(AFTER_ERROR, this::promise);
         });
   }

@@ -260,8 +260,9 @@ final class Proposals {
         if (wish.done != null) {
           wish.done.completeExceptionally(
               new TimeoutException(
-                  "not decided in time; all who stay have to answer, also retire who cannot be"
-                      + " reached. The change may still be decided: look at the status"));
+                  "the change was not decided in time; all remaining members must respond,"
+                      + " so also retire those that are unreachable. The change may still take"
+                      + " effect: check the status"));
         }
       }
     }
@@ -274,7 +275,7 @@ final class Proposals {
       Change change = wish.change();
       Admission admission = change.admission();
       open.add(
-          (admission == null ? "retire " : "let in " + admission.joiner() + " instead of ")
+          (admission == null ? "retire " : "admit " + admission.joiner() + " in place of ")
               + names(change.retired())
               + (change.force() ? " by force" : ""));
     }

@@ -96,7 +96,7 @@ public final class Replicas implements ReplicaState {
                 }));
     return closed.exceptionally(
         error -> {
-          LOG.debug("not closed cleanly", error);
+          LOG.debug("the replica set did not close cleanly", error);
           return null;
         });
   }
@@ -246,7 +246,7 @@ public final class Replicas implements ReplicaState {
           ReplicaSet set = incarnation.set();
           if (set == null) {
             done.completeExceptionally(
-                new MembershipException("this node does not belong to a set of replicas yet"));
+                new MembershipException("this node does not belong to a replica set yet"));
           } else {
             CatchUp.with(set, shell, limit, done);
           }
@@ -278,9 +278,9 @@ public final class Replicas implements ReplicaState {
           if (now == null || !now.lifetime().isActive()) {
             answer.completeExceptionally(
                 new MembershipException(
-                    "this node has no say in the set of replicas now: "
-                        + (now == null ? "it belongs to none yet" : now.refusesWrites())
-                        + "; ask another one"));
+                    "this node cannot change the replica set now: "
+                        + (now == null ? "it is not a member yet" : now.refusesWrites())
+                        + "; use another node"));
             return;
           }
           try {
@@ -388,7 +388,8 @@ public final class Replicas implements ReplicaState {
 
   private static MembershipException alone(ReplicaId self) {
     return new MembershipException(
-        self + " is the only replica, and has nobody to be behind; it goes on as the backup was");
+        self + " is the only replica, so there is no peer to recover from; it continues"
+            + " with the data of the backup");
   }
 
   /** Says no more to a node that is gone for good, and that is in no configuration any more. */

@@ -79,7 +79,7 @@ final class StableHistory {
   void load(byte[] bytes) {
     List<Sample> read =
         FormReader.read(
-            "the history of the stable frontier",
+            "the stable frontier history",
             FORMAT,
             bytes,
             in -> in.list(one -> new Sample(one.number(), one.vector())));

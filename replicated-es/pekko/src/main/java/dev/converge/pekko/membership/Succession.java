@@ -194,7 +194,7 @@ final class Succession {
     try {
       active.add(MajorityReads.replicaOf(answer));
     } catch (WireException e) {
-      LOG.warn("the response of {} cannot be read: {}", member, e.getMessage());
+      LOG.warn("cannot decode the response of {}: {}", member, e.getMessage());
     }
     if (nextAttempt != null
         && chosen.equals(successor)
@@ -203,8 +203,8 @@ final class Succession {
         && set.isVoter(shell.self())
         && active.contains(member)) {
       LOG.info(
-          "{} may lack the end of its log and cannot reach all members; it proposes to continue"
-              + " as {}",
+          "{} may have lost the end of its log and cannot reach all members;"
+              + " proposing to continue as {}",
           shell.self(),
           chosen);
       epochs.offer(new MembershipInput.Propose(Change.admit(chosen, member)));
@@ -226,7 +226,7 @@ final class Succession {
       shell.then(
           shell.log.putState(STATE, new Choice(shell.self(), false).encode()),
           stored -> {},
-          error -> LOG.debug("the next start drops the successor: {}", error.toString()));
+          error -> LOG.debug("cannot discard the successor; it is discarded at the next start: {}", error.toString()));
     }
   }
 

@@ -41,7 +41,7 @@ public record MemoryBudget(long bytes) {
   /** Validates the size. */
   public MemoryBudget {
     if (bytes <= 0) {
-      throw new IllegalArgumentException("the memory budget must be positive, not " + bytes);
+      throw new IllegalArgumentException("the memory budget must be positive, but was " + bytes);
     }
   }
 

@@ -12,9 +12,10 @@ import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 
 /**
- * The tables of {@code pekko-persistence-jdbc} as it creates them ({@code event_journal}), on any
- * database that takes their names in double quotes and {@code LIMIT}, as H2 and PostgreSQL do. Only
- * reads. Event adapters are not applied: the mapping gets what was stored.
+ * Reads the default journal table of {@code pekko-persistence-jdbc} ({@code event_journal}).
+ * It works with any database that supports double-quoted identifiers and {@code LIMIT}, such as
+ * H2 and PostgreSQL, and never writes. Event adapters are not applied: the mapping receives the
+ * events as they were stored.
  */
 public final class JdbcOldEvents implements OldEvents {
   private static final String IDS =
@@ -30,36 +31,39 @@ public final class JdbcOldEvents implements OldEvents {
   private final PayloadReader payloads;
   private final String table;
 
-  /** Turns stored bytes into the old event. */
+  /** Deserializes the payload of an old event. */
   public interface PayloadReader {
     /**
-     * Returns the event of a row.
+     * Returns the event stored in a row.
      *
-     * @param serializer the id of the serializer that wrote it
-     * @param manifest what that serializer noted
-     * @throws Exception if it cannot be read
+     * @param serializer the id of the serializer that wrote the payload
+     * @param manifest the serializer's manifest
+     * @throws Exception if the payload cannot be deserialized
      */
     Object read(int serializer, String manifest, byte[] payload) throws Exception;
   }
 
   /**
-   * Reads table {@code event_journal}.
+   * Creates a reader for the table {@code event_journal}.
    *
-   * @param source connections to the old database
+   * @param source the data source of the old database
    */
   public JdbcOldEvents(DataSource source, PayloadReader payloads) {
     this(source, payloads, "event_journal");
   }
 
   /**
-   * Reads a table of another name.
+   * Creates a reader for a table with a custom name.
    *
-   * @param table letters, digits and underscores
+   * @param table the table name, consisting of letters, digits and underscores
    */
   public JdbcOldEvents(DataSource source, PayloadReader payloads, String table) {
     if (!table.matches("\\w{1,63}")) {
       throw new IllegalArgumentException(
-          "a table's name has letters, digits and underscores, not '" + table + "'");
+          "a table name must consist of 1 to 63 letters, digits and underscores, but"
+              + " was '"
+              + table
+              + "'");
     }
     this.source = source;
     this.payloads = payloads;
@@ -67,7 +71,8 @@ public final class JdbcOldEvents implements OldEvents {
   }
 
   /**
-   * Returns the serializers that an actor system is configured with, as the old application's was.
+   * Returns a payload reader that uses an actor system's serializers. Configure them as in the
+   * old application.
    */
   public static PayloadReader serializersOf(ActorSystem system) {
     Serialization serialization = SerializationExtension.get(system);

@@ -27,13 +27,14 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes migrated events as own ones into the database of a node that does not run. Only into
- * entities without a history, or with what an earlier run of the same migration left: their events
- * come after nothing that others have written. Each is applied to the state before it first, so
- * that nothing is stored that its entity cannot take. Single-threaded; blocks on the database.
+ * Writes migrated events as local events into the database of a stopped node. A target
+ * entity must have no history, or only events from an earlier run of the same migration, so
+ * that migrated events never follow other writes. Each event is first applied to the preceding
+ * state, so that nothing is stored that the entity cannot fold. Single-threaded; blocks on the
+ * database.
  *
- * @param <E> events
- * @param <S> states
+ * @param <E> the event type
+ * @param <S> the state type
  */
 public final class JournalTarget<E, S> implements MigrationTarget<E> {
   private static final int PAGE = 1_000;
@@ -43,7 +44,7 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
   private final NodeClock clock;
   private @Nullable Entity present;
 
-  /** Creates a target in that database. */
+  /** Creates a target that writes to {@code database}. */
   public JournalTarget(JournalDatabase database, EntityType<?, E, S> type, NodeClock clock) {
     this.database = database;
     this.type = type;
@@ -74,7 +75,7 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
 
     private void read() {
       if (!database.checkpoints(type.key(id)).isEmpty()) {
-        foreign = "a checkpoint";
+        foreign = "a snapshot";
       }
       long position = 0;
       List<LogRow> page = database.entityRows(type.key(id), position, PAGE);
@@ -148,7 +149,7 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
       } catch (RuntimeException e) {
         present = null; // its state is not what is stored
         throw new MigrationException(
-            migrated.request() + " is nothing that entity '" + id + "' can take: " + e, e);
+            migrated.request() + " cannot be applied to entity '" + id + "': " + e, e);
       }
     }
   }
@@ -169,10 +170,10 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
                   + id
                   + "' of type '"
                   + type.name()
-                  + "' has a history already ("
+                  + "' already has a history ("
                   + entity.foreign
-                  + "), and old events cannot come before it; migrate into a new cluster, or under"
-                  + " another id",
+                  + "), and old events cannot be inserted before it; migrate into a new"
+                  + " cluster, or use another id",
               null);
         }
         fresh.add(entity.next(event));

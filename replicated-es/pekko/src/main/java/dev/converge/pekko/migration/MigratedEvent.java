@@ -6,29 +6,30 @@ import dev.converge.engine.event.OriginId;
 import java.nio.charset.StandardCharsets;
 
 /**
- * An event to be made an own one.
+ * A converted event that is ready to be written as a local event.
  *
- * @param request its name; an event whose name has counted already must not be made again
- * @param writtenMillis when the old one was written, in milliseconds since the epoch; 0 if that is
- *     not known
- * @param event the event
- * @param <E> the replicated entity's events
+ * @param request the request id; an event whose id was already applied must not be written
+ *     again
+ * @param writtenMillis when the old event was written, in milliseconds since the epoch; 0 if
+ *     unknown
+ * @param event the converted event
+ * @param <E> the replicated entity's event type
  */
 public record MigratedEvent<E>(OriginId request, long writtenMillis, E event) {
   /** The prefix of the names of all migrated events. */
   static final String NAMED = "migrated:";
 
   /**
-   * Returns the time that the event gets: when the old one was written, if that is later than
-   * everything that it must be younger than, else the present.
+   * Returns the timestamp for the event: the original write time if that is after {@code
+   * floor}, and otherwise the current time.
    *
-   * <p>An old event's own time keeps the history readable, and puts it before what is written from
-   * now on. But a replica that has promised to write nothing as old cannot give it any more; then
-   * the order among the migrated events is kept and their times are those of the migration. So
-   * migrate before the first start of a replica that is to keep the times.
+   * <p>Keeping the original time keeps the history readable, and orders the event before all new
+   * writes. However, a replica cannot write an event that is older than its watermark. In that
+   * case, the migrated events keep their order but get the time of the migration. To preserve the
+   * original times, migrate before the replica's first start.
    *
-   * @param floor the newest of what the replica has promised, of the events that the entity holds,
-   *     and of the times given to migrated events before this one
+   * @param floor the latest of the replica's watermark, the timestamps of the entity's events,
+   *     and the timestamps assigned to earlier migrated events
    * @param now a fresh reading of the replica's clock, later than {@code floor}
    */
   public HybridTimestamp time(HybridTimestamp floor, HybridTimestamp now) {

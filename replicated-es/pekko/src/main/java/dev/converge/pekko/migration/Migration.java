@@ -9,20 +9,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Brings the events of ordinary persistent entities into replicated ones, entity by entity, page by
- * page. The old journal is only read; stop the old application first, or run the migration again
- * after it.
+ * Migrates the events of ordinary persistent entities into replicated entities, one entity
+ * and one page at a time. The old journal is only read. Stop the old application first, or run
+ * the migration again after stopping it.
  *
- * <p>Each event has a name, made of its persistence id and sequence number. So the migration may be
- * run again, from the beginning or from where it stopped, and events count once. It may also be run
- * at two nodes, by mistake or because the first has died: of two copies the earlier counts, and
- * since each node gives growing times, those that count have the old order: the earliest copy of an
- * event is earlier than any copy of the next. But copies of two nodes are concurrent events, and an
- * entity whose resolver judges such may decide on them; so let one node migrate.
+ * <p>Each event gets a request id derived from its persistence id and sequence number. The
+ * migration is therefore idempotent: it can be repeated from the beginning or resumed where it
+ * stopped. It also tolerates being run on two nodes, by mistake or after the first node failed.
+ * The earlier copy of each event is kept, and the original order is preserved because each node
+ * assigns increasing timestamps. However, copies from two nodes are concurrent events, which an
+ * entity's resolver may treat as conflicts, so migrate on one node only.
  *
  * <p>Single-threaded.
  *
- * @param <E> the replicated entity's events
+ * @param <E> the replicated entity's event type
  */
 public final class Migration<E> {
   private static final int PAGE = 500;
@@ -41,7 +41,7 @@ public final class Migration<E> {
   public interface Mapping<E> {
     /**
      * Maps an old persistence id to an entity id, such as {@code Cart|17} to {@code 17}; empty
-     * skips the entity. {@code 17} for {@code Cart|17}; empty: it is left out.
+     * skips the entity.
      */
     Optional<String> id(String persistenceId);
 
@@ -49,9 +49,10 @@ public final class Migration<E> {
     Optional<E> event(OldEvent old);
 
     /**
-     * Extracts the id after the type and the bar, in the form of Pekko's {@code PersistenceId}.
+     * Extracts the id after the type and the {@code |} separator, in the format of Pekko's
+     * {@code PersistenceId}.
      *
-     * @param type what stands before the bar
+     * @param type the part before the separator
      */
     static Optional<String> idBehind(String type, String persistenceId) {
       return persistenceId.startsWith(type + "|") && persistenceId.length() > type.length() + 1
@@ -63,10 +64,10 @@ public final class Migration<E> {
   /**
    * The progress of a migration.
    *
-   * @param entities old entities looked at
-   * @param read old events read
-   * @param appended events that are new; the others were here already
-   * @param leftOut old events that the mapping left out
+   * @param entities the number of old entities examined
+   * @param read the number of old events read
+   * @param appended the number of events written, excluding those that were already migrated
+   * @param leftOut the number of old events that the mapping skipped
    */
   public record Report(long entities, long read, long appended, long leftOut) {
     static final Report NOTHING = new Report(0, 0, 0, 0);
@@ -83,7 +84,7 @@ public final class Migration<E> {
   /**
    * Creates a migration.
    *
-   * @param patience how long the target may take for a page
+   * @param patience the timeout for writing one page to the target
    */
   public Migration(OldEvents from, Mapping<E> mapping, MigrationTarget<E> to, Duration patience) {
     this.from = from;
@@ -93,11 +94,11 @@ public final class Migration<E> {
   }
 
   /**
-   * Migrates all entities whose persistence ids start with {@code prefix}, after those that are
-   * done.
+   * Migrates all entities whose persistence ids start with {@code prefix}, resuming from
+   * {@code progress}.
    *
-   * @throws MigrationException if something fails; run it again
-   * @throws InterruptedException if the thread is interrupted; run it again
+   * @throws MigrationException if the migration fails; run it again
+   * @throws InterruptedException if the thread is interrupted; run the migration again
    */
   public Report all(String prefix, MigrationProgress progress) throws InterruptedException {
     Report report = Report.NOTHING;
@@ -118,8 +119,8 @@ public final class Migration<E> {
   /**
    * Migrates one entity.
    *
-   * @throws MigrationException as above
-   * @throws InterruptedException as above
+   * @throws MigrationException if the migration fails; run it again
+   * @throws InterruptedException if the thread is interrupted; run the migration again
    */
   public Report one(String persistenceId) throws InterruptedException {
     return entity(persistenceId, Report.NOTHING, MigrationProgress.none());
@@ -161,7 +162,7 @@ public final class Migration<E> {
       return mapping.event(old);
     } catch (RuntimeException e) {
       throw new MigrationException(
-          "the mapping fails for event " + old.sequence() + " of " + old.persistenceId() + ": " + e,
+          "the mapping failed for event " + old.sequence() + " of " + old.persistenceId() + ": " + e,
           e);
     }
   }

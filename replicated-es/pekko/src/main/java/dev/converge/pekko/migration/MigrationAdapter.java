@@ -4,29 +4,30 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 
 /**
- * A converter of an old application's events, for {@code ./converge migrate}: found by {@link
- * ServiceLoader} on the class path, by the name of the entity type. Has a constructor without
- * arguments.
+ * Converts an old application's events for {@code ./converge migrate}. Implementations are
+ * discovered on the class path with {@link ServiceLoader}, are selected by entity type name,
+ * and must have a no-argument constructor.
  *
- * @param <E> the events of the replicated entity
+ * @param <E> the replicated entity's event type
  */
 public interface MigrationAdapter<E> {
-  /** Returns the name of the entity type that old entities become. */
+  /** Returns the name of the target entity type. */
   String type();
 
   /**
-   * Converts an old event; empty skips it. Must be deterministic, because an interrupted migration
-   * starts again.
+   * Converts an old event; empty skips it. Must be deterministic, because an interrupted
+   * migration is repeated.
    *
-   * @param old its {@link OldEvent#event} is an {@link OldPayload}
-   * @throws RuntimeException if it cannot be read; the migration stops there and says why
+   * @param old the old event, whose {@link OldEvent#event} is an {@link OldPayload}
+   * @throws RuntimeException if the event cannot be read; the migration then stops and reports
+   *     the cause
    */
   Optional<E> event(OldEvent old);
 
   /**
    * Maps an old persistence id to an entity id; empty skips the entity.
    *
-   * @param prefix what the migrated persistence ids start with, such as {@code Cart|}
+   * @param prefix the common prefix of the migrated persistence ids, such as {@code Cart|}
    */
   default Optional<String> id(String persistenceId, String prefix) {
     return persistenceId.length() > prefix.length()

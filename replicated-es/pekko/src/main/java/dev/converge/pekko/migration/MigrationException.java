@@ -2,7 +2,10 @@ package dev.converge.pekko.migration;
 
 import org.jspecify.annotations.Nullable;
 
-/** The migration cannot go on; the message says where it stands and what to do. Run it again. */
+/**
+ * Thrown when a migration cannot continue. The message says where it stopped and what to do.
+ * It is safe to run the migration again.
+ */
 public final class MigrationException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -1,8 +1,8 @@
 package dev.converge.pekko.migration;
 
 /**
- * The saved position from which a stopped migration resumes. If it is lost, everything is read
- * again and still counts once.
+ * The saved position from which a stopped migration resumes. If it is lost, all events are
+ * read again and deduplicated.
  */
 public interface MigrationProgress {
   /** Returns the persistence id up to which all entities are done; empty at the beginning. */
@@ -16,7 +16,7 @@ public interface MigrationProgress {
   /** Receives the progress after each page of events, for display. Does nothing by default. */
   default void report(Migration.Report soFar) {}
 
-  /** Forgets everything. */
+  /** Returns an implementation that saves no progress. */
   static MigrationProgress none() {
     return new MigrationProgress() {
       @Override

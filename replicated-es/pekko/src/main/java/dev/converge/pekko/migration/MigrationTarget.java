@@ -4,20 +4,21 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Takes migrated events as own events of a replicated entity.
+ * Stores migrated events as local events of a replicated entity.
  *
- * @param <E> the entity's events
+ * @param <E> the entity's event type
  */
 public interface MigrationTarget<E> {
   /**
-   * Appends events to an entity: in the given order, each depending on all before it, those whose
-   * name has not counted here already, all of them or none; with the {@linkplain MigratedEvent#time
-   * times} that are still to be had. Completes when they are committed.
+   * Atomically appends events to an entity, skipping those whose request id was already
+   * applied. The events keep the given order, each depends on all earlier ones, and each gets the
+   * {@linkplain MigratedEvent#time timestamp} that is still available. Completes when they are
+   * committed.
    *
-   * @param id the entity
-   * @param events at least one
-   * @return how many were new; fails if they could not be stored, or if that is not known. To be
-   *     called again with the same events then
+   * @param id the entity's id
+   * @param events the events; must not be empty
+   * @return the number of new events. Fails if they could not be stored or the outcome is
+   *     unknown; in that case, retry with the same events
    */
   CompletionStage<Integer> append(String id, List<MigratedEvent<E>> events);
 }

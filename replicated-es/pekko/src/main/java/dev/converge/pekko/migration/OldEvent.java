@@ -1,11 +1,12 @@
 package dev.converge.pekko.migration;
 
 /**
- * An event of an ordinary persistent entity, as the old journal has it.
+ * An event of an ordinary persistent entity, as stored in the old journal.
  *
- * @param persistenceId the entity
- * @param sequence its place in the entity's history, from 1
- * @param writtenMillis when it was written, in milliseconds since the epoch; 0 if that is not known
- * @param event what the old entity persisted
+ * @param persistenceId the entity's persistence id
+ * @param sequence the event's sequence number, starting at 1
+ * @param writtenMillis when the event was written, in milliseconds since the epoch; 0 if
+ *     unknown
+ * @param event the persisted event
  */
 public record OldEvent(String persistenceId, long sequence, long writtenMillis, Object event) {}

@@ -1,9 +1,9 @@
 /**
- * The journal of ordinary Pekko entities as the first history of replicated ones. One idea: each
- * old event becomes an own event of the node that migrates, named after its place in the old
- * journal, so that however often and wherever it is migrated, it counts once.
+ * Migration from the journal of ordinary Pekko persistent entities to replicated entities.
+ * Each old event becomes a local event of the migrating node, with a request id derived from
+ * its position in the old journal, so repeated migrations on any node are deduplicated.
  *
- * <p>Begin with {@link dev.converge.pekko.migration.Migration}.
+ * <p>Start with {@link dev.converge.pekko.migration.Migration}.
  */
 @NullMarked
 package dev.converge.pekko.migration;

@@ -97,7 +97,7 @@ public final class ArteryPeerTransport implements PeerTransport {
     if (selection != null) {
       selection.tell(new PeerFrame(frame), ActorRef.noSender());
     } else if (current != null) {
-      LOG.debug("no address is known of peer '{}'; a frame to it is dropped", peer);
+      LOG.debug("dropping a frame for peer '{}', whose address is unknown", peer);
     }
   }
 

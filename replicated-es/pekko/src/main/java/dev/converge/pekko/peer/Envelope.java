@@ -63,7 +63,7 @@ public final class Envelope {
           .doFinal(message, 0, message.length, sealed, HEADER);
       return sealed;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has AES-GCM", e);
+      throw new IllegalStateException("the JDK does not provide AES-GCM", e);
     }
   }
 
@@ -88,7 +88,7 @@ public final class Envelope {
     } catch (AEADBadTagException e) {
       return null;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has AES-GCM", e);
+      throw new IllegalStateException("the JDK does not provide AES-GCM", e);
     }
   }
 

@@ -167,15 +167,15 @@ final class GreetingDriver {
               self,
               other,
               peer.name
-                  + " has another row "
-                  + other
-                  + " of this node's log than this node; up to row "
-                  + same
-                  + " they are the same. Its row "
-                  + yours.at()
-                  + " has the hash "
-                  + HexFormat.of().formatHex(yours.hash())
-                  + ". This node's database was continued twice, as after a backup was put back"));
+                  + " and this node have different versions of row "
+                      + other
+                      + " of this node's log; the logs match up to row "
+                      + same
+                      + ". The peer's row "
+                      + yours.at()
+                      + " has the hash "
+                      + HexFormat.of().formatHex(yours.hash())
+                      + ". This node's log has forked, for example because a backup was restored"));
       link.met(peer, hello, yours.lsn(), same, false);
       return;
     }
@@ -256,10 +256,10 @@ final class GreetingDriver {
       lsn = in.readNatural();
       in.expectEnd();
     } catch (DecodingException | IllegalArgumentException e) {
-      throw new PeerException("not a question for the hash of a row: " + e.getMessage());
+      throw new PeerException("invalid row hash request: " + e.getMessage());
     }
     if (lsn < 1 || lsn > log.held().get(origin)) {
-      throw new PeerException("row " + lsn + " of " + origin + " is not held here");
+      throw new PeerException("row " + lsn + " of " + origin + " was not found on this node");
     }
     server.row(
         origin,

@@ -165,7 +165,7 @@ final class LinkMachine {
     questions.tick(now);
     for (Peer peer : List.copyOf(peers.values())) {
       if (peer.peering.isLost(now)) {
-        about(peer, Level.INFO).log("peer {} is out of reach", peer.name);
+        about(peer, Level.INFO).log("peer {} is unreachable", peer.name);
         lost(peer);
       }
       if (peer.peering.helloIsDue(now)) {
@@ -265,11 +265,11 @@ final class LinkMachine {
             envelope.from(),
             0,
             peer.name
-                + " speaks versions "
-                + envelope.forms()
-                + " of the peers' protocol, this node "
-                + membership.forms()
-                + "; there is no link until the older one is upgraded"));
+                + " supports peer protocol versions "
+                    + envelope.forms()
+                    + ", and this node "
+                    + membership.forms()
+                    + "; they cannot replicate until the older node is upgraded"));
   }
 
   /**
@@ -286,12 +286,12 @@ final class LinkMachine {
       if (peer.clock.isOff()) {
         about(peer, Level.WARN)
             .log(
-                "the clock of {} is {} ms ahead of this node's (behind, if negative); set the one"
-                    + " that is wrong, or synchronise both",
+                "the clock of {} is {} ms ahead of this node's (behind, if negative);"
+                    + " correct the wrong clock, or synchronize both",
                 peer.name,
                 peer.clock.skew().orElse(0));
       } else {
-        about(peer, Level.INFO).log("the clock of {} agrees with this node's again", peer.name);
+        about(peer, Level.INFO).log("the clock of {} is in sync with this node's again", peer.name);
       }
     }
   }
@@ -315,7 +315,8 @@ final class LinkMachine {
     if (isLost(ownLsn)) {
       about(peer, Level.WARN)
           .log(
-              "{} has the own log up to {}, and here it ends at {}; the logs are compared again",
+              "{} has this node's log up to row {}, but the local log ends at {};"
+                  + " comparing the logs again",
               peer.name,
               ownLsn,
               log.held().get(self));
@@ -359,12 +360,12 @@ final class LinkMachine {
         }
       }
     } else if (Failures.cause(error) instanceof IllegalArgumentException) {
-      LOG.error("rows of peers do not fit the journal; they will come again", error);
+      LOG.error("the journal rejected rows from peers; they will be sent again", error);
       receiver.refused();
       storeAt = now + settings.timing().storeAgain();
     } else {
       if (storeAt == Long.MIN_VALUE) {
-        LOG.warn("rows of peers cannot be stored, and are tried again: {}", error.toString());
+        LOG.warn("cannot store rows from peers; retrying: {}", error.toString());
       }
       receiver.failed();
       storeAt = now + settings.timing().storeAgain();
@@ -488,7 +489,7 @@ final class LinkMachine {
     peer.met = replica;
     elsewhere = Math.max(elsewhere, ownLsn);
     about(peer, Level.INFO)
-        .log("met {} as {}, which has the own log up to {}", peer.name, replica, ownLsn);
+        .log("completed the handshake with {} as {}, which has this node's log up to row {}", peer.name, replica, ownLsn);
     if (isSame) {
       peer.sender.start(ownLsn);
     }
@@ -532,7 +533,7 @@ final class LinkMachine {
     if (peer == null || peer.peering.session() == 0) {
       answer.completeExceptionally(
           new PeerException(
-              peer == null ? "no peer has the name '" + name + "'" : name + " is out of reach"));
+              peer == null ? "peer '" + name + "' not found" : name + " is unreachable"));
       return;
     }
     questions.ask(name, topic, body, millis.getAsLong() + limitMillis, answer);

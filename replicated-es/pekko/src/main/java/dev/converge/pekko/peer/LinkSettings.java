@@ -79,11 +79,16 @@ public record LinkSettings(Timing timing, Limits limits) {
           || storeAgain < 1
           || skewLimit < 1) {
         throw new IllegalArgumentException(
-            "times of the peer link are positive, and the longest not below the first");
+            "peer link intervals must be positive, and a maximum must not be below its"
+                + " initial value");
       }
       if (lostAfter < 2 * heartbeat) {
         throw new IllegalArgumentException(
-            "lostAfter is at least two heartbeats: " + lostAfter + " ms for " + heartbeat + " ms");
+            "lostAfter must be at least two heartbeat intervals, but was "
+                + lostAfter
+                + " ms with an interval of "
+                + heartbeat
+                + " ms");
       }
     }
   }
@@ -142,7 +147,7 @@ public record LinkSettings(Timing timing, Limits limits) {
           || pageRows < 1
           || asks < 1) {
         throw new IllegalArgumentException(
-            "limits of the peer link are positive, and a frame has at least 1024 bytes");
+            "peer link limits must be positive, and the frame size at least 1024 bytes");
       }
     }
   }

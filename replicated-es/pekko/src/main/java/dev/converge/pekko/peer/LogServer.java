@@ -111,12 +111,12 @@ final class LogServer {
             origin,
             after + 1,
             peer
-                + " lacks row "
-                + (after + 1)
-                + " of "
-                + origin
-                + ", which was compacted away here; it has to join again, or get it from another"
-                + " peer"));
+                + " needs row "
+                    + (after + 1)
+                    + " of "
+                    + origin
+                    + ", which this node has compacted; it must rejoin, or get the row from"
+                    + " another peer"));
   }
 
   /**

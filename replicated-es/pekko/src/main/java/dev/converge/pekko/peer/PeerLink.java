@@ -123,7 +123,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
     onAsk(RowTraces.TOPIC, rowTraces::arrived);
     LOG.atInfo()
         .addKeyValue(LinkMachine.SESSION_FIELD, Long.toHexString(session))
-        .log("{} looks for its peers: {}", log.self(), names);
+        .log("{} is connecting to its peers: {}", log.self(), names);
     log.addRowListener(this::committed);
     transport.onReceive(this::received);
     transport.onNewWay(peer -> loop.execute(() -> machine.newWay(peer)));
@@ -184,7 +184,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
       }
       envelope = PeerMessageCodec.decode(message);
     } catch (WireException e) {
-      LOG.warn("a message is dropped: {}", e.getMessage());
+      LOG.warn("dropping a message: {}", e.getMessage());
       return;
     }
     if (names.contains(envelope.from().name())) {
@@ -200,7 +200,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
             machine.received(envelope);
           });
     } else {
-      LOG.debug("a message of {}, who is no peer of this node, is dropped", envelope.from());
+      LOG.debug("dropping a message from {}, which is not a peer of this node", envelope.from());
     }
   }
 
@@ -220,7 +220,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
           transport.send(peer, frame);
         }
       } catch (WireException e) {
-        LOG.error("a message to {} cannot be sent: {}", peer, e.getMessage());
+        LOG.error("cannot send a message to {}: {}", peer, e.getMessage());
       }
     }
 
@@ -256,7 +256,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
             try {
               rows = log.log(origin, after, maxRows, maxBytes);
             } catch (RuntimeException e) {
-              LOG.warn("rows of {} cannot be read for a peer: {}", origin, e.toString());
+              LOG.warn("cannot read rows of {} for a peer: {}", origin, e.toString());
             }
             List<LogRow> read = rows;
             loop.execute(() -> then.accept(read));
@@ -301,7 +301,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
         }
         reports.add(report);
       }
-      LOG.error("with peer {}: {}: {}", report.peer(), report.kind(), report.detail());
+      LOG.error("replication problem with peer {}: {}: {}", report.peer(), report.kind(), report.detail());
     }
 
     @Override
@@ -350,7 +350,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
   @Override
   public void addPeer(String peer, String address) {
     if (peer.equals(log.self().name())) {
-      throw new IllegalArgumentException("a node is no peer of itself: '" + peer + "'");
+      throw new IllegalArgumentException("a node cannot be its own peer: '" + peer + "'");
     }
     transport.setPeer(peer, address);
     names.add(peer);

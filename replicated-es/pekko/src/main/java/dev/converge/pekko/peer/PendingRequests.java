@@ -32,7 +32,7 @@ final class PendingRequests {
       String peer, String topic, byte[] body, long until, CompletableFuture<byte[]> answer) {
     if (waiting.values().stream().filter(w -> w.peer().equals(peer)).count() >= maxEach) {
       answer.completeExceptionally(
-          new PeerException(maxEach + " questions to " + peer + " wait already; try again"));
+          new PeerException(maxEach + " requests to " + peer + " are already pending; retry later"));
       return null;
     }
     waiting.put(++lastId, new Waiting(peer, answer, until, topic));
@@ -56,7 +56,7 @@ final class PendingRequests {
   void lost(String peer) {
     end(
         asked -> asked.peer().equals(peer),
-        new PeerException(peer + " is out of reach, or has started again"));
+        new PeerException(peer + " is unreachable or has restarted"));
   }
 
   void tick(long now) {
@@ -84,7 +84,7 @@ final class PendingRequests {
               why != null
                   ? why
                   : new TimeoutException(
-                      "no answer from " + asked.peer() + " about " + asked.topic()));
+                      "no response from " + asked.peer() + " to a request for " + asked.topic()));
     }
   }
 

@@ -50,11 +50,11 @@ final class RequestRouter {
   void asked(Peer peer, ReplicaId from, PeerMessage.Ask ask) {
     AskHandler handler = handlers.get(ask.topic());
     if (handler == null) {
-      refuse(peer, ask, "nobody answers questions about '" + ask.topic() + "' here");
+      refuse(peer, ask, "this node has no handler for requests on topic '" + ask.topic() + "'");
       return;
     }
     if (peer.answers >= maxEach) {
-      refuse(peer, ask, maxEach + " questions are being answered already; try again");
+      refuse(peer, ask, maxEach + " requests are already in progress; retry later");
       return;
     }
     CompletionStage<byte[]> answer;
@@ -77,7 +77,7 @@ final class RequestRouter {
     if (error == null && body != null) {
       effects.send(peer.name, new PeerMessage.Answer(ask.id(), body, null));
     } else {
-      refuse(peer, ask, error == null ? "no answer" : message(error));
+      refuse(peer, ask, error == null ? "no response" : message(error));
     }
   }
 

@@ -38,11 +38,11 @@ final class RowCheck {
       byte[] hash = record.contentHash().bytes();
       if (!MessageDigest.isEqual(hash, record.hash())) {
         return name(row)
-            + " does not match its hash: it says "
-            + HexFormat.of().formatHex(record.hash())
-            + ", its content gives "
-            + HexFormat.of().formatHex(hash)
-            + "; it was damaged where it was stored";
+            + " does not match its hash: the stored hash is "
+                + HexFormat.of().formatHex(record.hash())
+                + ", but the content hashes to "
+                + HexFormat.of().formatHex(hash)
+                + "; it was damaged in storage";
       }
       return null;
     } catch (WireException | IllegalArgumentException e) {
@@ -65,11 +65,12 @@ final class RowCheck {
     }
     return name(here)
         + " has the hash "
-        + HexFormat.of().formatHex(mine)
-        + " here and "
-        + HexFormat.of().formatHex(theirs)
-        + " there. One log was continued twice, as after a backup was put back: neither row is"
-        + " merged into the other; find out which of the two databases is the right one";
+            + HexFormat.of().formatHex(mine)
+            + " on this node and "
+            + HexFormat.of().formatHex(theirs)
+            + " on the peer. The log has forked, for example because a backup was"
+            + " restored. The rows are not merged; determine which of the two databases"
+            + " is correct";
   }
 
   /**

@@ -2,7 +2,10 @@ package dev.converge.pekko.replay;
 
 import org.jspecify.annotations.Nullable;
 
-/** A file is not a history, or is damaged; the message names the line. */
+/**
+ * Thrown when a file is not a valid history or is damaged. The message gives the line
+ * number.
+ */
 public final class HistoryException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

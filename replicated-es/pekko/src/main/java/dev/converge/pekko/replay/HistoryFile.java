@@ -27,8 +27,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Histories as JSON lines, UTF-8. The first line is the header, the last one says how many events
- * there are, so that a file that was cut short is seen:
+ * Reads and writes histories as JSON lines in UTF-8. The first line is the header. The last
+ * line holds the number of events, so that truncation is detected:
  *
  * <pre>{@code
  * {"format":"converge-history","version":1,"type":"cart","id":"17"}
@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
  * {"events":1}
  * }</pre>
  *
- * <p>{@code time} is milliseconds and the counter of the hybrid clock; {@code request} is left out
- * where there is none, and so is {@code fields}, whose values are in base64 by their numbers, such
- * as {@code {"1":"AQ=="}}. Everything in a row but its place in the log is under its hash. Unknown
- * properties are passed over.
+ * <p>{@code time} consists of the milliseconds and the counter of the hybrid clock. {@code
+ * request} and {@code fields} are omitted if the event has none. {@code fields} maps field
+ * numbers to base64 values, such as {@code {"1":"AQ=="}}. The hash covers everything in a row
+ * except its log position. Unknown properties are ignored.
  */
 public final class HistoryFile {
   private static final String FORMAT = "converge-history";
@@ -50,9 +50,10 @@ public final class HistoryFile {
   private HistoryFile() {}
 
   /**
-   * Writes a history row by row, so that it need not fit in memory. Does not close {@code out}.
+   * Writes a history row by row, so that it need not fit in memory. Does not close {@code
+   * out}.
    *
-   * @throws IOException by {@code out}
+   * @throws IOException if writing to {@code out} fails
    */
   public static void write(String type, String id, Iterator<HistoryRow> rows, Writer out)
       throws IOException {
@@ -99,9 +100,9 @@ public final class HistoryFile {
   /**
    * Reads a history.
    *
-   * @throws HistoryException if it is none, is of a newer version, was cut short, or has an event
-   *     that does not match its hash
-   * @throws IOException by {@code in}
+   * @throws HistoryException if the input is not a history, has a newer format version, is
+   *     truncated, or contains an event that does not match its hash
+   * @throws IOException if reading from {@code in} fails
    */
   public static History read(BufferedReader in) throws IOException {
     JsonNode header = parse(in.readLine(), 1);
@@ -110,9 +111,9 @@ public final class HistoryFile {
     }
     if (header.path("version").asInt() != VERSION) {
       throw new HistoryException(
-          "line 1: a history of version "
+          "line 1: the history has format version "
               + header.path("version")
-              + "; this program reads version "
+              + ", but this release reads version "
               + VERSION,
           null);
     }
@@ -124,9 +125,9 @@ public final class HistoryFile {
           throw new HistoryException(
               "line "
                   + number
-                  + ": the end says "
+                  + ": the trailer is "
                   + node
-                  + ", there are "
+                  + ", but the file has "
                   + rows.size()
                   + " events",
               null);
@@ -139,12 +140,12 @@ public final class HistoryFile {
 
   private static JsonNode parse(@Nullable String line, int number) {
     if (line == null) {
-      throw new HistoryException("line " + number + " is missing: the file was cut short", null);
+      throw new HistoryException("line " + number + " is missing: the file is truncated", null);
     }
     try {
       return JSON.readTree(line);
     } catch (JsonProcessingException e) {
-      throw new HistoryException("line " + number + " is no JSON: " + e.getOriginalMessage(), e);
+      throw new HistoryException("line " + number + " is not valid JSON: " + e.getOriginalMessage(), e);
     }
   }
 
@@ -217,7 +218,7 @@ public final class HistoryFile {
 
   private static String text(JsonNode node, String name, int number) {
     if (!node.path(name).isTextual()) {
-      throw new HistoryException("line " + number + ": no text '" + name + "'", null);
+      throw new HistoryException("line " + number + ": string field '" + name + "' is missing", null);
     }
     return node.path(name).asText();
   }

@@ -24,12 +24,12 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Folds an exported history again: by the fold that nodes use, with most events coming late, and by
- * the specification, which sorts them first. Both have to come to the same state and the same
- * decisions.
+ * Replays an exported history in two ways: with the incremental fold that nodes use, with
+ * most events delivered late, and with the specification, which sorts the events first. Both
+ * must produce the same state and the same decisions.
  *
- * @param <S> the entity's states
- * @param <E> the entity's events
+ * @param <S> the state type
+ * @param <E> the event type
  */
 public final class Replay<S, E> {
   /**
@@ -42,13 +42,13 @@ public final class Replay<S, E> {
   private final PayloadReader<E> payloads;
   private final Function<S, byte[]> stateBytes;
 
-  /** Turns payloads into events. */
+  /** Decodes event payloads. */
   public interface PayloadReader<E> {
     /**
-     * Returns the event of a payload.
+     * Decodes the payload of an event.
      *
-     * @param schemaVersion the version of the payload's form
-     * @throws RuntimeException if it cannot be read
+     * @param schemaVersion the payload's schema version
+     * @throws RuntimeException if the payload cannot be decoded
      */
     E read(int schemaVersion, byte[] payload);
   }
@@ -56,14 +56,15 @@ public final class Replay<S, E> {
   /**
    * The result of a replay.
    *
-   * @param events how many different events the history has
-   * @param state the state after them
+   * @param events the number of distinct events in the history
+   * @param state the resulting state
    * @param stateHash SHA-256 of the state's bytes, in hexadecimal
-   * @param folded the events in the order of the fold, with the decisions on them
-   * @param compared whether the specification was asked as well
-   * @param difference where the two came apart, if they did
-   * @param missing events that others depend on and that are not in the history: it begins later,
-   *     or has holes, and the state is not the replicas'. The first hundred
+   * @param folded the events in fold order, each with its conflict decision
+   * @param compared whether the specification was also run
+   * @param difference the first difference between the two folds, if any
+   * @param missing up to 100 events that other events depend on but that are not in the history.
+   *     If there are any, the history starts late or has gaps, and the state may differ from that
+   *     of the replicas
    */
   public record Outcome<S, E>(
       int events,
@@ -73,17 +74,17 @@ public final class Replay<S, E> {
       boolean compared,
       Optional<String> difference,
       List<Dot> missing) {
-    /** Returns whether the history is whole and both folds agree, as far as they were compared. */
+    /** Returns whether the history is complete and the two folds, if compared, agree. */
     public boolean isSound() {
       return difference.isEmpty() && missing.isEmpty();
     }
   }
 
   /**
-   * Replays of one entity.
+   * Creates a replayer for an entity.
    *
-   * @param model the entity
-   * @param stateBytes a canonical form of states: equal states, equal bytes
+   * @param model the entity's model
+   * @param stateBytes a canonical encoding of states: equal states must produce equal bytes
    */
   public Replay(
       EntityModel<S, E> model, PayloadReader<E> payloads, Function<S, byte[]> stateBytes) {
@@ -190,13 +191,13 @@ public final class Replay<S, E> {
       Folded<E> b = indexed.get(i);
       if (!a.dot().equals(b.dot()) || !a.decision().equals(b.decision())) {
         return Optional.of(
-            "at "
+            "at position "
                 + i
                 + " the specification has "
                 + a.dot()
                 + " "
                 + a.decision()
-                + ", the fold "
+                + ", but the fold has "
                 + b.dot()
                 + " "
                 + b.decision());
@@ -204,12 +205,13 @@ public final class Replay<S, E> {
     }
     if (specified.size() != indexed.size()) {
       return Optional.of(
-          "the specification folds " + specified.size() + " events, the fold " + indexed.size());
+          "the specification folds " + specified.size() + " events, but the fold has " + indexed.size());
     }
     String hash = Sha256.hex(stateBytes.apply(naive.state()));
     return hash.equals(Sha256.hex(stateBytes.apply(state)))
         ? Optional.empty()
-        : Optional.of("the decisions are equal, the states are not: is the handler pure?");
+        : Optional.of("the decisions are equal but the states differ; check that the event"
+            + " handler is pure");
   }
 
   private static <E> List<Dot> missing(List<ReplicatedEvent<E>> events) {

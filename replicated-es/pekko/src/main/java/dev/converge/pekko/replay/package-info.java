@@ -1,7 +1,7 @@
 /**
- * An entity's history as a file, and its fold from there. One idea: whoever has the file and the
- * entity's code gets the state that every replica has, or sees where it comes apart; no node and no
- * database is needed.
+ * Export and offline replay of an entity's history. With the file and the entity's code, you
+ * can reproduce the state of the replicas, or find where it diverges, without a node or a
+ * database.
  */
 @NullMarked
 package dev.converge.pekko.replay;

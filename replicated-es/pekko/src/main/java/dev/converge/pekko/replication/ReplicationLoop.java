@@ -37,7 +37,7 @@ public final class ReplicationLoop implements Loop, AutoCloseable {
     try {
       thread.execute(task);
     } catch (RejectedExecutionException e) {
-      LOG.debug("replication has ended; a task is dropped");
+      LOG.debug("dropping a task because replication has stopped");
     }
   }
 
@@ -46,7 +46,7 @@ public final class ReplicationLoop implements Loop, AutoCloseable {
     try {
       var unused = thread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
-      LOG.debug("replication has ended; a task is dropped");
+      LOG.debug("dropping a task because replication has stopped");
     }
   }
 

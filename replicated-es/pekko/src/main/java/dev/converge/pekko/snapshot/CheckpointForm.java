@@ -173,9 +173,9 @@ public final class CheckpointForm<S, E> {
       CheckpointHeader header = CheckpointHeader.of(body);
       if (header.schemaVersion() > payloads.schemaVersion()) {
         throw new WireException(
-            "a checkpoint with events of schema version "
+            "the snapshot has events of schema version "
                 + header.schemaVersion()
-                + "; this node knows "
+                + ", but this node supports up to "
                 + payloads.schemaVersion(),
             null);
       }
@@ -196,7 +196,7 @@ public final class CheckpointForm<S, E> {
       return new EntityCheckpoint<>(
           fold, header.covered(), header.position(), offsets(body), omissions(body));
     } catch (IllegalArgumentException | ArithmeticException e) {
-      throw new WireException("not a checkpoint: " + e.getMessage(), e);
+      throw new WireException("invalid snapshot: " + e.getMessage(), e);
     }
   }
 
@@ -337,7 +337,7 @@ public final class CheckpointForm<S, E> {
         case "discard" -> new Decision.Discard<>(Parts.text(node, 1));
         case "replace" -> new Decision.Replace<>(payload(node, 2), Parts.text(node, 1));
         case "escalate" -> new Decision.Escalate<>(Parts.text(node, 1), Parts.flag(node, 2));
-        default -> throw new WireException("no decision is called '" + word + "'", null);
+        default -> throw new WireException("unknown decision '" + word + "'", null);
       };
     }
 

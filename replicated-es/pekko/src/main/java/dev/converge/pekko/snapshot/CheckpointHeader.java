@@ -110,7 +110,7 @@ public record CheckpointHeader(
       System.arraycopy(bytes, 0, sealed, HASH_LENGTH, bytes.length);
       return sealed;
     } catch (IOException e) {
-      throw new WireException("cannot encode a checkpoint: " + e.getMessage(), e);
+      throw new WireException("cannot encode a snapshot: " + e.getMessage(), e);
     }
   }
 
@@ -118,19 +118,19 @@ public record CheckpointHeader(
   static JsonNode open(byte[] sealed) {
     if (sealed.length <= HASH_LENGTH
         || !Arrays.equals(sealed, 0, HASH_LENGTH, sha256(sealed, HASH_LENGTH), 0, HASH_LENGTH)) {
-      throw new WireException("a checkpoint does not match its hash: it was damaged", null);
+      throw new WireException("the snapshot is damaged: it does not match its hash", null);
     }
     try {
       JsonNode body = MAPPER.readTree(sealed, HASH_LENGTH, sealed.length - HASH_LENGTH);
       int form = Parts.integer(body, 0);
       if (form < PLAIN || form > WITH_OMISSIONS) {
         throw new WireException(
-            "a checkpoint of form " + form + "; this node reads forms up to " + WITH_OMISSIONS,
+            "the snapshot has format version " + form + ", but this node reads versions up to " + WITH_OMISSIONS,
             null);
       }
       return body;
     } catch (IOException e) {
-      throw new WireException("not a checkpoint: " + e.getMessage(), e);
+      throw new WireException("invalid snapshot: " + e.getMessage(), e);
     }
   }
 

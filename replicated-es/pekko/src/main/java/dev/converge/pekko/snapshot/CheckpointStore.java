@@ -41,7 +41,7 @@ public interface CheckpointStore {
 
   /** See {@link JournalDatabase#replaceCheckpoints}. Blocks. */
   default void replaceAll(String persistenceId, Supplier<Optional<StoredCheckpoint>> replacement) {
-    throw new UnsupportedOperationException("this checkpoint store cannot replace checkpoints");
+    throw new UnsupportedOperationException("this snapshot store cannot replace snapshots");
   }
 
   /** Returns the replicas of whose logs compaction has removed rows. May block on the database. */

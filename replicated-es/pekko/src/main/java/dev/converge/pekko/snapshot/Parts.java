@@ -60,7 +60,7 @@ final class Parts {
     Map<ReplicaId, Long> entries = new TreeMap<>();
     for (int i = 0; i < list.size(); i += 3) {
       if (entries.put(replica(list, i), number(list, i + 2)) != null) {
-        throw new WireException("a vector names a replica twice", null);
+        throw new WireException("a version vector contains a replica twice", null);
       }
     }
     return VersionVector.of(entries);
@@ -111,7 +111,7 @@ final class Parts {
   static String text(JsonNode parent, int at) {
     JsonNode node = part(parent, at);
     if (!node.isTextual()) {
-      throw wrong("a text", node);
+      throw wrong("a string", node);
     }
     return node.textValue();
   }
@@ -133,14 +133,14 @@ final class Parts {
       }
       return bytes;
     } catch (IOException e) {
-      throw new WireException("not bytes: " + e.getMessage(), e);
+      throw new WireException("invalid binary value: " + e.getMessage(), e);
     }
   }
 
   static JsonNode part(JsonNode parent, int at) {
     JsonNode node = parent.get(at);
     if (node == null) {
-      throw new WireException("a part is missing: " + at + " of " + parent.getNodeType(), null);
+      throw new WireException("missing element " + at + " of " + parent.getNodeType(), null);
     }
     return node;
   }

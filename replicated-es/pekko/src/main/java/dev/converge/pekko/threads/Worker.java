@@ -72,6 +72,6 @@ public final class Worker extends ScheduledThreadPoolExecutor {
   }
 
   private void failed(Throwable error) {
-    LOG.error("{} met an error that it does not know", name, error);
+    LOG.error("unexpected error in {}", name, error);
   }
 }

@@ -28,7 +28,7 @@ public final class ConvergeSerializer extends SerializerWithStringManifest {
     if (o instanceof PeerFrame) {
       return PEER;
     }
-    throw new WireException("cannot serialise a " + o.getClass().getName(), null);
+    throw new WireException("cannot serialize " + o.getClass().getName(), null);
   }
 
   @Override
@@ -43,7 +43,7 @@ public final class ConvergeSerializer extends SerializerWithStringManifest {
     if (o instanceof PeerFrame frame) {
       return frame.bytes();
     }
-    throw new WireException("cannot serialise a " + o.getClass().getName(), null);
+    throw new WireException("cannot serialize " + o.getClass().getName(), null);
   }
 
   @Override
@@ -53,7 +53,7 @@ public final class ConvergeSerializer extends SerializerWithStringManifest {
       case PEER -> new PeerFrame(bytes);
       default ->
           throw new WireException(
-              "bytes marked '" + manifest + "', which this node does not know; upgrade it", null);
+              "unknown serializer manifest '" + manifest + "'; upgrade this node", null);
     };
   }
 }

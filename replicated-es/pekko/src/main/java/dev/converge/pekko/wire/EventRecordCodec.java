@@ -97,18 +97,18 @@ public final class EventRecordCodec {
   public static EventRecord decode(byte[] bytes) {
     try (JsonParser p = FACTORY.createParser(bytes)) {
       expect(p.nextToken(), JsonToken.START_ARRAY, "an event");
-      int form = (int) number(p, "the version of the form");
+      int form = (int) number(p, "the format version");
       if (!reads(form)) {
         throw new WireException(
-            "an event of form "
+            "the event has format version "
                 + form
-                + "; this node reads forms up to "
+                + ", but this node reads versions up to "
                 + WITH_FIELDS
-                + ", upgrade it",
+                + "; upgrade this node",
             null);
       }
       Dot dot = new Dot(replica(p), number(p, "a sequence number"));
-      HybridTimestamp time = HybridTimestamp.ofPacked(number(p, "a time"));
+      HybridTimestamp time = HybridTimestamp.ofPacked(number(p, "a timestamp"));
       int schemaVersion = Math.toIntExact(number(p, "a schema version"));
       JsonToken token = p.nextToken();
       String originId = null;
@@ -123,7 +123,7 @@ public final class EventRecordCodec {
       expect(p.nextToken(), JsonToken.END_ARRAY, "the end of an event");
       return new EventRecord(dot, time, context, schemaVersion, originId, fields, hash, payload);
     } catch (IOException | IllegalArgumentException | ArithmeticException e) {
-      throw new WireException("not an event: " + e.getMessage(), e);
+      throw new WireException("invalid event: " + e.getMessage(), e);
     }
   }
 
@@ -135,12 +135,12 @@ public final class EventRecordCodec {
   public static HybridTimestamp timeOf(byte[] bytes) {
     try (JsonParser p = FACTORY.createParser(bytes)) {
       expect(p.nextToken(), JsonToken.START_ARRAY, "an event");
-      number(p, "the version of the form");
+      number(p, "the format version");
       replica(p);
       number(p, "a sequence number");
-      return HybridTimestamp.ofPacked(number(p, "a time"));
+      return HybridTimestamp.ofPacked(number(p, "a timestamp"));
     } catch (IOException | IllegalArgumentException e) {
-      throw new WireException("not an event: " + e.getMessage(), e);
+      throw new WireException("invalid event: " + e.getMessage(), e);
     }
   }
 
@@ -148,13 +148,13 @@ public final class EventRecordCodec {
   static int schemaVersionOf(byte[] bytes) {
     try (JsonParser p = FACTORY.createParser(bytes)) {
       expect(p.nextToken(), JsonToken.START_ARRAY, "an event");
-      number(p, "the version of the form");
+      number(p, "the format version");
       replica(p);
       number(p, "a sequence number");
-      number(p, "a time");
+      number(p, "a timestamp");
       return Math.toIntExact(number(p, "a schema version"));
     } catch (IOException | IllegalArgumentException | ArithmeticException e) {
-      throw new WireException("not an event: " + e.getMessage(), e);
+      throw new WireException("invalid event: " + e.getMessage(), e);
     }
   }
 
@@ -170,7 +170,7 @@ public final class EventRecordCodec {
       fields.put(number, binary(p, "the value of a field"));
     }
     if (fields.isEmpty()) {
-      throw new WireException("an event without fields has form " + PLAIN, null);
+      throw new WireException("an event without fields must have format version " + PLAIN, null);
     }
     return EventFields.of(fields);
   }
@@ -184,7 +184,7 @@ public final class EventRecordCodec {
           SharedReplicaIds.of(new ReplicaId(p.getText(), number(p, "an incarnation")));
       dots.add(new Dot(replica, number(p, "a sequence number")));
       if (dots.size() > MAX_CONTEXT) {
-        throw new WireException("a context of more than " + MAX_CONTEXT + " dots", null);
+        throw new WireException("the causal context has more than " + MAX_CONTEXT + " dots", null);
       }
     }
     return dots;

@@ -22,7 +22,7 @@ public record Forms(int written, int read) {
    */
   public Forms {
     if (written < 1 || read < written) {
-      throw new IllegalArgumentException("no forms are from " + written + " to " + read);
+      throw new IllegalArgumentException("invalid format version range " + written + " to " + read);
     }
   }
 

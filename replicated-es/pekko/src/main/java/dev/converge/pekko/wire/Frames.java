@@ -49,7 +49,7 @@ public final class Frames {
    */
   public Frames(int maxFrame, long first) {
     if (maxFrame < 1_024) {
-      throw new IllegalArgumentException("a frame has at least 1024 bytes, not " + maxFrame);
+      throw new IllegalArgumentException("the frame size must be at least 1024 bytes, but was " + maxFrame);
     }
     this.maxFrame = maxFrame;
     this.number = first >>> 2;
@@ -89,21 +89,21 @@ public final class Frames {
         return Arrays.copyOfRange(frame, 1, frame.length);
       }
       if (kind != PART) {
-        throw in.malformed("a frame of the unknown kind " + kind);
+        throw in.malformed("unknown frame kind " + kind);
       }
       String sender = in.readString();
       long id = in.readNatural();
       int index = in.readInt(Integer.MAX_VALUE);
       int count = in.readInt(PeerMessageCodec.MAX_BYTES / (1_024 - HEADER) + 1);
       if (index >= count) {
-        throw in.malformed("part " + index + " of " + count);
+        throw in.malformed("invalid part " + index + " of " + count);
       }
       if (!isKnown.test(sender)) {
-        throw in.malformed("a part of a message of '" + sender + "', who is not known");
+        throw in.malformed("a message part from the unknown sender '" + sender + "'");
       }
       return add(sender, id, index, count, in.readRaw(in.remaining()));
     } catch (DecodingException e) {
-      throw new WireException("not a frame: " + e.getMessage(), e);
+      throw new WireException("invalid frame: " + e.getMessage(), e);
     }
   }
 
@@ -113,7 +113,9 @@ public final class Frames {
     byte[] @Nullable [] parts = of.messages.computeIfAbsent(id, i -> new byte[count][]);
     if (parts.length != count) {
       drop(of, id);
-      throw new WireException("a message of " + parts.length + " parts, and of " + count, null);
+      throw new WireException("the parts of a message disagree on their count: "
+          + parts.length
+          + " and " + count, null);
     }
     if (parts[index] == null) {
       parts[index] = part;

@@ -24,7 +24,7 @@ public record LogRow(
   public LogRow {
     if (lsn < 0 || position < 0) {
       throw new IllegalArgumentException(
-          "a row's log number and position are not negative: " + lsn + ", " + position);
+          "a row's log sequence number and position must not be negative: " + lsn + ", " + position);
     }
   }
 

@@ -29,7 +29,7 @@ public final class LoggedEvent {
       boolean matches) {
     if (lsn < 0 || position < 0) {
       throw new IllegalArgumentException(
-          "log number and position are not negative: " + lsn + ", " + position);
+          "the log sequence number and position must not be negative: " + lsn + ", " + position);
     }
     this.record = record;
     this.encoded = encoded;

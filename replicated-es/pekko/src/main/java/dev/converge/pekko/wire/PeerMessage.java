@@ -110,7 +110,9 @@ public sealed interface PeerMessage {
      */
     public Range {
       if (after < 0 || upTo <= after) {
-        throw new IllegalArgumentException("no rows lie behind " + after + " up to " + upTo);
+        throw new IllegalArgumentException("empty or invalid row range: after "
+            + after
+            + " up to " + upTo);
       }
     }
   }

@@ -83,11 +83,13 @@ public final class PeerMessageCodec {
       }
       out.writeBytes(answer.body());
     } else {
-      throw new WireException("a " + message.getClass().getSimpleName() + " is not sent", null);
+      throw new WireException("a "
+          + message.getClass().getSimpleName()
+          + " message cannot be sent", null);
     }
     if (out.size() > MAX_BYTES) {
       throw new WireException(
-          "a message of " + out.size() + " bytes is longer than the " + MAX_BYTES + " allowed",
+          "a message of " + out.size() + " bytes exceeds the limit of " + MAX_BYTES,
           null);
     }
     return out.toByteArray();
@@ -147,7 +149,7 @@ public final class PeerMessageCodec {
       in.expectEnd();
       return new PeerEnvelope(from, session, forms, message);
     } catch (DecodingException | IllegalArgumentException e) {
-      throw new WireException("not a message from a peer: " + e.getMessage(), e);
+      throw new WireException("invalid peer message: " + e.getMessage(), e);
     }
   }
 
@@ -167,14 +169,14 @@ public final class PeerMessageCodec {
         String error = in.readBoolean() ? text(in) : null;
         yield new Answer(id, in.readBytes(), error);
       }
-      default -> throw in.malformed("a message of the unknown kind " + kind);
+      default -> throw in.malformed("unknown message kind " + kind);
     };
   }
 
   private static String text(BinaryReader in) {
     String text = in.readString();
     if (text.length() > MAX_TEXT) {
-      throw in.malformed("a text of more than " + MAX_TEXT + " characters");
+      throw in.malformed("a string exceeds " + MAX_TEXT + " characters");
     }
     return text;
   }
@@ -196,7 +198,7 @@ public final class PeerMessageCodec {
     long at = in.readNatural();
     byte[] hash = in.readBytes();
     if (at > lsn || (hash.length != 0 && hash.length != RowHash.LENGTH)) {
-      throw in.malformed("a hash of " + hash.length + " bytes at " + at + " of " + lsn);
+      throw in.malformed("invalid hash of " + hash.length + " bytes at row " + at + " of " + lsn);
     }
     return new Holding(origin, lsn, at, hash);
   }

@@ -46,7 +46,7 @@ final class RowsCodec {
   static byte[] encode(List<LogRow> rows) {
     if (rows.size() > MAX_ROWS) {
       throw new IllegalArgumentException(
-          rows.size() + " rows are more than the " + MAX_ROWS + " of a chunk");
+          rows.size() + " rows exceed the limit of " + MAX_ROWS + " per chunk");
     }
     Writer writer = new Writer(rows.size());
     rows.forEach(writer::row);
@@ -122,7 +122,7 @@ final class RowsCodec {
     Reader reader = new Reader(in);
     int count = in.readCount(3);
     if (count > MAX_ROWS) {
-      throw in.malformed(count + " rows are more than the " + MAX_ROWS + " of a chunk");
+      throw in.malformed(count + " rows exceed the limit of " + MAX_ROWS + " per chunk");
     }
     List<LogRow> rows = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
@@ -153,13 +153,13 @@ final class RowsCodec {
     LogRow row() {
       int tag = in.readByte();
       if (tag > (WHOLE | NEXT | FLOOR) || (tag & KIND) > FLOOR) {
-        throw in.malformed("a row of the unknown kind " + tag);
+        throw in.malformed("unknown row kind " + tag);
       }
       if ((tag & NEXT) == 0) {
         origin = number();
         lsn = in.readNatural();
       } else if (origin < 0 || lsn == Long.MAX_VALUE) {
-        throw in.malformed("a row that is the next one of none");
+        throw in.malformed("a row continues a previous row that does not exist or has no successor");
       } else {
         lsn++;
       }
@@ -176,7 +176,7 @@ final class RowsCodec {
 
     private int number() {
       if (table.length == 0) {
-        throw in.malformed("a replica without a table");
+        throw in.malformed("a replica is referenced, but the replica table is empty");
       }
       return in.readInt(table.length - 1);
     }
@@ -189,7 +189,7 @@ final class RowsCodec {
       Map<ReplicaId, Long> made = new HashMap<>(before.entries());
       entries += made.size() + count;
       if (entries > MAX_ENTRIES) {
-        throw in.malformed("vectors of more than " + MAX_ENTRIES + " entries in one chunk");
+        throw in.malformed("the version vectors of one chunk exceed " + MAX_ENTRIES + " entries");
       }
       for (int i = 0; i < count; i++) {
         made.put(table[number()], in.readNatural());

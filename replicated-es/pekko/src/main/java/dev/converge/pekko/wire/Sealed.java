@@ -52,14 +52,14 @@ final class Sealed {
       throw in.malformed(plain.length + " bytes instead of " + length);
     }
     if (!MessageDigest.isEqual(hash, Sha256.of(plain))) {
-      throw in.malformed("rows that do not match their hash; they were damaged on their way");
+      throw in.malformed("the rows do not match their hash; they were damaged in transit");
     }
     return plain;
   }
 
   private static byte[] inflate(BinaryReader in, byte[] packed, int length) {
     if (length / MAX_RATIO > packed.length) {
-      throw in.malformed(packed.length + " bytes cannot become " + length);
+      throw in.malformed(packed.length + " bytes cannot decompress to " + length);
     }
     Inflater inflater = new Inflater(true);
     try {
@@ -69,18 +69,18 @@ final class Sealed {
       while (got < length) {
         int more = inflater.inflate(plain, got, length - got);
         if (more == 0) {
-          throw in.malformed("compressed bytes that end after " + got + " of " + length);
+          throw in.malformed("the compressed data ends after " + got + " bytes of " + length);
         }
         got += more;
       }
       if (inflater.inflate(new byte[1]) != 0
           || !inflater.finished()
           || inflater.getRemaining() > 0) {
-        throw in.malformed("compressed bytes that go on behind their end");
+        throw in.malformed("the compressed data has trailing bytes");
       }
       return plain;
     } catch (DataFormatException e) {
-      throw in.malformed("bytes that are not compressed as they should be: " + e.getMessage());
+      throw in.malformed("invalid compressed data: " + e.getMessage());
     } finally {
       inflater.end();
     }

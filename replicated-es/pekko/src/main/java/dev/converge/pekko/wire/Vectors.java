@@ -38,7 +38,7 @@ final class Vectors {
     for (int i = 0; i < count; i++) {
       ReplicaId replica = readReplica(in);
       if (entries.put(replica, in.readNatural()) != null) {
-        throw in.malformed("a vector names " + replica + " twice");
+        throw in.malformed("a version vector contains " + replica + " twice");
       }
     }
     return VersionVector.of(entries);
@@ -48,7 +48,7 @@ final class Vectors {
   static int readCount(BinaryReader in, int bytesEach) {
     int count = in.readCount(bytesEach);
     if (count > MAX_REPLICAS) {
-      throw in.malformed(count + " replicas are more than the " + MAX_REPLICAS + " allowed");
+      throw in.malformed(count + " replicas exceed the limit of " + MAX_REPLICAS);
     }
     return count;
   }

@@ -64,7 +64,7 @@ public final class CarriedFile {
   }
 
   private static Path folderOf(Path file) {
-    return Objects.requireNonNull(file.getParent(), "a file has a folder");
+    return Objects.requireNonNull(file.getParent(), "the file has no parent directory");
   }
 
   /**
@@ -81,14 +81,14 @@ public final class CarriedFile {
       files.prepare(schema);
     } catch (IOException | SQLException e) {
       if (!Files.exists(files.old)) {
-        throw new JournalException("cannot make " + files.file + ": " + e.getMessage(), e);
+        throw new JournalException("cannot create " + files.file + ": " + e.getMessage(), e);
       }
       throw new JournalException(
-          "cannot carry "
+          "cannot migrate "
               + files.old
-              + " over to SQLite, and left it as it is: "
+              + " to SQLite, and left it unchanged: "
               + e.getMessage()
-              + "; put this right and start again, or stay with it by converge.database.kind = h2",
+              + "; fix the cause and restart, or keep H2 with converge.database.kind = h2",
           e);
     }
   }
@@ -110,20 +110,20 @@ public final class CarriedFile {
     if (Files.exists(old)) {
       if (Files.exists(file)) {
         throw new JournalException(
-            "there are "
+            "both "
                 + file
                 + " and "
                 + old
-                + ": an older release, or kind = h2, has written to this folder after it was"
-                + " carried over. Move the one aside whose writes are to be given up (those that"
-                + " other nodes have come back from them), and start again",
+                + " exist: an older release, or kind = h2, wrote to this directory after the"
+                + " migration to SQLite. Move away the file whose writes are to be discarded"
+                + " (writes that other nodes have are recovered from them), and restart",
             null);
       }
       copy(schema);
       Path aside = aside();
       Files.move(old, aside, StandardCopyOption.ATOMIC_MOVE);
       sync(folder);
-      LOG.info("{} has all that H2 had; {} may be deleted", file, aside);
+      LOG.info("migration from H2 to {} is complete; {} can be deleted", file, aside);
     }
     if (!Files.exists(file) && Files.exists(whole)) {
       Files.move(whole, file, StandardCopyOption.ATOMIC_MOVE);
@@ -194,7 +194,7 @@ public final class CarriedFile {
           long used = CarriedRows.used(each, from);
           needed += used;
           LOG.info(
-              "{} is to be carried over to SQLite: {} MB, of which about {} MB are in use",
+              "{} will be migrated to SQLite: {} MB, of which about {} MB are in use",
               each,
               Files.size(each) / MEGABYTE,
               used / MEGABYTE);
@@ -202,10 +202,14 @@ public final class CarriedFile {
       }
     }
     long free = Files.getFileStore(folder).getUsableSpace();
-    LOG.info("that needs about {} MB, {} MB are free", needed / MEGABYTE, free / MEGABYTE);
+    LOG.info("the migration needs about {} MB of disk space; {} MB are free", needed / MEGABYTE, free / MEGABYTE);
     if (free < needed) {
       throw new IOException(
-          "it needs about " + needed / MEGABYTE + " MB, and " + free / MEGABYTE + " MB are free");
+          "the migration needs about "
+              + needed / MEGABYTE
+              + " MB of disk space, but only "
+              + free / MEGABYTE
+              + " MB are free");
     }
   }
 

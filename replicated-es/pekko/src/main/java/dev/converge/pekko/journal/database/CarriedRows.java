@@ -66,8 +66,8 @@ final class CarriedRows {
       }
       if (version == 0) {
         throw new IOException(
-            "its first start was cut short; one with converge.database.kind = h2 finishes it, then"
-                + " one without that carries it over");
+            "its first start was interrupted; start once with converge.database.kind ="
+                + " h2 to finish it, then start without that setting to migrate it");
       }
     }
   }
@@ -110,7 +110,7 @@ final class CarriedRows {
           done++;
           if (System.nanoTime() - told > TELL_NANOS) {
             told = System.nanoTime();
-            LOG.info("{} of {} rows of {} are carried over so far", done, all, table);
+            LOG.info("migrated {} of {} rows of {} so far", done, all, table);
           }
         }
       }

@@ -148,9 +148,9 @@ public final class JournalSchema {
   public static void createIfMissing(Connection connection, Dialect dialect) throws SQLException {
     if (!has(connection, "converge_schema") && has(connection, "snapshot")) {
       throw new IllegalStateException(
-          "it has a table 'snapshot' of another program, such as pekko-persistence-jdbc; give the"
-              + " node a database of its own, or a schema of its own in this one"
-              + " (?currentSchema=converge in the URL)");
+          "it contains a table 'snapshot' of another program, such as"
+              + " pekko-persistence-jdbc; give the node a dedicated database, or a"
+              + " dedicated schema in this one (?currentSchema=converge in the URL)");
     }
     try (Statement statement = connection.createStatement()) {
       statement.execute(VERSIONS);
@@ -174,18 +174,18 @@ public final class JournalSchema {
   static void requireKnown(int version) {
     if (version > VERSION) {
       throw new IllegalStateException(
-          "its tables are of version "
+          "its tables have schema version "
               + version
-              + ", this program knows up to "
+              + ", but this release supports versions up to "
               + VERSION
-              + "; run a newer release on it");
+              + "; run a newer release");
     }
     if (version > 0 && version < VERSION) {
       throw new IllegalStateException(
-          "its tables are of version "
+          "its tables have schema version "
               + version
-              + ", from before the first release, which no release reads; start the node with an"
-              + " empty database, and it gets what its peers have");
+              + ", which predates release 1 and is not supported; start the node with an"
+              + " empty database, and it copies the data from its peers");
     }
   }
 

@@ -68,7 +68,7 @@ public final class SpaceReturn implements AutoCloseable {
         // The file only gets shorter when the log is brought in.
         isDone = isQuiet && !isMore && inTurn(statement -> endLog(statement, PATIENCE_MILLIS));
       } catch (SQLException e) {
-        LOG.debug("unused space of the database is given back later", e);
+        LOG.debug("cannot reclaim unused database space; will retry", e);
       }
     }
   }

@@ -18,9 +18,9 @@ public final class Standby {
     for (@Nullable Throwable e = error; e != null; e = e.getCause()) {
       boolean isReadOnly = e instanceof SQLException sql && READ_ONLY.equals(sql.getSQLState());
       if (isReadOnly || String.valueOf(e.getMessage()).contains(NO_PRIMARY)) {
-        return "the PostgreSQL server is read-only, as a standby is: promote it, or name all hosts"
-            + " in the URL (jdbc:postgresql://a,b/name), so that the one that takes writes"
-            + " is found ("
+        return "the PostgreSQL server is read-only, probably a standby: promote it, or"
+            + " list all hosts in the URL (jdbc:postgresql://a,b/name) so that the"
+            + " primary is found ("
             + e.getMessage()
             + ")";
       }

@@ -31,7 +31,7 @@ public final class Timeline {
       row.next();
       return row.getString(1);
     } catch (SQLException e) {
-      LOG.debug("the server does not name its timeline", e);
+      LOG.debug("cannot read the server's timeline", e);
       return null;
     }
   }

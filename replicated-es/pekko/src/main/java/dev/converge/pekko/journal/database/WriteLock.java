@@ -203,7 +203,7 @@ public final class WriteLock {
     try (Statement statement = connection.createStatement()) {
       boolean unused = SpaceReturn.endLog(statement, LOG_PATIENCE_MILLIS);
     } catch (SQLException e) {
-      LOG.info("the database's log begins anew later: {}", e.getMessage());
+      LOG.info("cannot reset the database's write-ahead log; will retry: {}", e.getMessage());
     }
     mostLog = log.length() + DatabaseAddress.LOG_BYTES;
   }
@@ -250,6 +250,6 @@ public final class WriteLock {
     if (opened.getSession() instanceof SessionLocal session) {
       return session.getDatabase().getStore().getMvStore();
     }
-    throw new SQLException("an H2 database has to be a file of this process, not a server");
+    throw new SQLException("an H2 database must be an embedded file, not a server");
   }
 }

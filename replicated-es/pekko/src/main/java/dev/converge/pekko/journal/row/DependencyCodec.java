@@ -51,12 +51,14 @@ public final class DependencyCodec {
         int number = in.readInt(Integer.MAX_VALUE);
         ReplicaId replica = replicaOf.apply(number);
         if (replica == null) {
-          throw new IllegalArgumentException("replica number " + number + " is not known");
+          throw new IllegalArgumentException("unknown replica number " + number);
         }
         entries.put(replica, in.readNatural());
       }
     } catch (DecodingException e) {
-      throw new IllegalArgumentException("a vector of " + bytes.length + " bytes is cut short", e);
+      throw new IllegalArgumentException("a version vector of "
+          + bytes.length
+          + " bytes is truncated", e);
     }
     lastVector = VersionVector.of(entries);
     lastBytes = bytes;

@@ -33,7 +33,7 @@ public record EntryForm(String key, RowKind kind, byte[] payload) {
     if (entry instanceof LogEntry.Floor floor) {
       return new EntryForm(NO_ENTITY, RowKind.FLOOR, vector(floor.seen()));
     }
-    throw new IllegalArgumentException("an entry that has no form: " + entry);
+    throw new IllegalArgumentException("unsupported log entry: " + entry);
   }
 
   /**
@@ -47,7 +47,9 @@ public record EntryForm(String key, RowKind kind, byte[] payload) {
       case JOIN -> new LogEntry.Join(payload);
       case FLOOR -> new LogEntry.Floor(vector(payload));
       case PLAIN ->
-          throw new IllegalArgumentException("a message of " + key + " is in no replica's log");
+          throw new IllegalArgumentException("a message of "
+              + key
+              + " belongs to no replica's log");
     };
   }
 
@@ -65,7 +67,9 @@ public record EntryForm(String key, RowKind kind, byte[] payload) {
         entries.put(ReplicaId.parse(in.readString()), in.readLong());
       }
     } catch (DecodingException e) {
-      throw new IllegalArgumentException("a floor of " + bytes.length + " bytes is cut short", e);
+      throw new IllegalArgumentException("a floor record of "
+          + bytes.length
+          + " bytes is truncated", e);
     }
     return VersionVector.of(entries);
   }

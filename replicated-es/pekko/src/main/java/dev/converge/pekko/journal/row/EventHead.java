@@ -28,24 +28,24 @@ public record EventHead(Dot dot, HybridTimestamp time, int schemaVersion) {
   public static EventHead of(byte[] encoded) {
     try (JsonParser p = FACTORY.createParser(encoded)) {
       if (p.nextToken() != JsonToken.START_ARRAY || !EventRecordCodec.reads(p.nextIntValue(0))) {
-        throw new IllegalArgumentException("not an event of a form that this node knows");
+        throw new IllegalArgumentException("not an event in a format that this node supports");
       }
       String name = p.nextTextValue();
       if (name == null) {
-        throw new IllegalArgumentException("an event without its replica's name");
+        throw new IllegalArgumentException("the event has no replica name");
       }
       ReplicaId replica = new ReplicaId(name, number(p));
       Dot dot = new Dot(replica, number(p));
       HybridTimestamp time = HybridTimestamp.ofPacked(number(p));
       return new EventHead(dot, time, Math.toIntExact(number(p)));
     } catch (IOException | ArithmeticException e) {
-      throw new IllegalArgumentException("not an event: " + e.getMessage(), e);
+      throw new IllegalArgumentException("invalid event: " + e.getMessage(), e);
     }
   }
 
   private static long number(JsonParser p) throws IOException {
     if (p.nextToken() != JsonToken.VALUE_NUMBER_INT) {
-      throw new IllegalArgumentException("not an event: expected a number");
+      throw new IllegalArgumentException("invalid event: expected a number");
     }
     return p.getLongValue();
   }

@@ -87,11 +87,11 @@ public final class ExportCodec {
                   Snapshot.checkpoint(in.readModifiedUtf8(), in.readLong(), now, in.readBytes32()));
           case 'R' -> rows.add(row(in));
           case 'F' -> fullFrom.put(ReplicaId.parse(in.readModifiedUtf8()), in.readLong());
-          default -> throw new IllegalArgumentException("no item begins with " + item);
+          default -> throw new IllegalArgumentException("unknown item tag " + item);
         }
       }
     } catch (DecodingException e) {
-      throw new IllegalArgumentException("a page of a transfer is cut short", e);
+      throw new IllegalArgumentException("a page of a state transfer is truncated", e);
     }
     return new Page(rows, checkpoints, fullFrom);
   }
@@ -107,7 +107,15 @@ public final class ExportCodec {
     byte[] payload = in.readBytes32();
     if (kind == RowKind.PLAIN || position < 1 || lsn < 1) {
       throw new IllegalArgumentException(
-          "row " + position + " of '" + key + "' (" + kind + ", LSN " + lsn + ") is in no log");
+          "row "
+              + position
+              + " of '"
+              + key
+              + "' ("
+              + kind
+              + ", LSN "
+              + lsn
+              + ") belongs to no log");
     }
     return new PositionedRow(key, position, kind, origin, lsn, time, after, payload, null, null);
   }
@@ -124,7 +132,7 @@ public final class ExportCodec {
   public static VersionVector vector(BinaryReader in) {
     int size = in.readFixed32();
     if (size < 0 || size > MAX_ENTRIES) {
-      throw in.malformed("a vector of " + size + " entries");
+      throw in.malformed("invalid version vector size " + size);
     }
     Map<ReplicaId, Long> entries = new TreeMap<>();
     for (int i = 0; i < size; i++) {

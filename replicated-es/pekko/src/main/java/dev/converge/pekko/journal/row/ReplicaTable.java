@@ -116,7 +116,7 @@ public final class ReplicaTable {
     writing.transaction(connection -> insert(connection, id, isOwn));
     Integer number = numbers.get(id);
     if (number == null) {
-      throw new SQLException("replica " + id + " was stored and is not there");
+      throw new SQLException("replica " + id + " was not found after it was stored");
     }
     return number;
   }

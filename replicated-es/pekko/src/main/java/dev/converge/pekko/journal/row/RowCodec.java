@@ -34,8 +34,8 @@ public final class RowCodec {
     Object payload = message.payload();
     if (message.metadata().isDefined()) {
       throw new IllegalArgumentException(
-          "this journal stores no metadata beside events; an event of Pekko's own replication belongs"
-              + " into another journal");
+          "this journal does not store event metadata; use another journal for Pekko"
+              + " Replicated Event Sourcing");
     }
     if (payload instanceof LoggedEvent event) {
       return row(

@@ -29,6 +29,6 @@ public enum RowKind {
       }
     }
     throw new IllegalArgumentException(
-        "a row of kind " + code + ", which this node does not know; upgrade it");
+        "unknown row kind " + code + "; upgrade this node");
   }
 }

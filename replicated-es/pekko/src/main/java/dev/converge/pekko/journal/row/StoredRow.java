@@ -122,7 +122,7 @@ public record StoredRow(
    */
   public void verify() {
     if (check != null && checksum() != check) {
-      throw damaged("its checksum is wrong", null);
+      throw damaged("its checksum does not match", null);
     }
   }
 
@@ -170,7 +170,7 @@ public record StoredRow(
   public LogRow toLogRow(DependencyCodec afterForm, ReplicaTable replicas) {
     verify();
     if (origin == null) {
-      throw damaged("it is in no log that is known", null);
+      throw damaged("it belongs to no known log", null);
     }
     try {
       VersionVector vector = afterForm.vector(after, replicas::replicaOf);
