@@ -18,16 +18,18 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Keeps {@code docs/edge-checklist.md} true when tests are renamed or removed. */
+/** Checks that the resource {@code edge-checklist.md} has all rows and names only existing tests. */
 class EdgeChecklistTest {
   private static final Path ROOT = Path.of("..");
+  private static final Path CHECKLIST =
+      Path.of("src/test/resources/dev/converge/node/architecture/edge-checklist.md");
   private static final Pattern ROW = Pattern.compile("(?m)^\\| ([A-F]\\d+) \\|(.*)\\|(.*)\\|$");
   private static final Pattern NAME = Pattern.compile("`([^`#]+)#?([^`]*)`");
   private static final Map<String, Integer> ROWS =
       Map.of("A", 91, "B", 39, "C", 35, "D", 18, "E", 6, "F", 14);
 
   private static List<MatchResult> rows() throws IOException {
-    return ROW.matcher(Files.readString(ROOT.resolve("docs/edge-checklist.md"))).results().toList();
+    return ROW.matcher(Files.readString(CHECKLIST)).results().toList();
   }
 
   @Test
@@ -56,7 +58,7 @@ class EdgeChecklistTest {
         }
       }
     }
-    assertThat(missing).as("named in docs/edge-checklist.md, but not found").isEmpty();
+    assertThat(missing).as("named in edge-checklist.md, but not found").isEmpty();
   }
 
   private static Pattern declaration(String file, String test) {
