@@ -1,5 +1,5 @@
-# Alerts on a cluster, each with the page that says what to do. Prometheus: rule_files: [ converge.rules.yml ]
-# The job is called "converge", as in docs/operations.md. converge.test.yml has a case for each.
+# Prometheus alerting rules for Converge, each with a runbook link. Load them with rule_files: [ converge.rules.yml ]
+# The rules assume the job name "converge", as in docs/monitoring.md. converge.test.yml tests each rule.
 groups:
   - name: converge
     rules:
@@ -8,29 +8,29 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
-          runbook: docs/operations.md#status
+          summary: "{{ $labels.instance }} is down"
+          runbook: docs/troubleshooting.md#nodes-are-unreachable
       - alert: ConvergeNodeNotReady
         expr: converge_node_ready == 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} is not ready"
-          runbook: docs/operations.md#health
+          runbook: docs/monitoring.md#health
       - alert: ConvergeDiskLow
         expr: converge_disk_low == 1 or predict_linear(converge_disk_free_bytes[1h], 4 * 3600) < 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "the disk of {{ $labels.instance }} is almost full, or will be full within four hours"
-          runbook: docs/operations.md#the-disk-is-full
+          summary: "The disk of {{ $labels.instance }} is almost full or will be full within four hours"
+          runbook: docs/troubleshooting.md#the-disk-is-full
       - alert: ConvergeCannotCommit
         expr: converge_node_not_ready{cause=~"disk-full|database-unavailable|memory-exhausted"} == 1
         for: 15s
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} refuses writes: {{ $labels.cause }}"
-          runbook: docs/operations.md#health
+          summary: "{{ $labels.instance }} cannot commit writes: {{ $labels.cause }}"
+          runbook: docs/monitoring.md#health
       - alert: ConvergeRequestsFail
         expr: |
           sum by (instance) (rate(converge_http_request_duration_seconds_count{status=~"5.."}[5m]))
@@ -38,8 +38,8 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the requests at {{ $labels.instance }} fail"
-          runbook: docs/operations.md#status
+          summary: "{{ $value | humanizePercentage }} of requests to {{ $labels.instance }} return 5xx"
+          runbook: docs/monitoring.md#status
       - alert: ConvergeRequestsSlow
         expr: |
           histogram_quantile(0.99, sum by (instance, le)
@@ -47,8 +47,8 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "one request in a hundred at {{ $labels.instance }} takes {{ $value | humanizeDuration }}"
-          runbook: docs/operations.md#how-much-memory-and-disk-a-node-takes
+          summary: "The p99 request latency of {{ $labels.instance }} is {{ $value | humanizeDuration }}"
+          runbook: docs/operations.md#capacity-planning
       - alert: ConvergeNobodySignsIn
         expr: |
           sum by (instance) (rate(converge_http_request_duration_seconds_count{status="401"}[5m]))
@@ -56,50 +56,50 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} takes few tokens"
-          runbook: docs/operations.md#nobody-can-sign-in
+          summary: "More than half of the requests to {{ $labels.instance }} fail authentication"
+          runbook: docs/troubleshooting.md#authentication-fails
       - alert: ConvergeRequestsWait
         expr: converge_http_requests_under_way > 2000
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} requests wait at {{ $labels.instance }}; from 3,072 on they are refused"
-          runbook: docs/http.md#limits
+          summary: "{{ $labels.instance }} has {{ $value }} requests in flight; the limit is 3,072"
+          runbook: docs/troubleshooting.md#a-node-is-overloaded
       - alert: ConvergeOverloaded
         expr: sum by (instance) (rate(converge_admission_refused_total[5m])) > 0.1
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} is overloaded and refuses {{ $value | humanize }} requests a second"
-          runbook: docs/operations.md#a-node-is-overloaded
+          summary: "{{ $labels.instance }} is overloaded and rejects {{ $value | humanize }} requests per second"
+          runbook: docs/troubleshooting.md#a-node-is-overloaded
       - alert: ConvergeGatewayOverloaded
         expr: sum by (instance) (rate(converge_sync_deferred_total[5m])) > 0.1
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} keeps deferring the work of devices"
-          runbook: docs/operations.md#a-node-is-overloaded
+          summary: "{{ $labels.instance }} is overloaded and is deferring device sync"
+          runbook: docs/troubleshooting.md#a-node-is-overloaded
       - alert: ConvergeStreamsNearLimit
         expr: converge_http_streams > 0.85 * 4096   # converge.http.max-streams
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} streams are open at {{ $labels.instance }}"
-          runbook: docs/http.md#limits
+          summary: "{{ $labels.instance }} has {{ $value }} open streams, close to converge.http.max-streams"
+          runbook: docs/configuration.md#convergehttp
       - alert: ConvergeClusterIncomplete
         expr: converge_cluster_unreachable_members + converge_cluster_absent_nodes > 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} misses {{ $value }} nodes"
-          runbook: docs/operations.md#a-region-is-cut-off
+          summary: "{{ $labels.instance }} cannot reach {{ $value }} nodes"
+          runbook: docs/troubleshooting.md#nodes-are-unreachable
       - alert: ConvergePeerLinkDown
         expr: converge_peer_up == 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} does not hear {{ $labels.peer }}"
-          runbook: docs/operations.md#a-region-is-cut-off
+          summary: "The link from {{ $labels.instance }} to {{ $labels.peer }} is down"
+          runbook: docs/troubleshooting.md#nodes-are-unreachable
       - alert: ConvergePeerFallsBehind
         expr: |
           (converge_peer_rows_behind > 1000 and deriv(converge_peer_rows_behind[10m]) > 0)
@@ -107,42 +107,42 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "more and more is missing between {{ $labels.instance }} and {{ $labels.peer }}"
-          runbook: docs/operations.md#a-region-is-cut-off
+          summary: "Replication lag between {{ $labels.instance }} and {{ $labels.peer }} is growing"
+          runbook: docs/troubleshooting.md#nodes-are-unreachable
       - alert: ConvergePeerSlow
         expr: converge_peer_round_trip_seconds > 1
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.peer }} confirms to {{ $labels.instance }} after {{ $value | humanizeDuration }}: its disk, or the network"
-          runbook: docs/operations.md#metrics
+          summary: "{{ $labels.peer }} takes {{ $value | humanizeDuration }} to acknowledge rows from {{ $labels.instance }}; check its disk and the network"
+          runbook: docs/monitoring.md#metrics
       - alert: ConvergeNetworkLoses
         expr: rate(converge_peer_resends_total[10m]) > 0.1
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} sends much to {{ $labels.peer }} again"
-          runbook: docs/operations.md#ports-and-the-nodes-secret
+          summary: "{{ $labels.instance }} frequently retransmits to {{ $labels.peer }}; check for packet loss"
+          runbook: docs/security.md#ports-and-the-link-secret
       - alert: ConvergeClockOff
         expr: converge_peer_clock_off == 1
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "the clocks of {{ $labels.instance }} and {{ $labels.peer }} differ"
-          runbook: docs/operations.md#clocks
+          summary: "The clocks of {{ $labels.instance }} and {{ $labels.peer }} are skewed"
+          runbook: docs/troubleshooting.md#clocks-are-skewed
       - alert: ConvergeLinkReport
         expr: converge_link_reports > 0
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} has a report of the kind {{ $labels.kind }} in its log, which does not heal by itself"
-          runbook: docs/operations.md#metrics
+          summary: "{{ $labels.instance }} reports a replication fault ({{ $labels.kind }}) that needs an operator"
+          runbook: docs/troubleshooting.md#a-link-reports-a-fault
       - alert: ConvergeFinalityHeldBack
         expr: converge_finality_lag_seconds > 300
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "nothing became final at {{ $labels.instance }} for {{ $value | humanizeDuration }}, so its journal grows on disk: bring the missing node back, or retire it"
-          runbook: docs/operations.md#the-journal-grows-while-a-node-is-away
+          summary: "Finality on {{ $labels.instance }} lags by {{ $value | humanizeDuration }} and its journal is growing; reconnect or retire the missing node"
+          runbook: docs/troubleshooting.md#the-journal-keeps-growing
       - alert: ConvergeReplicaGone
         expr: |
           converge_replica_promise_age_seconds > 172800
@@ -150,54 +150,54 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.replica }} has been away for days, and finality waits for it"
-          runbook: docs/operations.md#a-node-is-gone-for-good-retirement
+          summary: "The watermark of {{ $labels.replica }} is more than two days old and blocks finality"
+          runbook: docs/operations.md#retire-a-node
       - alert: ConvergeReplicasDisagree
         expr: max by (job) (converge_replicas_epoch) > min by (job) (converge_replicas_epoch)
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "nodes have different sets of replicas"
-          runbook: docs/operations.md#status
+          summary: "Nodes are in different epochs of the replica set"
+          runbook: docs/monitoring.md#status
       - alert: ConvergeReplicasUndecided
         expr: converge_replicas_undecided > 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "a change of the set of replicas is not decided: too few nodes answer"
-          runbook: docs/operations.md#a-node-is-gone-for-good-retirement
+          summary: "A change of the replica set is stalled because too few nodes respond"
+          runbook: docs/operations.md#retire-a-node
       - alert: ConvergeWritesRefused
         expr: converge_replica_accepts_writes == 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} refuses writes; converge status says why"
-          runbook: docs/operations.md#health
+          summary: "{{ $labels.instance }} rejects writes; run converge status for the cause"
+          runbook: docs/monitoring.md#health
       - alert: ConvergeEntitiesAtLimit
         expr: converge_entities_live > 0.95 * converge_entities_live_limit
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has as many entities in memory as it may: others get slow"
+          summary: "{{ $labels.instance }} is near its limit of live entities; requests for other entities may be slow or fail"
           runbook: docs/configuration.md#convergeentities
       - alert: ConvergeEntitiesDamaged
         expr: converge_entities_damaged > 0
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value }} entities at {{ $labels.instance }} answer 503"
-          runbook: docs/operations.md#damage-one-entity-answers-503-entity-damaged-at-this-node
+          summary: "{{ $value }} entities on {{ $labels.instance }} are damaged and return 503"
+          runbook: docs/troubleshooting.md#an-entity-is-damaged
       - alert: ConvergeEntitiesIncompatible
         expr: converge_entities_incompatible > 0
         labels: { severity: critical }
         annotations:
-          summary: "The code at {{ $labels.instance }} cannot rebuild {{ $value }} entities"
+          summary: "The code deployed on {{ $labels.instance }} cannot rebuild {{ $value }} entities"
           runbook: docs/changing-types.md#an-entity-responds-with-503
       - alert: ConvergeTypesDiffer
         expr: converge_types_differing > 0
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "Compaction at {{ $labels.instance }} waits for the nodes' entity types to agree"
+          summary: "Compaction on {{ $labels.instance }} is paused because nodes define entity types differently"
           runbook: docs/changing-types.md#deploying
       - alert: ConvergeEntitiesParked
         expr: converge_entities_parked > 0
@@ -205,20 +205,20 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has events that only a newer version can read"
-          runbook: docs/operations.md#upgrading
+          runbook: docs/changing-types.md#deploying
       - alert: ConvergeStatesDiffer
         expr: converge_entities_differing + converge_entities_too_late > 0
         labels: { severity: critical }
         annotations:
-          summary: "nodes have different states of an entity: a bug, in a handler or in Converge"
-          runbook: docs/operations.md#damage-one-entity-answers-503-entity-damaged-at-this-node
+          summary: "Replicas of an entity have diverged, which indicates a bug in a handler or in Converge"
+          runbook: docs/troubleshooting.md#replicas-diverge
       - alert: ConvergeHooksFail
         expr: converge_final_hooks_failing > 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} hooks fail at {{ $labels.instance }}; its log says why"
-          runbook: docs/operations.md#logs
+          summary: "Hooks fail for {{ $value }} entities on {{ $labels.instance }}; run converge hooks for the errors"
+          runbook: docs/troubleshooting.md#a-hook-fails
       - alert: ConvergeDeviceWritesRefused
         expr: |
           sum by (instance) (rate(converge_sync_failures_total[10m]))
@@ -226,28 +226,28 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the writes of devices are refused or fail at {{ $labels.instance }}"
+          summary: "{{ $value | humanizePercentage }} of device writes to {{ $labels.instance }} are rejected or fail"
           runbook: docs/fleets.md#monitoring
       - alert: ConvergeDeviceBacklogGrows
         expr: deriv(converge_sync_backlog_writes[15m]) > 0
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "more and more writes wait on the devices of {{ $labels.instance }}"
+          summary: "The write backlog of devices connected to {{ $labels.instance }} is growing"
           runbook: docs/fleets.md#monitoring
       - alert: ConvergeScopeIndexLags
         expr: converge_sync_index_lag_seconds > 5
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "devices catch up slowly at {{ $labels.instance }}, as its scope index is behind"
+          summary: "The scope index on {{ $labels.instance }} is lagging, which slows device catch-up"
           runbook: docs/fleets.md#monitoring
       - alert: ConvergeDeviceMessagesRefused
         expr: rate(converge_sync_problems_total[10m]) > 0.1
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "messages of devices are not taken at {{ $labels.instance }}: {{ $labels.code }}"
+          summary: "{{ $labels.instance }} is rejecting device messages: {{ $labels.code }}"
           runbook: docs/sync-protocol.md#from-the-gateway
       - alert: ConvergeBrokerDisconnected
         expr: converge_sync_mqtt_connected == 0
@@ -255,20 +255,20 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} is not connected to its MQTT broker"
-          runbook: docs/operations.md#metrics
+          runbook: docs/monitoring.md#metrics
       - alert: ConvergeCertificateEnds
         expr: converge_tls_certificate_expires_seconds - time() < 7 * 86400
         labels: { severity: critical }
         annotations:
-          summary: "the certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
-          runbook: docs/operations.md#a-certificate-ends
+          summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          runbook: docs/troubleshooting.md#a-certificate-expires
       - alert: ConvergeCertificateNotTaken
         expr: increase(converge_tls_reload_failures_total[5m]) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} does not take its new certificate files; its log says why"
-          runbook: docs/operations.md#a-certificate-ends
+          summary: "{{ $labels.instance }} failed to reload its certificate files; see its log"
+          runbook: docs/troubleshooting.md#a-certificate-expires
       - alert: ConvergeHeapNearLimit
         expr: |
           jvm_memory_pool_collection_used_bytes{pool=~".*(Old|Tenured).*"}
@@ -276,12 +276,12 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "the heap of {{ $labels.instance }} is nearly full after collections; from 85 % on the store refuses writes that need more"
-          runbook: docs/operations.md#how-much-memory-and-disk-a-node-takes
+          summary: "The heap of {{ $labels.instance }} is over 80% full after GC; at 85% the store rejects writes that need memory"
+          runbook: docs/troubleshooting.md#memory-is-exhausted
       - alert: ConvergeFilesNearLimit
         expr: process_open_fds / process_max_fds > 0.8
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has nearly as many files and connections open as it may"
-          runbook: docs/operations.md#metrics
+          summary: "{{ $labels.instance }} is using over 80% of its file descriptors"
+          runbook: docs/monitoring.md#metrics

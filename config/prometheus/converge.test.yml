@@ -1,4 +1,5 @@
-# promtool test rules converge.test.yml: of two instances, or jobs, one is as each alert says, and the other is well.
+# Run with: promtool test rules converge.test.yml. Each case has a "bad" instance or job that must trigger the alert
+# and a "good" one that must not.
 rule_files: [ converge.rules.yml ]
 evaluation_interval: 1m
 tests:
