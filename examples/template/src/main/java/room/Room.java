@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** A room whose hours every node gives away. */
+/** A room that can be booked by the hour on any node. */
 public final class Room
     extends ReplicatedEntity<Room.Booked, Room.Booked, Map<String, Room.Booked>> {
-  /** A group has an hour. As a command: it wants it. */
+  /** A booking, used as both the command and the event. */
   public record Booked(String hour, String name, int people) {}
 
   public static final EntityType<Booked, Booked, Map<String, Booked>> TYPE =
@@ -25,7 +25,7 @@ public final class Room
     return Map.of();
   }
 
-  /** Decides by what this node knows; nobody else is asked. */
+  /** Validates the booking against the local state only. */
   @Override
   public Effect<Booked> onCommand(Map<String, Booked> hours, Booked wanted) {
     Booked present = hours.get(wanted.hour());
@@ -42,7 +42,7 @@ public final class Room
     return next;
   }
 
-  /** Of two groups that booked one hour without knowing of each other, the larger one gets it. */
+  /** If two groups book the same hour concurrently, the larger group wins. */
   @Override
   public ConflictResolver<Map<String, Booked>, Booked> conflicts() {
     return Resolvers.custom(

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Three nodes in this JVM, of which one is cut off while two groups book one hour. */
+/** Runs three nodes in one JVM and books the same hour on both sides of a partition. */
 public final class ThreeNodes {
   private static final List<Peer> PEERS = List.of(peer(1), peer(2), peer(3));
 
@@ -42,7 +42,7 @@ public final class ThreeNodes {
             .http(self.http())
             .remote(self.remote())
             .peers(PEERS)
-            .faultsEnabled(true) // to cut links; never in production
+            .faultsEnabled(true) // fault injection; never enable in production
             .build();
     return ConvergeNode.builder(config).serve(Room.TYPE).start();
   }

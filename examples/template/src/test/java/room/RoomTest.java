@@ -7,7 +7,7 @@ import dev.converge.pekko.EntityTestKit;
 import org.junit.jupiter.api.Test;
 
 class RoomTest {
-  /** Random bookings, at several nodes, in every order of delivery. */
+  /** Checks random bookings on several replicas, in every delivery order. */
   @Test
   void allNodesEndWithTheSameBookings() {
     EntityLaws.of(new Room().model())

@@ -30,13 +30,13 @@ class ReadmeTest {
     onPhone = onPhone.merge(onPhone.add(phone, "milk"));
     ORSet<String> onLaptop = onPhone;
 
-    // Apart: the phone removes milk, the laptop adds it again and adds bread.
+    // Concurrently, the phone removes milk, and the laptop adds milk and bread.
     onPhone = onPhone.merge(onPhone.remove("milk"));
     onLaptop = onLaptop.merge(onLaptop.add(laptop, "milk"));
     ORSet<String> delta = onLaptop.add(laptop, "bread");
     onLaptop = onLaptop.merge(delta);
 
-    // Together again, in any order, as often as you like: both hold milk and bread.
+    // Merge in any order, any number of times: both replicas hold milk and bread.
     onPhone = onPhone.merge(onLaptop);
     onLaptop = onLaptop.merge(delta).merge(onPhone);
 
@@ -74,8 +74,8 @@ class ReadmeTest {
     typing.insert(0, "hello world");
     typing.delete(0, 1);
     typing.insert(0, "H");
-    Text delta = typing.takeDelta(); // for the others
-    text = typing.value(); // for here
+    Text delta = typing.takeDelta(); // send to other replicas
+    text = typing.value(); // keep locally
 
     Anchor cursor = text.anchor(5, Anchor.Side.BEFORE); // after "Hello"
     text = text.merge(text.insert(laptop, 0, "> "));
@@ -91,7 +91,7 @@ class ReadmeTest {
     ORSet<String> set = ORSet.<String>empty().add(PHONE, "milk");
     CrdtCodec<ORSet<String>> codec = Codecs.orSet(Codecs.string());
     byte[] bytes = codec.encode(set);
-    ORSet<String> decoded = codec.decode(bytes); // or a DecodingException, whatever the bytes
+    ORSet<String> decoded = codec.decode(bytes); // invalid input throws DecodingException
 
     CrdtJson json = CrdtJson.create();
     String text = json.write(set);
