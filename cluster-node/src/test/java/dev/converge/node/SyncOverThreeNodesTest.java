@@ -249,7 +249,7 @@ class SyncOverThreeNodesTest {
     WriteItem next = phone.item("cart", "a", "{'command':'remove','item':'tea'}", seen);
     Verdict waits = phone.write(at(1), next).get(0);
     assertThat(waits.is()).isEqualTo(Is.WAIT);
-    assertThat(waits.why()).contains("has not come to this node");
+    assertThat(waits.why()).contains("was not replicated to this node");
     NODES.get(0).faults().heal();
     await(() -> phone.write(at(1), next).get(0).is() == Is.APPLIED);
     await(() -> items(phone, 0).contains("{'items':{}"));

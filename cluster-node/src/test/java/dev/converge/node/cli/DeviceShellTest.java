@@ -33,7 +33,7 @@ class DeviceShellTest {
   void what_is_typed_unplugged_is_there_at_the_next_start() throws Exception {
     try (EdgeClient device = open()) {
       DeviceShell shell = new DeviceShell(device);
-      assertThat(say(shell, "unplug")).contains("stay here");
+      assertThat(say(shell, "unplug")).contains("queued locally");
       assertThat(say(shell, "patch note n1 title=hello from the tunnel n=1 open=true"))
           .contains("\"title\":\"hello from the tunnel\"", "\"n\":1", "\"open\":true", "1 pending");
       assertThat(say(shell, "patch note n1 n=")).doesNotContain("\"n\"");
@@ -43,7 +43,7 @@ class DeviceShellTest {
     try (EdgeClient device = open()) {
       DeviceShell shell = new DeviceShell(device);
       assertThat(say(shell, "show")).contains("note/n1", "tunnel", "2 pending", "counter/c");
-      assertThat(say(shell, "queue")).contains("3 to be sent, 0 at the cluster, 0 refused");
+      assertThat(say(shell, "queue")).contains("3 pending, 0 synced, 0 rejected");
       assertThat(say(shell, "export")).contains("\"command\":\"patch\"");
     }
   }
@@ -55,15 +55,15 @@ class DeviceShellTest {
       assertThat(say(shell, "")).isEmpty();
       assertThat(say(shell, "fly")).contains("try help");
       assertThat(say(shell, "help")).contains("patch TYPE ID FIELD=VALUE");
-      assertThat(say(shell, "patch note n1")).contains("which fields?");
-      assertThat(say(shell, "patch note")).contains("which");
+      assertThat(say(shell, "patch note n1")).contains("missing fields");
+      assertThat(say(shell, "patch note")).contains("missing fields");
       assertThat(say(shell, "patch note n1 title")).contains("FIELD=VALUE");
       assertThat(say(shell, "patch poem n1 a=1")).contains("is not registered", "note");
       assertThat(say(shell, "do cart ada {\"command\":\"fly\"}")).contains("no command 'fly'");
-      assertThat(say(shell, "do cart ada nonsense")).contains("not JSON");
+      assertThat(say(shell, "do cart ada nonsense")).contains("invalid JSON");
       assertThat(say(shell, "want poem")).contains("is not registered", "note");
       assertThat(say(shell, "want note north/")).contains("next sync");
-      assertThat(say(shell, "drop")).contains("which write?");
+      assertThat(say(shell, "drop")).contains("expected a write number");
       assertThat(say(shell, "drop 7")).contains("not in the queue");
       assertThat(say(shell, "show")).doesNotContain("poem");
     }
@@ -77,7 +77,7 @@ class DeviceShellTest {
       assertThatThrownBy(shell::finish)
           .isInstanceOf(CommandFailedException.class)
           .hasMessageContaining("1 writes did not reach the cluster")
-          .hasMessageNotContaining("by itself");
+          .hasMessageNotContaining("automatically");
 
       say(shell, "unplug");
       assertThat(shell.finish()).isEmpty();

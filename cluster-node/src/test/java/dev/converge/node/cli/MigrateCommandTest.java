@@ -166,8 +166,8 @@ class MigrateCommandTest {
     old("cart|a", 4, "{'event':'added','item':'late','quantity':1}");
     assertThat(migrate("--type", "cart")).isEqualTo(1);
     assertThat(err.toString())
-        .contains("entity 'a' of type 'cart' has a history already (event node-1")
-        .contains("into a new cluster, or under another id");
+        .contains("entity 'a' of type 'cart' already has a history (event node-1")
+        .contains("into a new cluster, or use another id");
   }
 
   private static HybridTimestamp time(long sequence) {
@@ -182,7 +182,7 @@ class MigrateCommandTest {
     }
     assertThat(migrate("--type", "counter", "--ids", "C|")).isEqualTo(1);
     assertThat(err.toString())
-        .contains("Not all is migrated", "event 2 of C|3", "no event 'exploded'");
+        .contains("Migration incomplete", "event 2 of C|3", "unknown counter event 'exploded'");
     old("C|3", 2, "{'by':-1}");
     assertThat(migrate("--type", "counter", "--ids", "C|")).isZero();
     assertThat(out.toString().trim()).isEqualTo("5 entities, 10 events read, 6 new");
@@ -194,7 +194,7 @@ class MigrateCommandTest {
     old("Memo-x", 2, "");
     old("Memo-x", 3, "third");
     assertThat(migrate("--type", "note", "--ids", "Memo-")).as(err.toString()).isZero();
-    assertThat(out.toString().trim()).isEqualTo("1 entities, 3 events read, 2 new, 1 left out");
+    assertThat(out.toString().trim()).isEqualTo("1 entities, 3 events read, 2 new, 1 skipped");
   }
 
   @Test
@@ -203,9 +203,9 @@ class MigrateCommandTest {
     assertThat(migrate("--type", "cart")).isEqualTo(1);
     assertThat(err.toString()).contains("event 1 of cart|a", "a positive integer, not 0");
     assertThat(migrate("--type", "basket")).isEqualTo(1);
-    assertThat(err.toString()).contains("no entity type 'basket'", "counter, cart, note");
+    assertThat(err.toString()).contains("Entity type 'basket' not found", "counter, cart, note");
     assertThat(migrate("--type", "counter")).isEqualTo(1);
-    assertThat(out.toString()).contains("No persistence id there starts with 'counter|'");
+    assertThat(out.toString()).contains("No persistence id in the source starts with 'counter|'");
     assertThat(migrate("--type", "cart", "--table", "journal")).isEqualTo(1);
     assertThat(err.toString()).contains("cannot list the old entities");
     assertThat(migrate()).isEqualTo(2);

@@ -205,7 +205,7 @@ class RestoredNodeTest {
     Map<String, Long> expected = fold(folder.resolve("first"), moment);
 
     assertThat(run("backup", "--check", file)).as(err.toString()).isZero();
-    assertThat(out.toString()).contains("Whole: ", " of 8 entities and 1 keys, of node-1 at ");
+    assertThat(out.toString()).contains("Backup is intact: ", " of 8 entities and 1 keys, of node-1 at ");
     Path h2 = config("node-1", "second", 0, "database.kind = h2, peers = [" + peer(2) + "]");
     assertThat(run("restore-from", file, "--config", h2.toString(), "--until", moment.toString()))
         .as(err.toString())
@@ -242,11 +242,11 @@ class RestoredNodeTest {
     assertThat(run("backup", "--url", url, "--out", file.toString())).as(err.toString()).isZero();
     byte[] backup = Files.readAllBytes(file);
     assertThat(run("backup", "--url", url, "--out", file.toString())).isEqualTo(1);
-    assertThat(err.toString()).contains("is there already; give another name");
+    assertThat(err.toString()).contains("already exists; choose another file name");
     assertThat(Files.readAllBytes(file)).isEqualTo(backup);
     assertThat(run("backup", "--url", url, "--out", folder.resolve("no/x").toString()))
         .isEqualTo(1);
-    assertThat(err.toString()).contains("There is no folder for");
+    assertThat(err.toString()).contains("its directory does not exist");
     assertThat(run("backup", "--url", url)).isEqualTo(2);
     if (Files.exists(Path.of("/dev/full"))) {
       Path full = folder.resolve("full.part");
@@ -270,12 +270,12 @@ class RestoredNodeTest {
     Path other = config("node-2", "second", 2, "peers = [" + peer(0) + "]");
     String[] beside = {"restore-from", file.toString(), "--config", other.toString()};
     assertThat(run(beside)).isEqualTo(1);
-    assertThat(err.toString()).contains("node-1 (127.0.0.1:" + port + ") runs", "--yes");
+    assertThat(err.toString()).contains("node-1 (127.0.0.1:" + port + ") is running", "--yes");
     assertThat(folder.resolve("second/journal.db")).doesNotExist();
     assertThat(
             run("restore-from", file.toString(), "--config", other.toString(), "--until", "noon"))
         .isEqualTo(2);
-    assertThat(err.toString()).contains("like 2027-03-01T12:00:00Z");
+    assertThat(err.toString()).contains("such as 2027-03-01T12:00:00Z");
   }
 
   private String peer(int offset) {
@@ -287,7 +287,7 @@ class RestoredNodeTest {
     HttpResponse<String> read =
         get(offset, "/v1/entities/counter/c1?read=session", "Converge-Context", seen);
     assertThat(read.statusCode()).isEqualTo(410);
-    assertThat(read.body()).contains("restored from a backup", "begin anew");
+    assertThat(read.body()).contains("restored from a backup", "discard all session tokens and cursors");
     assertThat(get(offset, "/v1/feed?from=" + cursor).statusCode()).isEqualTo(410);
     String device =
         "[{'frame':'hello','protocol':[1,1],'device':'phone','run':'a1','client':'test','now':0,'want':"

@@ -193,7 +193,7 @@ class SealedFieldsTest {
     try (EdgeClient old = offline(unaware("old"))) {
       Written written = old.document("patient", "p2").set("name", SECRET);
       settle(old);
-      assertThat(written.verdict().join().why()).contains("takes no plaintext");
+      assertThat(written.verdict().join().why()).contains("does not accept plaintext");
     }
     assertThat(nodeFilesWith(SECRET)).isEmpty();
   }
@@ -268,7 +268,7 @@ class SealedFieldsTest {
             .orElseThrow();
     JsonNode event = Json.tree(Map.of("event", "patched", "fields", Map.of("name", SECRET)));
     assertThatThrownBy(() -> patient.event(Fields.of("the event", event)))
-        .hasMessageContaining("takes no plaintext");
+        .hasMessageContaining("does not accept plaintext");
   }
 
   @Test

@@ -193,7 +193,7 @@ class EntityRoutesTest {
     assertThat(without.detail()).contains("Converge-Context");
     Answer broken = requests.call("GET", C + "?consistency=session", "", "Converge-Context", "AA!");
     assertThat(broken.status()).isEqualTo(400);
-    assertThat(broken.detail()).contains("not a session token");
+    assertThat(broken.detail()).contains("invalid session token");
     assertThat(requests.call("GET", C + "?consistency=all", "").status()).isEqualTo(400);
   }
 

@@ -129,7 +129,7 @@ class OpenApiTest {
   void aTypeSaysWhatCanBeAskedOfIt() throws Exception {
     JsonNode cart = requests.call("GET", "/v1/types/cart", "").body();
     assertThat(cart.at("/commands/add/properties/quantity/description").textValue())
-        .isEqualTo("1 if it is not there");
+        .isEqualTo("1 by default");
     assertThat(cart.at("/state/properties/items/type").textValue()).isEqualTo("object");
     JsonNode text = requests.call("GET", "/v1/types/text", "").body();
     assertThat(text.at("/operations/insert/properties/units/enum")).hasSize(2);

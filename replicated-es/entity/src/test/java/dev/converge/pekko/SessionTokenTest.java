@@ -46,15 +46,15 @@ class SessionTokenTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("characters other than");
     assertThatThrownBy(() -> SessionToken.parse("")).hasMessageContaining("it is empty");
-    assertThatThrownBy(() -> SessionToken.parse("Ag")).hasMessageContaining("it is of form 2");
+    assertThatThrownBy(() -> SessionToken.parse("Ag")).hasMessageContaining("it has format version 2");
     assertThatThrownBy(() -> SessionToken.parse(text + "AAAA"))
-        .hasMessageContaining("goes on behind its end");
+        .hasMessageContaining("has trailing bytes");
     for (int i = 1; i < text.length(); i++) {
       String cut = text.substring(0, i);
       assertThatThrownBy(() -> SessionToken.parse(cut))
           .as(cut)
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("not a session token");
+          .hasMessageContaining("invalid session token");
     }
   }
 

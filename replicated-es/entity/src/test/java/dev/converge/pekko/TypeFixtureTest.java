@@ -160,6 +160,6 @@ class TypeFixtureTest {
     record Loose(Object cents) {}
     var loose = new Ledger<Paid, Loose>(new Loose(0L), (old, paid) -> new Loose(paid.cents()));
 
-    assertRejected(loose.type(Paid.class), "is read back as");
+    assertRejected(loose.type(Paid.class), "is decoded as");
   }
 }

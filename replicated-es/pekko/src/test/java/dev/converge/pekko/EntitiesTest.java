@@ -173,7 +173,7 @@ class EntitiesTest {
     assertFails(
         notes(n1).awaitFinal(answer.version(), Duration.ofMillis(50)),
         EntityUnavailableException.class,
-        "not final here within 50 ms");
+        "did not become final on this node within 50 ms");
   }
 
   @Test
@@ -253,7 +253,7 @@ class EntitiesTest {
     assertFails(
         board.decide(conflicts.get(0).escalation().id(), new Choice.AsItIs<>(), RunOptions.DEFAULT),
         CommandRefusedException.class,
-        "is open");
+        "open conflict " + conflicts.get(0).escalation().id() + " not found");
   }
 
   @Test
@@ -290,7 +290,7 @@ class EntitiesTest {
       assertFails(
           board.run(Board.Command.pin("y", "b"), other),
           RequestReusedException.class,
-          "'client-1/8' was used for another command");
+          "'client-1/8' was already used for a different command");
       assertThat(join(board.run(pin, first)).written()).isEqualTo(written);
       assertThat(join(board.run(pin, RunOptions.DEFAULT.withRequest(name))).written())
           .as("who does not say what it asks for is not compared")
@@ -376,7 +376,7 @@ class EntitiesTest {
     assertFails(
         notes(n2).get(ReadLevel.session(token), Duration.ofMillis(50)),
         EntityUnavailableException.class,
-        "what the session has seen has not come to this node");
+        "the history that the session has seen was not replicated to this node");
     var waits = notes(n2).get(ReadLevel.session(token), Duration.ofSeconds(20));
     cluster.shipAll();
     assertThat(join(waits).state()).containsExactly("one");
@@ -395,7 +395,7 @@ class EntitiesTest {
                             new Append("one"),
                             RunOptions.DEFAULT.withLevel(WriteLevel.majority()))))
         .hasCauseInstanceOf(WriteLevelNotReachedException.class)
-        .hasMessageContaining("stands here and will spread")
+        .hasMessageContaining("committed on this node and will be replicated")
         .cause()
         .asInstanceOf(type(WriteLevelNotReachedException.class))
         .satisfies(why -> assertThat(why.answer().state()).isEqualTo(List.of("one")));
@@ -482,7 +482,7 @@ class EntitiesTest {
     assertFails(
         n1.get(NOTES, "b").get(),
         EntityUnavailableException.class,
-        "that may be in memory are busy");
+        "entities in memory is reached and all are busy");
   }
 
   @Test

@@ -84,7 +84,7 @@ class EntityTroubleTest {
     n2.close();
     RepairReport alone = join(again.entities.repair(Notes.TYPE, "a"));
     assertThat(alone.isWhole()).isFalse();
-    assertThat(alone.lost()).singleElement().asString().contains("no peer that can be reached");
+    assertThat(alone.lost()).singleElement().asString().contains("no reachable peer");
     assertThat(again.entities.status().damaged()).isNotEmpty();
 
     cluster.start("n2", Notes.TYPE);
@@ -256,7 +256,7 @@ class EntityTroubleTest {
     TestCluster.Node again = cluster.start("n1", old);
     assertThatThrownBy(() -> join(again.get(old, "c").run(1)))
         .hasCauseInstanceOf(EntityUnavailableException.class)
-        .hasMessageContaining("newer code than it runs now");
+        .hasMessageContaining("newer code than it now runs");
   }
 
   @SuppressWarnings("unchecked")

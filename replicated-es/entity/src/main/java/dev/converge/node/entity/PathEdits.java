@@ -69,7 +69,7 @@ public final class PathEdits {
                   + edit.dotted()
                   + "': '"
                   + String.join(".", path)
-                  + "' is not of type "
+                  + "' is no "
                   + wanted);
         }
       }

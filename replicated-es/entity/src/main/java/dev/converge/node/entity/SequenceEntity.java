@@ -59,7 +59,7 @@ final class SequenceEntity<S extends Crdt<S>, C>
     Pending pending = kind.pending(after);
     if (pending.elements() > before.elements() || pending.deletions() > before.deletions()) {
       return Effect.refuse(
-          "the change refers to elements that this replica does not have; send the"
+          "the change refers to elements that are not here yet; send the"
               + " earlier changes first");
     }
     if (!delta.runs().isEmpty() && kind.characters(after) > Document.MAX_CHARACTERS) {

@@ -69,13 +69,13 @@ class CrdtEntitiesTest {
   void bad_changes_are_refused_with_a_reason() {
     Map.of(
             splice("ada", 1, "x"),
-            "do not fit the length of 0",
+            "out of range for length 0",
             splice("a b", 0, "x"),
-            "an author has",
+            "an author name must be",
             splice("ada", 0, "x".repeat(Document.MAX_CHARACTERS + 1)),
-            "at most",
+            "is limited to",
             "{'command':'merge','runs':{'a:1':{'deleted':2000000000}}}",
-            "not 'deleted'",
+            "instead of 'deleted'",
             "{'command':'merge','runs':{'a:1':{'text':'x','after':'a:1'}}}",
             "not here",
             "{'command':'merge','deletions':{'a:1':1}}",

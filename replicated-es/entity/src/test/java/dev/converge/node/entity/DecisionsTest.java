@@ -275,7 +275,7 @@ class DecisionsTest {
     assertThat(x.run(1, patch("a", half))).isTrue();
     assertThatThrownBy(() -> x.run(2, patch("b", half)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("at most 1048576 characters");
+        .hasMessageContaining("limited to 1048576 characters");
     assertThat(x.run(3, patch("a", half + "y"))).isTrue();
   }
 }

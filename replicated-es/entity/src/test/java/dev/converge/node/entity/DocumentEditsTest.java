@@ -104,7 +104,7 @@ class DocumentEditsTest {
             edit("add", "x", 1),
             "one of [set, unset",
             edit("set", "a..b", 1),
-            "between its dots",
+            "empty field name between dots",
             edit("set", "a.".repeat(32) + "a", 1),
             "1 to 32",
             edit("unset", "a", 1),

@@ -276,10 +276,10 @@ class ReadyMadeLawsTest {
     assertThatThrownBy(() -> states.decode(bytes, 2))
         .isInstanceOf(WireException.class)
         .hasMessage(
-            "a state of type 'cart' in form 2; this node reads form 1: a newer node wrote it,"
-                + " upgrade this one");
+            "a state of type 'cart' has format version 2, but this node reads version 1; a newer release wrote it, so"
+                + " upgrade this node");
     assertThatThrownBy(() -> states.decode(bytes, 0))
-        .hasMessage("a state of type 'cart' in form 0; this node reads form 1");
+        .hasMessage("a state of type 'cart' has format version 0, but this node reads version 1");
     for (String wrong :
         List.of(
             "{}",
@@ -293,7 +293,7 @@ class ReadyMadeLawsTest {
       assertThatThrownBy(() -> states.decode(wrong.getBytes(StandardCharsets.UTF_8)))
           .as(wrong)
           .isInstanceOf(WireException.class)
-          .hasMessageContaining("not a state of type 'cart'");
+          .hasMessageContaining("cannot decode a state of type 'cart'");
     }
   }
 

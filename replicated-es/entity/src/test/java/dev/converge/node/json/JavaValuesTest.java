@@ -53,9 +53,9 @@ class JavaValuesTest {
             Float.POSITIVE_INFINITY,
             "Infinity is not a JSON number",
             "😀".substring(0, 1),
-            "half of a surrogate pair",
+            "an unpaired surrogate",
             new Object(),
-            "java.lang.Object has no JSON form")
+            "java.lang.Object cannot be converted to JSON")
         .forEach(
             (value, why) ->
                 assertThatIllegalArgumentException()

@@ -61,6 +61,6 @@ class JsonTest {
     fields.positive("by");
     assertThatThrownBy(fields::end)
         .isInstanceOf(BadInputException.class)
-        .hasMessage("unknown field [bye] in the body; known here: [by]");
+        .hasMessage("unknown field [bye] in the body; known fields: [by]");
   }
 }

@@ -53,7 +53,7 @@ class ConnectionTest {
   void whoSpeaksAnotherLanguageIsToldSoAndClosed() {
     byte[] http = "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
     assertThat(called.received(ByteBuffer.wrap(http), 1)).isEmpty();
-    assertThat(called.end(1)).contains("a frame of the kind 71");
+    assertThat(called.end(1)).contains("invalid frame of kind 71");
     byte[] answer = called.next(1);
     assertThat(answer).isNotNull();
     assertThat(called.next(1)).isNull();

@@ -82,14 +82,14 @@ class HandshakeTest {
     Handshake nowhere = Handshake.caller("a", "nowhere", "b", secret, number());
     assertThatThrownBy(() -> listener(secret).take(nowhere.hello()))
         .isInstanceOf(WireException.class)
-        .hasMessageContaining("not an address as host:port");
+        .hasMessageContaining("expected an address as host:port");
   }
 
   @Test
   void who_calls_somebody_else_or_does_not_greet_is_told_so() {
     Handshake toC = Handshake.caller("a", "here:1", "c", secret, number());
     assertThatThrownBy(() -> listener(secret).take(toC.hello()))
-        .hasMessageContaining("this is b, and not the node that was called");
+        .hasMessageContaining("reached b instead of the requested node");
     for (Kind kind : Kind.values()) {
       assertThatThrownBy(() -> listener(secret).take(new Frame(kind, 0, new byte[] {1, 9, 9})))
           .isInstanceOf(WireException.class);

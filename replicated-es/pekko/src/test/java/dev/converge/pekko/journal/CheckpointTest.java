@@ -117,7 +117,7 @@ class CheckpointTest {
         .rootCause()
         .isInstanceOf(DamagedRowException.class)
         .hasMessageContaining("row 10 of a")
-        .hasMessageContaining("its snapshot has a wrong checksum");
+        .hasMessageContaining("the checksum of its snapshot does not match");
   }
 
   @Test

@@ -104,7 +104,7 @@ class CommitThreadTest {
         });
     Write first = submit(database, write("a", own(1, 10)));
     assertThat(await(database.ended())).hasMessage("planted");
-    assertThatThrownBy(() -> await(first)).hasMessageContaining("the journal has ended");
+    assertThatThrownBy(() -> await(first)).hasMessageContaining("the journal has stopped");
     assertThatThrownBy(() -> await(submit(database, write("b", own(1, 11)))))
         .hasMessageContaining("closed");
   }
@@ -219,7 +219,7 @@ class CommitThreadTest {
     assertThatThrownBy(() -> await(again))
         .isInstanceOf(CompletionException.class)
         .hasCauseInstanceOf(JournalException.class)
-        .hasMessageContaining("a write of a");
+        .hasMessageContaining("a write to a");
     assertThat(lsns(database, SELF)).hasSize(20).startsWith(1L).endsWith(20L);
   }
 

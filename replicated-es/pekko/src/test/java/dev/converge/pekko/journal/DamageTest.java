@@ -126,7 +126,7 @@ class DamageTest {
             })
         .hasMessage(
             "row 4 of even, row 4 of the log of node-2~1, in the journal is damaged: its checksum"
-                + " is wrong");
+                + " does not match");
     assertThat(database.log(TWO, 4, 100, Long.MAX_VALUE))
         .extracting(LogRow::lsn)
         .containsExactly(5L, 6L);
@@ -172,20 +172,20 @@ class DamageTest {
     LogRow otherKey = row(TWO, 4, "odd");
     assertThatThrownBy(() -> database.repair(otherKey))
         .isInstanceOf(JournalException.class)
-        .hasMessageContaining("row 4 of node-2~1 is not repaired: the row here is of 'even'");
+        .hasMessageContaining("row 4 of node-2~1 cannot be repaired: the local row belongs to 'even'");
     LogRow otherTime =
         new LogRow(TWO, 4, Samples.NOTHING, Samples.entry("even", event(TWO, 4, 3)), 0);
-    assertThatThrownBy(() -> database.repair(otherTime)).hasMessageContaining("the times differ");
+    assertThatThrownBy(() -> database.repair(otherTime)).hasMessageContaining("the timestamps differ");
     LogRow otherDot =
         new LogRow(TWO, 4, Samples.NOTHING, Samples.entry("even", event(TWO, 5, 1_004)), 0);
     assertThatThrownBy(() -> database.repair(otherDot))
-        .hasMessageContaining("it is not what was written here");
+        .hasMessageContaining("differs from the row that was written on this node");
     byte[] bytes = rotten(EntryForm.of(row(TWO, 4, "even").entry()).payload());
     LogRow rotten = new LogRow(TWO, 4, Samples.NOTHING, new LogEntry.Event("even", bytes), 0);
     assertThatThrownBy(() -> database.repair(rotten))
-        .hasMessageContaining("the copy is damaged too");
+        .hasMessageContaining("the copy is also damaged");
     assertThatThrownBy(() -> database.repair(row(TWO, 11, "even")))
-        .hasMessageContaining("there is no such row here");
+        .hasMessageContaining("the row was not found on this node");
     assertThat(database.damaged("even")).hasSize(1);
   }
 

@@ -39,7 +39,7 @@ class JournalDatabaseTest {
     assertThatThrownBy(() -> open("node-2"))
         .isInstanceOf(JournalException.class)
         .hasMessageContaining("belongs to replica 'node-1'")
-        .hasMessageContaining("own data folder");
+        .hasMessageContaining("own data directory");
   }
 
   @Test
@@ -82,7 +82,7 @@ class JournalDatabaseTest {
     for (int start = 0; start < 2; start++) {
       assertThatThrownBy(tables::open)
           .isInstanceOf(JournalException.class)
-          .hasMessageContaining("version 2, from before the first release")
+          .hasMessageContaining("version 2, which predates release 1")
           .hasMessageContaining("with an empty database");
     }
   }

@@ -64,7 +64,7 @@ class LogHeadTest {
     Write late = write("a", message(1, event(SELF, 1, 101)), message(2, event(SELF, 2, 100)));
     assertThatThrownBy(() -> promised.write(late))
         .isInstanceOf(FencedException.class)
-        .hasMessageContaining("of a is older than what this replica has promised");
+        .hasMessageContaining("of a is older than this replica's watermark");
     assertThat(promised.write(write("b", message(1, event(SELF, 1, 101)))).rows()).hasSize(1);
   }
 
@@ -96,9 +96,9 @@ class LogHeadTest {
   void a_row_behind_a_gap_is_refused() {
     assertThatThrownBy(() -> HEAD.store(List.of(row(TWO, 5, "a"), row(TWO, 7, "a"))))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("row 7 of node-2~1 cannot be stored now: the next of that log is 6");
+        .hasMessage("row 7 of node-2~1 cannot be stored now: the next row of that log is 6");
     assertThatThrownBy(() -> HEAD.store(List.of(row(THREE, 2, "a"))))
-        .hasMessageContaining("the next of that log is 1");
+        .hasMessageContaining("the next row of that log is 1");
   }
 
   @Test
@@ -107,11 +107,11 @@ class LogHeadTest {
     assertThatThrownBy(() -> HEAD.store(List.of(needsMore)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("row 1 of node-3~1")
-        .hasMessageContaining("it comes after {node-2~1=5}, and held is {node-1~1=6, node-2~1=4}");
+        .hasMessageContaining("it depends on {node-2~1=5}, but this node holds {node-1~1=6, node-2~1=4}");
     assertThat(lsns(HEAD.store(List.of(row(TWO, 5, "a"), needsMore)))).containsExactly(5L, 1L);
     LogRow needsOwn = row(THREE, 1, VersionVector.of(Map.of(SELF, 7L)), "a");
     assertThatThrownBy(() -> HEAD.store(List.of(needsOwn)))
-        .hasMessageContaining("comes after {node-1~1=7}");
+        .hasMessageContaining("depends on {node-1~1=7}");
   }
 
   @Test
@@ -121,7 +121,7 @@ class LogHeadTest {
     assertThat(step.head().nextLsn()).isEqualTo(9);
     assertThat(step.head().others()).isEqualTo(HEAD.others());
     assertThatThrownBy(() -> HEAD.store(List.of(row(SELF, 8, "a"))))
-        .hasMessageContaining("the next of that log is 7");
+        .hasMessageContaining("the next row of that log is 7");
   }
 
   @Test
@@ -132,14 +132,14 @@ class LogHeadTest {
         .hasMessageContaining("not an event");
     LogRow foreign = new LogRow(TWO, 5, NOTHING, Samples.entry("a", event(THREE, 1, 1)), 0);
     assertThatThrownBy(() -> HEAD.store(List.of(foreign)))
-        .hasMessageContaining("its event is of node-3~1");
+        .hasMessageContaining("its event belongs to node-3~1");
   }
 
   @Test
   void an_event_of_another_replica_is_not_written_by_an_entity() {
     assertThatThrownBy(() -> HEAD.write(write("a", message(1, event(TWO, 5, 10)))))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("an event of node-2~1 comes with its log, not from a");
+        .hasMessage("an event of node-2~1 must be replicated through its log, and cannot be written by a");
   }
 
   @Test

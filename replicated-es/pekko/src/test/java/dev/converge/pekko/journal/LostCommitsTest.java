@@ -42,7 +42,7 @@ class LostCommitsTest {
       place.loseCommits(5);
       Write late = write("entity-21", own(1, 2_000));
       assertThatThrownBy(() -> await(submit(database, late)))
-          .hasMessageContaining("lacks commits that it had confirmed");
+          .hasMessageContaining("has lost commits that it had acknowledged");
       assertThat(database.wentBack().toCompletableFuture()).isDone();
       assertThat(lsns(database, SELF)).hasSize(15);
       assertThat(database.held().get(SELF)).isEqualTo(15);
@@ -113,8 +113,8 @@ class LostCommitsTest {
               () ->
                   assertThatThrownBy(
                           () -> await(submit(database, write("entity-1", own(1, 1_000)))))
-                      .hasMessageContaining("read-only, as a standby is"));
-      assertThatThrownBy(place::open).hasMessageContaining("read-only, as a standby is");
+                      .hasMessageContaining("read-only, probably a standby"));
+      assertThatThrownBy(place::open).hasMessageContaining("read-only, probably a standby");
       place.setReadOnly(false);
       Awaitility.await()
           .atMost(30, TimeUnit.SECONDS)

@@ -123,7 +123,7 @@ public class OutageTest {
       assertThat(write(database, 0)).isFalse();
       assertThatThrownBy(() -> await(database.putState("a", new byte[1])))
           .hasCauseInstanceOf(JournalException.class)
-          .hasMessageContaining("the database does not take the value 'a'");
+          .hasMessageContaining("the database did not accept the value 'a'");
       assertThatThrownBy(() -> await(database.promise(time(5))))
           .hasCauseInstanceOf(JournalException.class);
       other.rollback();

@@ -50,7 +50,7 @@ class FormationTest {
   void theFounderWaitsForEverybodyAndForTheirPledges() {
     Formation founder = start(id("a", 1));
     founder = founder.step(new Input.Heard(id("b", 1), unformed(NAMES))).state();
-    assertThat(founder.waitsFor()).contains("c has not been met");
+    assertThat(founder.waitsFor()).contains("c has not been reached yet");
 
     Step<Formation, Effect> all = founder.step(new Input.Heard(id("c", 1), unformed(NAMES)));
     assertThat(all.effects()).hasSize(2);
@@ -71,7 +71,7 @@ class FormationTest {
             .step(new Input.Heard(id("c", 1), unformed(new TreeSet<>(List.of("a", "c")))))
             .state();
 
-    assertThat(founder.waitsFor()).contains("give all the same list");
+    assertThat(founder.waitsFor()).contains("configure the same list on all nodes");
   }
 
   @Test

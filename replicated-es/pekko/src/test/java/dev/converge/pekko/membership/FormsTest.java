@@ -149,7 +149,7 @@ class FormsTest {
 
     assertThatThrownBy(() -> Message.decode(newer))
         .isInstanceOf(WireException.class)
-        .hasMessageContaining("reads form 1, upgrade it");
+        .hasMessageContaining("reads version 1; upgrade this node");
   }
 
   @Test
@@ -158,7 +158,7 @@ class FormsTest {
         FormWriter.write(1, out -> out.number(2).list(List.of(A, A), FormWriter::replica));
     assertThatThrownBy(() -> Message.decode(twice)).hasMessageContaining("twice");
     byte[] huge = FormWriter.write(1, out -> out.number(2).number(Integer.MAX_VALUE));
-    assertThatThrownBy(() -> Message.decode(huge)).hasMessageContaining("list of");
+    assertThatThrownBy(() -> Message.decode(huge)).hasMessageContaining("invalid list size");
     byte[] negative =
         FormWriter.write(
             1, out -> out.bytes(new byte[0]).bytes(new byte[0]).number(1).replica(A).number(-1));

@@ -50,7 +50,7 @@ class LevelTest {
   @Test
   void a_version_that_does_not_read_what_is_written_does_not_start() {
     byte[] newer = new Level(Forms.NEWEST + 1, Map.of()).encode();
-    assertThatThrownBy(() -> Level.decode(newer)).hasMessageContaining("start the newer version");
+    assertThatThrownBy(() -> Level.decode(newer)).hasMessageContaining("start the newer release");
   }
 
   @Test

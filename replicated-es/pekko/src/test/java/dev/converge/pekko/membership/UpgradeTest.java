@@ -67,7 +67,7 @@ class UpgradeTest {
     replicas(a).introduce("d", "d:1");
     pass(5_000);
     assertThat(status(a).members()).hasSize(3);
-    assertThat(status(a).notes()).singleElement().asString().contains("d is refused", "upgrade");
+    assertThat(status(a).notes()).singleElement().asString().contains("d is rejected", "upgrade");
     upgrade(old);
     pass(5_000);
     assertThat(status(a).members()).hasSize(4);

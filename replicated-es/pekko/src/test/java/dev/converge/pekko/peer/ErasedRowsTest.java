@@ -31,10 +31,10 @@ class ErasedRowsTest {
     assertThat(RowCheck.isErased(erased)).isTrue();
     assertThat(RowCheck.isErased(row)).isFalse();
     LogRow forked = row(A, 1, VersionVector.empty(), "another text");
-    assertThat(RowCheck.difference(row, forked)).contains("continued twice");
+    assertThat(RowCheck.difference(row, forked)).contains("has forked");
     LogRow later = Erased.of(row(A, 2));
     LogRow inItsPlace = new LogRow(A, 1, row.after(), later.entry(), 0);
-    assertThat(RowCheck.difference(row, inItsPlace)).contains("continued twice");
+    assertThat(RowCheck.difference(row, inItsPlace)).contains("has forked");
   }
 
   @Test

@@ -144,7 +144,7 @@ class LogReceiverTest {
         .containsExactly(
             tuple(LinkReport.Kind.CONTRADICTION, "b", A, 2L),
             tuple(LinkReport.Kind.CONTRADICTION, "b", A, 5L));
-    assertThat(reports.get(0).detail()).contains("here and", "One log was continued twice");
+    assertThat(reports.get(0).detail()).contains("on this node and", "The log has forked");
     receiver.offer("a", rows(A, 4, 4));
     store();
     assertThat(log.row(A, 5)).get().isNotEqualTo(row(A, 5, VersionVector.empty(), "another"));

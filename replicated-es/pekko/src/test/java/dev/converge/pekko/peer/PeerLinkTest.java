@@ -220,9 +220,9 @@ class PeerLinkTest {
     } finally {
       logger.detachAppender(lines);
     }
-    assertThat(sessions(lines, "b~1 looks for its peers"))
+    assertThat(sessions(lines, "b~1 is connecting to its peers"))
         .singleElement()
-        .isEqualTo(sessions(lines, "met b as").get(0));
+        .isEqualTo(sessions(lines, "completed the handshake with b as").get(0));
   }
 
   private static List<Object> sessions(ListAppender<ILoggingEvent> lines, String beginning) {
@@ -257,15 +257,15 @@ class PeerLinkTest {
         .hasCauseInstanceOf(PeerException.class)
         .hasMessageContaining("b: not today");
     assertThatThrownBy(() -> get(a.link.ask("b", "what", body, LIMIT)))
-        .hasMessageContaining("nobody answers questions about 'what'");
+        .hasMessageContaining("no handler for requests on topic 'what'");
     assertThatThrownBy(() -> get(a.link.ask("x", "echo", body, LIMIT)))
-        .hasMessageContaining("no peer has the name 'x'");
+        .hasMessageContaining("peer 'x' not found");
     assertThatThrownBy(() -> get(a.link.ask("b", "silent", body, Duration.ofMillis(50))))
         .hasCauseInstanceOf(TimeoutException.class)
-        .hasMessageContaining("no answer from b about silent");
+        .hasMessageContaining("no response from b to a request for silent");
     CompletionStage<byte[]> waiting = a.link.ask("b", "silent", body, LIMIT);
     away.add("b");
-    assertThatThrownBy(() -> get(waiting)).hasMessageContaining("b is out of reach");
+    assertThatThrownBy(() -> get(waiting)).hasMessageContaining("b is unreachable");
   }
 
   @Test
@@ -331,7 +331,7 @@ class PeerLinkTest {
         .satisfies(
             report -> {
               assertThat(report.kind()).isEqualTo(LinkReport.Kind.INCOMPATIBLE);
-              assertThat(report.detail()).contains("b speaks versions 7 to 9", "this node 1 to 2");
+              assertThat(report.detail()).contains("b supports peer protocol versions 7 to 9", "this node 1 to 2");
             });
   }
 
@@ -347,10 +347,10 @@ class PeerLinkTest {
     await().atMost(LIMIT).until(() -> nodes.stream().noneMatch(n -> n.link.reports().isEmpty()));
     assertThat(a.link.reports().get(0).detail())
         .contains(
-            "b speaks versions 1 to 1", "this node 2 to 2", "until the older one is upgraded");
+            "b supports peer protocol versions 1 to 1", "this node 2 to 2", "until the older node is upgraded");
     assertThat(b.link.reports().get(0).detail())
         .contains(
-            "a speaks versions 2 to 2", "this node 1 to 1", "until the older one is upgraded");
+            "a supports peer protocol versions 2 to 2", "this node 1 to 1", "until the older node is upgraded");
     assertThat(a.isUp("b") || b.isUp("a")).isFalse();
     assertThat(a.log.held().isEmpty()).isTrue();
     b.membership.forms = new Forms(1, 2);

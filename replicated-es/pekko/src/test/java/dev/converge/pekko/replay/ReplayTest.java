@@ -145,7 +145,7 @@ class ReplayTest {
         };
     var outcome = replay(counting).run(new History("lines", "1", rows(3, 40)));
     assertThat(outcome.isSound()).isFalse();
-    assertThat(outcome.difference().orElseThrow()).contains("is the handler pure?");
+    assertThat(outcome.difference().orElseThrow()).contains("check that the event handler is pure");
   }
 
   @Test
@@ -172,7 +172,7 @@ class ReplayTest {
         .hasMessageContaining("line 2")
         .hasMessageContaining("does not match its hash");
     String cut = file.substring(0, file.lastIndexOf("{\"events\""));
-    assertThatThrownBy(() -> read(cut)).hasMessageContaining("cut short");
+    assertThatThrownBy(() -> read(cut)).hasMessageContaining("truncated");
     assertThatThrownBy(() -> read("{}\n")).hasMessageContaining("not an exported history");
     assertThatThrownBy(() -> read(file.replace("\"version\":1", "\"version\":9")))
         .hasMessageContaining("version 9");

@@ -212,7 +212,7 @@ class PeerMessageCodecTest {
     BinaryReader in = new BinaryReader(out.toByteArray(), PeerMessageCodec.LIMITS);
     assertThatThrownBy(() -> Sealed.read(in))
         .isInstanceOf(DecodingException.class)
-        .hasMessageContaining("100 bytes cannot become");
+        .hasMessageContaining("100 bytes cannot decompress to");
   }
 
   @Test

@@ -95,7 +95,7 @@ class CarriedFileTest {
     Files.move(folder.resolve("journal.db"), folder.resolve("journal.db.new"));
     assertThatThrownBy(() -> open(Dialect.H2))
         .isInstanceOf(JournalException.class)
-        .hasMessageContaining("take out converge.database.kind = h2");
+        .hasMessageContaining("remove the setting converge.database.kind = h2");
     checkAllIsThere();
   }
 
@@ -142,7 +142,7 @@ class CarriedFileTest {
       assertThatThrownBy(
               () -> JournalDatabase.open(file.address(false), "it", SELF.name(), SELF::incarnation))
           .isInstanceOf(JournalException.class)
-          .hasMessageContaining("it needs about");
+          .hasMessageContaining("the migration needs about");
       assertThat(disk.resolve("journal.mv.db")).exists();
       Files.delete(other);
       JournalDatabase.open(file.address(false), "it", SELF.name(), SELF::incarnation).close();
@@ -160,7 +160,7 @@ class CarriedFileTest {
     assertThatThrownBy(() -> open(Dialect.SQLITE))
         .isInstanceOf(JournalException.class)
         .hasMessageContaining("journal.mv.db")
-        .hasMessageContaining("Move the one aside");
+        .hasMessageContaining("Move away the file");
   }
 
   @Test
@@ -168,7 +168,7 @@ class CarriedFileTest {
     open(Dialect.SQLITE).close();
     assertThatThrownBy(() -> open(Dialect.H2))
         .isInstanceOf(JournalException.class)
-        .hasMessageContaining("take out converge.database.kind = h2");
+        .hasMessageContaining("remove the setting converge.database.kind = h2");
   }
 
   @Test
@@ -183,7 +183,7 @@ class CarriedFileTest {
     assertThatThrownBy(() -> open(Dialect.SQLITE))
         .isInstanceOf(JournalException.class)
         .hasMessageContaining("journal.mv.db")
-        .hasMessageContaining("version 2, from before the first release");
+        .hasMessageContaining("version 2, which predates release 1");
     assertThat(Files.readAllBytes(folder.resolve("journal.mv.db"))).isEqualTo(before);
   }
 
@@ -193,7 +193,7 @@ class CarriedFileTest {
     Files.writeString(file, "this is not a database");
     assertThatThrownBy(() -> open(Dialect.SQLITE))
         .isInstanceOf(JournalException.class)
-        .hasMessageContaining("cannot carry " + file + " over");
+        .hasMessageContaining("cannot migrate " + file + " to SQLite");
     assertThat(Files.readString(file)).isEqualTo("this is not a database");
   }
 }

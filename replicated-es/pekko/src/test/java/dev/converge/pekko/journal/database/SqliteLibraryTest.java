@@ -39,7 +39,7 @@ class SqliteLibraryTest {
       assertThat(disk.resolve("native")).isEmptyDirectory();
       assertThatThrownBy(() -> SqliteLibrary.unpack(disk.resolve("native"), disk))
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("no program may run from");
+          .hasMessageContaining("cannot execute files in");
     } finally {
       OutageTest.run("umount", "-l", disk.toString());
     }
