@@ -2,7 +2,7 @@
           xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 https://maven.apache.org/xsd/assembly-2.2.0.xsd">
   <id>archive</id>
   <formats>
-    <!-- The folder is what the Debian package is made of. -->
+    <!-- The Debian package is built from this directory. -->
     <format>dir</format>
     <format>tar.gz</format>
     <format>zip</format>

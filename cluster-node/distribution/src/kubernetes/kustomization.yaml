@@ -1,4 +1,4 @@
-# Three nodes with TLS and tokens. docs/install.md says how to make the two secrets.
+# Three nodes with TLS and tokens. docs/install.md explains how to create the two secrets.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: converge
@@ -11,7 +11,7 @@ configMapGenerator:
   - name: converge
     files: [node.conf]
 images:
-  # Where you have pushed the image.
+  # The registry to which you pushed the image.
   - name: converge
     newName: registry.example/converge
     newTag: 0.1.0

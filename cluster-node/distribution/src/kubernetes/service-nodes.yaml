@@ -1,4 +1,4 @@
-# A name for each node. Nodes need each other while they start and drain, so also when they are not ready.
+# A headless service with a DNS name per node. It includes unready pods, as nodes communicate while they start and drain.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,4 @@
-# For clients: any node that is ready.
+# The client-facing service. It routes to any ready node.
 apiVersion: v1
 kind: Service
 metadata:

@@ -38,7 +38,7 @@ spec:
             - { name: https, containerPort: 8551 }
             - { name: remote, containerPort: 25551 }
             - { name: link, containerPort: 25552 }
-          # Ten minutes, as a node reads its whole store before it listens.
+          # Allows ten minutes, because a node loads its entire store before it listens.
           startupProbe:
             httpGet: { scheme: HTTPS, port: https, path: /health/live }
             periodSeconds: 2

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A node in the foreground: to standard output. Give another file with -Dlogback.configurationFile=FILE. -->
+<!-- Logs to standard output, for a node in the foreground. Override this file with -Dlogback.configurationFile=FILE. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <include resource="logback-levels.xml"/>

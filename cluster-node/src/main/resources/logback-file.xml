@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A node of the local cluster: to the file named by -Dlog.file, 4 files of 10 MB and what a second adds. -->
+<!-- Logs to the file named by -Dlog.file, for a node of the local cluster. Keeps 4 files of about 10 MB. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <include resource="logback-levels.xml"/>
@@ -12,7 +12,7 @@
     </rollingPolicy>
     <triggeringPolicy class="ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy">
       <maxFileSize>10MB</maxFileSize>
-      <!-- By default the size is looked at once a minute, in which a node in trouble can write gigabytes. -->
+      <!-- By default the size is checked once a minute, during which a failing node can write gigabytes. -->
       <checkIncrement>1 second</checkIncrement>
     </triggeringPolicy>
     <encoder class="${encoder.${CONVERGE_LOG:-text}}">

@@ -109,7 +109,7 @@ class ConvergeScriptTest {
   void aFormOfTheLogThatIsNoneIsRefusedAsNothingWouldBeLogged() throws Exception {
     assertThat(run(17, Map.of("CONVERGE_LOG", "json"), "node")).contains("Main node");
     assertThat(run(17, Map.of("CONVERGE_LOG", "xml"), "node"))
-        .isEqualTo("CONVERGE_LOG is text or json, not xml.");
+        .isEqualTo("CONVERGE_LOG must be text or json, not xml.");
   }
 
   @Test
