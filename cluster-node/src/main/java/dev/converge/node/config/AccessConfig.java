@@ -4,13 +4,13 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A node's access control settings. Immutable.
+ * A node's authentication and authorization settings. Immutable.
  *
- * @param tokensFile who has which token; empty for none
- * @param jwt whose JSON Web Tokens are taken; empty for nobody's
- * @param withoutToken what those may do who show none
- * @param exposed what a node does that takes commands from a network without a token
- * @param audit which requests are written down
+ * @param tokensFile the tokens file; empty if there is none
+ * @param jwt the identity provider whose JSON Web Tokens are accepted; empty to accept none
+ * @param withoutToken the permissions of callers without a token
+ * @param exposed what the node does if it accepts commands from the network without a token
+ * @param audit which requests are written to the audit log
  */
 public record AccessConfig(
     Optional<Path> tokensFile,
@@ -22,42 +22,42 @@ public record AccessConfig(
   public static final AccessConfig DEFAULT =
       new AccessConfig(Optional.empty(), WithoutToken.AUTO, Exposed.WARN);
 
-  /** Creates settings with a tokens file only. */
+  /** Creates settings without JWT authentication, and with the default audit level. */
   public AccessConfig(Optional<Path> tokensFile, WithoutToken withoutToken, Exposed exposed) {
     this(tokensFile, Optional.empty(), withoutToken, exposed, AuditLevel.OPERATE);
   }
 
   /** The permissions of callers without a token. */
   public enum WithoutToken {
-    /** Everything while nobody has a token; nothing otherwise. */
+    /** Full access if no token authentication is configured, and no access otherwise. */
     AUTO,
-    /** Nothing. */
+    /** No access. */
     NONE,
     /** The permissions of the role {@code read}. */
     READ,
     /** The permissions of the role {@code write}. */
     WRITE,
-    /** Everything. */
+    /** Full access. */
     OPERATE
   }
 
-  /** A node's reaction to accepting commands from a network without a token. */
+  /** What a node does if it accepts commands from the network without a token. */
   public enum Exposed {
-    /** Starts, and says so in its log. */
+    /** Logs a warning and starts. */
     WARN,
-    /** Does not start. */
+    /** Fails to start. */
     REFUSE
   }
 
-  /** The requests to record in the audit log. Every level but the second includes refusals. */
+  /** The requests to record in the audit log. All levels except {@link #NONE} include denials. */
   public enum AuditLevel {
-    /** Requests that need the role {@code operate}. */
+    /** Requests that require the role {@code operate}. */
     OPERATE,
-    /** None. */
+    /** No requests. */
     NONE,
-    /** Requests that need {@code write} or more. */
+    /** Requests that require the role {@code write} or higher. */
     WRITE,
-    /** All that take a role. */
+    /** All requests that require a role. */
     READ
   }
 

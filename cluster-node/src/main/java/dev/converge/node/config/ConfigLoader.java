@@ -30,9 +30,9 @@ import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads a node's configuration from a HOCON file. The keys and their defaults stand in {@code
- * reference-converge.conf}. The check is whole: all problems are reported at once, each with its
- * key, file and line, the bad value and what is allowed.
+ * Loads and validates a node's configuration from a HOCON file. {@code reference-converge.conf}
+ * defines the keys and their defaults. All problems are reported together, each with its key, file
+ * and line, the invalid value and the allowed values.
  */
 public final class ConfigLoader {
   private static final String REFERENCE = "reference-converge.conf";
@@ -44,22 +44,23 @@ public final class ConfigLoader {
   private ConfigLoader() {}
 
   /**
-   * Reads {@code file}; the system properties {@code converge.*} and {@code pekko.*} win over it.
+   * Loads a configuration file. The system properties {@code converge.*} and {@code pekko.*}
+   * override its values.
    *
-   * @throws InvalidConfigException if the file cannot be read or says something wrong
+   * @throws InvalidConfigException if the file cannot be read or is invalid
    */
   public static LoadedConfig load(Path file) throws InvalidConfigException {
     return load(file, ConfigLoader::log);
   }
 
-  /** Works like {@link #load(Path)}, and passes on warnings instead of logging them. */
+  /** Like {@link #load(Path)}, but passes warnings to a consumer instead of logging them. */
   public static LoadedConfig load(Path file, Consumer<Problem> warnings)
       throws InvalidConfigException {
     if (!Files.isRegularFile(file)) {
       throw new InvalidConfigException(
           Files.exists(file)
               ? "The configuration " + file + " is not a file."
-              : "There is no configuration file " + file + ".");
+              : "Configuration file " + file + " not found.");
     }
     if (!Files.isReadable(file)) {
       throw new InvalidConfigException("The configuration file " + file + " cannot be read.");
@@ -80,18 +81,18 @@ public final class ConfigLoader {
   }
 
   /**
-   * Checks settings that are read already, such as those of an actor system.
+   * Loads already parsed settings, such as those of an actor system.
    *
-   * @throws InvalidConfigException if they say something wrong
+   * @throws InvalidConfigException if the settings are invalid
    */
   public static LoadedConfig load(Config settings) throws InvalidConfigException {
     return load("converge.*", settings, ConfigFactory.empty());
   }
 
   /**
-   * Returns the warnings for the settings of a running node, which may have been built in code.
+   * Returns the configuration warnings for a running node, which may have been configured in code.
    *
-   * @param settings those of its actor system
+   * @param settings the settings of the node's actor system
    */
   public static List<Problem> warnings(NodeConfig node, Config settings) {
     Map<String, Object> built = new HashMap<>(Map.of("converge.node.name", node.name()));
@@ -115,7 +116,7 @@ public final class ConfigLoader {
     }
   }
 
-  /** Returns the document types that every local cluster has. */
+  /** Returns the document types that every local cluster declares. */
   public static Map<String, DocumentTypeConfig> localDocuments() throws InvalidConfigException {
     Config local =
         ConfigFactory.parseResources(ConfigLoader.class.getClassLoader(), LOCAL_CLUSTER)
@@ -161,7 +162,7 @@ public final class ConfigLoader {
   }
 
   private static InvalidConfigException unreadable(String source, ConfigException e) {
-    return new InvalidConfigException(source + " cannot be understood: " + e.getMessage(), e);
+    return new InvalidConfigException(source + " cannot be parsed: " + e.getMessage(), e);
   }
 
   private static Config overrides() {
@@ -226,8 +227,8 @@ public final class ConfigLoader {
     }
 
     Section link = converge.section("link");
-    link.number("port", 0, 65_535, "must be a port, or 0 for any free one");
-    link.number("bind-port", 0, 65_535, "must be a port, or 0 for the one that peers connect to");
+    link.number("port", 0, 65_535, "must be a port, or 0 for any free port");
+    link.number("bind-port", 0, 65_535, "must be a port, or 0 to use link.port");
     link.text(
         "secret",
         text -> text.isEmpty() || text.length() >= 16,
@@ -332,7 +333,7 @@ public final class ConfigLoader {
     if (endpoint.host().contains("_")) {
       section.warning(
           "host",
-          "has an underscore, which Pekko's cluster refuses; use an alias or an IP address");
+          "contains an underscore, which Pekko Cluster rejects; use an alias or an IP address");
     }
     return endpoint;
   }
@@ -362,18 +363,18 @@ public final class ConfigLoader {
       httpSection.finish();
       entry.finish();
       if (!name.equals("invalid") && !names.add(name)) {
-        entry.problem("name", "must be another name; \"" + name + "\" is in the list already");
+        entry.problem("name", "must be unique; \"" + name + "\" is already in the list");
       }
       String other = addresses.putIfAbsent(peerRemote, name);
       if (other != null && !peerRemote.host().isEmpty()) {
-        entry.problem("remote", "must be another address; " + peerRemote + " is that of " + other);
+        entry.problem("remote", "must be unique; " + peerRemote + " is already the address of " + other);
       }
       if (name.equals(self)) {
         disagreement(entry, "remote", peerRemote, remote);
         disagreement(entry, "http", peerHttp, http);
       } else if (peerRemote.equals(remote)) {
         entry.problem(
-            "remote", "must be another address; " + remote + " is that of this node, " + self);
+            "remote", "must be unique; " + remote + " is the address of this node, " + self);
       }
       peers.add(new Peer(name, peerRemote, peerHttp));
     }
@@ -400,10 +401,10 @@ public final class ConfigLoader {
       if (!type.matches("[a-z][a-z0-9-]{0,63}")) {
         section.problem(
             type,
-            "must be named with 1 to 64 characters of [a-z0-9-], a letter first, not \""
+            "must have a name of 1 to 64 characters of [a-z0-9-] that starts with a letter, not \""
                 + (type + '"'));
       } else if (READY_MADE_TYPES.contains(type)) {
-        section.problem(type, "must be named otherwise; " + type + " is a ready-made entity type");
+        section.problem(type, "must be renamed; " + type + " is a built-in entity type");
       }
       documents.put(
           type,
@@ -422,13 +423,13 @@ public final class ConfigLoader {
         rules.texts(
             "sealed",
             field -> field.matches("\\*|[^.*]+"),
-            "must be \"*\" or top-level fields, named without '.' and '*'");
+            "must be \"*\" or top-level field names without '.' and '*'");
     for (String field : fields) {
       if (field.matches("\\[.*]")) {
         rules.problem("sealed", "must be a list without quotes around it, not \"" + field + '"');
       } else if (field.matches(".*[\\s,].*")) {
         rules.warning(
-            "sealed", "names the single field \"" + field + "\"; write several as [name, chart]");
+            "sealed", "names the single field \"" + field + "\"; list several fields as [name, chart]");
       }
     }
     return Set.copyOf(fields);

@@ -3,38 +3,38 @@ package dev.converge.node.config;
 import dev.converge.pekko.journal.DatabaseAddress;
 
 /**
- * The node's own database. Immutable.
+ * A node's database settings. Immutable.
  *
- * @param kind which
- * @param url of JDBC, for PostgreSQL; empty for the others, whose files are in the data folder
- * @param user who logs in, for PostgreSQL
- * @param password may be empty
- * @param durability what an acknowledged write survives
+ * @param kind the database engine
+ * @param url the JDBC URL for PostgreSQL; empty for embedded databases, which use the data directory
+ * @param user the user name for PostgreSQL
+ * @param password the password for PostgreSQL; may be empty
+ * @param durability the failures that an acknowledged write survives
  */
 public record DatabaseConfig(
     Kind kind, String url, String user, String password, Durability durability) {
-  /** Files of SQLite; what {@code reference-converge.conf} says. */
+  /** Embedded SQLite, the default of {@code reference-converge.conf}. */
   public static final DatabaseConfig DEFAULT =
       new DatabaseConfig(Kind.SQLITE, "", "", "", Durability.PROCESS);
 
-  /** Files of H2. */
+  /** Embedded H2. */
   public static final DatabaseConfig H2_FILE =
       new DatabaseConfig(Kind.H2, "", "", "", Durability.PROCESS);
 
   public enum Kind {
-    /** Files of H2 in the data folder, in the node's own process. */
+    /** Embedded H2, with files in the data directory. */
     H2,
-    /** SQLite files in the data folder; existing H2 data there is taken over. */
+    /** Embedded SQLite, with files in the data directory. Existing H2 data is migrated. */
     SQLITE,
-    /** A server, with a database for this node alone. */
+    /** A PostgreSQL server, with a database that only this node uses. */
     POSTGRESQL
   }
 
   /** The failures that an acknowledged write survives. */
   public enum Durability {
-    /** The death of the process: the operating system has it. */
+    /** A process crash: the write has reached the operating system. */
     PROCESS,
-    /** A power cut: the disk has it. */
+    /** A power loss: the write has reached the disk. */
     POWER
   }
 

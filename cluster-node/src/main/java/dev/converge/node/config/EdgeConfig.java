@@ -4,18 +4,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether devices may sync with a node, and how much they may send. Immutable.
+ * A node's settings and limits for device sync. Immutable.
  *
- * @param enabled whether there is {@code POST /v1/sync}
- * @param maxWrites how many writes a message may have
- * @param maxWriteBytes how large the command of one may be, as JSON
- * @param maxConnections how many WebSockets, event streams and waiting requests devices may have
- * @param writesPerMinute the quota of each device at this node; 0 for none
- * @param bytesPerDay the same in bytes of commands
- * @param enrollers the names of tokens that may enrol devices, besides those of operators
- * @param telemetry where and how long readings are kept
- * @param mqtt the broker over which devices are served too
- * @param lowestClients the oldest versions of applications that may sync
+ * @param enabled whether the node serves {@code POST /v1/sync}
+ * @param maxWrites the maximum number of writes per message
+ * @param maxWriteBytes the maximum size of one write's command, as JSON
+ * @param maxConnections the maximum number of device WebSockets, event streams and long polls
+ * @param writesPerMinute the write quota per device on this node; 0 for no limit
+ * @param bytesPerDay the quota of command bytes per device on this node; 0 for no limit
+ * @param enrollers the names of the tokens that may enrol devices, in addition to operator tokens
+ * @param telemetry the storage tiers and retention of telemetry
+ * @param mqtt the MQTT broker through which devices are also served, if any
+ * @param lowestClients the minimum application versions that may sync
  */
 public record EdgeConfig(
     boolean enabled,
@@ -34,17 +34,17 @@ public record EdgeConfig(
   private static final int MOST_WRITES = 10_000;
   private static final int MOST_BYTES = 64 << 20;
 
-  /** Copies the list. */
+  /** Makes an immutable copy of {@code enrollers}. */
   public EdgeConfig {
     enrollers = List.copyOf(enrollers);
   }
 
-  /** Creates settings with the default for connections, and without quotas and enrollers. */
+  /** Creates settings with the default connection limit, no quotas and no enrollers. */
   public EdgeConfig(boolean enabled, int maxWrites, int maxWriteBytes) {
     this(enabled, maxWrites, maxWriteBytes, 10_000, 0, 0, List.of());
   }
 
-  /** Creates settings with the default tiers of telemetry. */
+  /** Creates settings with the default telemetry tiers. */
   public EdgeConfig(
       boolean enabled,
       int maxWrites,
@@ -64,7 +64,7 @@ public record EdgeConfig(
         TelemetryConfig.DEFAULT);
   }
 
-  /** Creates settings without a broker. */
+  /** Creates settings without an MQTT broker. */
   public EdgeConfig(
       boolean enabled,
       int maxWrites,
@@ -87,17 +87,17 @@ public record EdgeConfig(
         LowestClients.ANY);
   }
 
-  /** Returns these settings with a broker. */
+  /** Returns a copy with the given MQTT broker. */
   public EdgeConfig withMqtt(MqttConfig broker) {
     return with(telemetry, Optional.of(broker), lowestClients);
   }
 
-  /** Returns these settings with other tiers of telemetry. */
+  /** Returns a copy with the given telemetry tiers. */
   public EdgeConfig withTelemetry(TelemetryConfig tiers) {
     return with(tiers, mqtt, lowestClients);
   }
 
-  /** Returns these settings with lowest versions of applications, such as {@code till/2.4}. */
+  /** Returns a copy with the given minimum application versions, such as {@code till/2.4}. */
   public EdgeConfig withLowestClients(String... entries) {
     return with(telemetry, mqtt, new LowestClients(List.of(entries)));
   }
@@ -124,14 +124,14 @@ public record EdgeConfig(
         new EdgeConfig(
             edge.flag("enabled"),
             edge.number(
-                "max-writes", 1, MOST_WRITES, "must be a whole number from 1 to " + MOST_WRITES),
+                "max-writes", 1, MOST_WRITES, "must be an integer from 1 to " + MOST_WRITES),
             (int) edge.bytes("max-write", 1_024, MOST_BYTES, "must be a size from 1 KiB to 64 MiB"),
             edge.number(
-                "max-connections", 1, 1_000_000, "must be a whole number from 1 to 1000000"),
+                "max-connections", 1, 1_000_000, "must be an integer from 1 to 1000000"),
             quotas.number(
-                "writes-per-minute", 0, 1_000_000, "must be a whole number from 0 to 1000000"),
+                "writes-per-minute", 0, 1_000_000, "must be an integer from 0 to 1000000"),
             quotas.bytes("bytes-per-day", 0, 1L << 40, "must be a size from 0 to 1 TiB"),
-            edge.texts("enrollers", name -> !name.isEmpty(), "must be a list of names of tokens"),
+            edge.texts("enrollers", name -> !name.isEmpty(), "must be a list of token names"),
             TelemetryConfig.of(edge.section("telemetry")),
             MqttConfig.of(edge.section("mqtt")),
             LowestClients.of(edge));

@@ -7,21 +7,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How a node keeps its entities. Immutable.
+ * A node's settings for replicated entities. Immutable.
  *
- * @param idleTime how long an entity stays in memory that nobody asks
- * @param maxLive how many entities may be in memory; beyond it idle ones leave, and if none is
- *     idle, requests for further ones are refused
- * @param askTimeout how long an answer may take before it is a 503, unless the request says
- *     otherwise
- * @param promiseInterval how long after something that is not final was stored the next promise is
- *     made: the shorter, the sooner events are final, and the more commits there are
- * @param retention how long rows that are final, held by all replicas and covered by a snapshot
- *     stay in the journal, for histories
- * @param archive the folder that rows go to before they leave the journal; empty: they are dropped
- * @param plugins the folder of jars with entity types of the user's own; need not be there
- * @param levels by type, what a request over HTTP asks for that says nothing itself
- * @param crdtTypes those of {@code value}, {@code text} and {@code list} that the node serves
+ * @param idleTime the maximum time that an unused entity stays in memory
+ * @param maxLive the maximum number of entities in memory; at the limit idle entities are evicted,
+ *     and if none is idle, requests for further entities are rejected
+ * @param askTimeout the default request timeout, after which the response is 503
+ * @param promiseInterval the delay between storing a non-final event and publishing the next
+ *     watermark; a shorter interval makes events final sooner but causes more commits
+ * @param retention how long the journal keeps rows that are final, held by all replicas and covered
+ *     by a snapshot, so that they remain in the history
+ * @param archive the directory in which rows are archived before compaction; empty to discard them
+ * @param plugins the directory of jars with custom entity types; it does not have to exist
+ * @param levels the default consistency levels of HTTP requests, by entity type
+ * @param crdtTypes which of the types {@code value}, {@code text} and {@code list} the node serves
  */
 public record EntitiesConfig(
     Duration idleTime,
@@ -35,13 +34,13 @@ public record EntitiesConfig(
     List<String> crdtTypes) {
   static final List<String> CRDT_TYPES = List.of("value", "text", "list");
 
-  /** Copies the collections. */
+  /** Makes immutable copies of the collections. */
   public EntitiesConfig {
     levels = Map.copyOf(levels);
     crdtTypes = List.copyOf(crdtTypes);
   }
 
-  /** With all CRDT types. */
+  /** Creates settings with all built-in CRDT types enabled. */
   public EntitiesConfig(
       Duration idleTime,
       int maxLive,
@@ -64,13 +63,14 @@ public record EntitiesConfig(
   }
 
   /**
-   * The levels of one type.
+   * The default consistency levels of one entity type.
    *
-   * @param write local, majority, or a number of replicas from 1
-   * @param read local, majority, or session: of a request that says what it has seen, else local
+   * @param write {@code local}, {@code majority}, or a positive number of replicas
+   * @param read {@code local}, {@code majority}, or {@code session}, which acts as {@code local} for
+   *     a request without a session token
    */
   public record Levels(String write, String read) {
-    /** The default levels of the API contract. */
+    /** The default: local writes and local reads. */
     public static final Levels LOCAL = new Levels("local", "local");
   }
 
@@ -86,7 +86,7 @@ public record EntitiesConfig(
           Path.of("plugins"),
           Map.of());
 
-  /** Returns a copy with another plug-in folder. */
+  /** Returns a copy with the given plug-in directory. */
   public EntitiesConfig withPlugins(Path folder) {
     return new EntitiesConfig(
         idleTime,

@@ -8,12 +8,12 @@ import java.util.Set;
 /**
  * The allowed origins, host names and limits of a node's HTTP API. Immutable.
  *
- * @param maxStreams how many streams of changes are served at once; beyond it the answer is 429
- * @param origins whose pages may use the API from a browser, such as {@code https://shop.example};
- *     those that the node serves itself always may
- * @param names host names, in lower case, by which browsers may know a node that listens on
- *     loopback; {@code localhost} and addresses always do
- * @param rates how often each may ask
+ * @param maxStreams the maximum number of concurrent change streams; further streams get 429
+ * @param origins the browser origins that may use the API (CORS), such as {@code
+ *     https://shop.example}; the node's own origin is always allowed
+ * @param names the host names, in lower case, that a node on loopback accepts; {@code localhost}
+ *     and IP addresses are always accepted
+ * @param rates the per-caller rate limits
  */
 public record HttpAccess(int maxStreams, Set<String> origins, Set<String> names, RateConfig rates) {
   /** The defaults of {@code reference-converge.conf}. */
@@ -24,7 +24,7 @@ public record HttpAccess(int maxStreams, Set<String> origins, Set<String> names,
     names = Set.copyOf(names);
   }
 
-  /** Creates settings with the default rates. */
+  /** Creates settings with the default rate limits. */
   public HttpAccess(int maxStreams, Set<String> origins, Set<String> names) {
     this(maxStreams, origins, names, RateConfig.DEFAULT);
   }
@@ -39,7 +39,7 @@ public record HttpAccess(int maxStreams, Set<String> origins, Set<String> names,
   /** Reads it from {@code converge.http}. */
   static HttpAccess of(Section http) {
     int maxStreams =
-        http.number("max-streams", 1, 1_000_000, "must be a whole number from 1 to 1000000");
+        http.number("max-streams", 1, 1_000_000, "must be an integer from 1 to 1000000");
     List<String> origins =
         http.texts(
             "origins",

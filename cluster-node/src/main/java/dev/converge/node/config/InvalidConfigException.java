@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A configuration that no node starts with. The message names the source and then every problem, a
- * line each; correct them and start again.
+ * Thrown when a configuration cannot be read or is invalid. The message names the source and lists
+ * each problem on its own line.
  */
 public final class InvalidConfigException extends Exception {
   private static final long serialVersionUID = 1L;
@@ -31,7 +31,7 @@ public final class InvalidConfigException extends Exception {
     this.problems = List.of();
   }
 
-  /** Returns the problems by key; empty where the file could not be read or parsed at all. */
+  /** Returns the problems by key, or an empty list if the file could not be read or parsed. */
   public List<Problem> problems() {
     return problems;
   }

@@ -8,18 +8,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The settings for accepting JSON Web Tokens. Immutable.
+ * The settings for accepting JSON Web Tokens from an OpenID Connect (OIDC) provider. Immutable.
  *
- * @param issuer what their {@code iss} says, and where the issuer's discovery document is
- * @param audience what their {@code aud} names
- * @param jwks where the issuer's keys are; empty where its discovery document says it
- * @param roles the claim with what somebody may; a dot leads into an object
- * @param keys the claim with what the keys of the store begin with that are for him
- * @param types the claim with the types of entities that are for him
+ * @param issuer the required {@code iss} claim, and the base URL of the discovery document
+ * @param audience the required audience
+ * @param jwks the URL of the signing keys; empty to use the one in the discovery document
+ * @param roles the claim that contains the caller's roles; dots select nested fields
+ * @param keys the claim that lists the store key prefixes that the caller may access
+ * @param types the claim that lists the entity types that the caller may access
  */
 public record JwtConfig(
     URI issuer, String audience, Optional<URI> jwks, String roles, String keys, String types) {
-  private static final String URL = "must be an address such as https://id.example/realms/shop";
+  private static final String URL = "must be a URL such as https://id.example/realms/shop";
 
   /** Reads {@code converge.security.jwt}; empty where it names no issuer. */
   static Optional<JwtConfig> of(Section jwt) {
@@ -46,7 +46,7 @@ public record JwtConfig(
             jwt.text(
                 "audience",
                 text -> !text.isBlank(),
-                "must be what tokens for this cluster have as their aud",
+                "must be the audience (aud) of this cluster's tokens",
                 "invalid"),
             jwt.has("jwks") ? Optional.of(address(jwt, "jwks")) : Optional.empty(),
             roles,

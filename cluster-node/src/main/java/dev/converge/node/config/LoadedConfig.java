@@ -4,13 +4,13 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * A configuration file, read and checked. Immutable.
+ * A loaded and validated configuration. Immutable.
  *
- * @param node what the node itself is told
- * @param stopTimeout how long a graceful stop may take before the process ends by force, the time
- *     for balancers included
- * @param raw everything the file says, resolved, with system properties in front and the defaults
- *     of {@code converge} behind: put it in front of the settings of Pekko
+ * @param node the node's settings
+ * @param stopTimeout the time allowed for a graceful shutdown, including the drain time, before the
+ *     process is forced to exit
+ * @param raw the entire resolved configuration, including system property overrides and the {@code
+ *     converge} defaults; it should take precedence over Pekko's settings
  */
 public record LoadedConfig(NodeConfig node, Duration stopTimeout, Config raw) {
   /** Omits {@code raw}, which contains secrets. */

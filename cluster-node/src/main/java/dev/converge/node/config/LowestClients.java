@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The oldest version of each application that may sync. Applications that it does not name may.
+ * The minimum version of each application that may sync. Unlisted applications are not restricted.
  *
- * @param entries such as {@code till/2.4}
+ * @param entries application names with versions, such as {@code till/2.4}
  */
 public record LowestClients(List<String> entries) {
   private static final Pattern VERSION = Pattern.compile("v?(\\d{1,18}(?:\\.\\d{1,18}){0,7})");
@@ -18,13 +18,13 @@ public record LowestClients(List<String> entries) {
   private static final String RULE =
       "must be a list of names with versions, such as [\"till/2.4\"]";
 
-  /** Lets all applications sync. */
+  /** Allows all applications to sync. */
   public static final LowestClients ANY = new LowestClients(List.of());
 
   /**
-   * Checks the entries.
+   * Validates the entries.
    *
-   * @throws IllegalArgumentException if one lacks its name or version
+   * @throws IllegalArgumentException if an entry lacks a name or a version
    */
   public LowestClients {
     entries = List.copyOf(entries);
@@ -38,9 +38,9 @@ public record LowestClients(List<String> entries) {
   }
 
   /**
-   * Returns the name and version to install, if an application is too old.
+   * Returns the name and minimum version to upgrade to, or empty if the application may sync.
    *
-   * @param client its name and version, with a slash or a space between them
+   * @param client the application's name and version, separated by a slash or a space
    */
   public Optional<String> upgradeFor(String client) {
     String[] own = client.split("[/ ]", 2);

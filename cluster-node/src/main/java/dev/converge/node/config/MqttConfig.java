@@ -5,33 +5,33 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The MQTT broker over which a node serves devices. Immutable.
+ * The MQTT broker through which a node serves devices. Immutable.
  *
- * @param url {@code mqtt[s]://host[:port][/prefix]}; {@code docs/mqtt.md} has its options
- * @param user the node's name at the broker; empty for that in the URL, or none
- * @param password goes with {@code user}
- * @param authorities a PEM file with the authorities of the broker's certificate; empty for those
- *     of the JVM
- * @param anonymous whether devices without a token are served, if the node lets such callers write
+ * @param url {@code mqtt[s]://host[:port][/prefix]}; see {@code docs/mqtt.md} for its options
+ * @param user the node's user name on the broker; empty to use the one in the URL, if any
+ * @param password the password of {@code user}
+ * @param authorities a PEM file with the CA certificates that verify the broker; empty to use the
+ *     JVM's trust store
+ * @param anonymous whether to serve devices without a token, if the node allows anonymous writes
  */
 public record MqttConfig(
     String url, String user, String password, Optional<Path> authorities, boolean anonymous) {
-  /** Checks the URL. */
+  /** Validates the URL. CA certificates require the scheme {@code mqtts}. */
   public MqttConfig {
     if (!Broker.parse(url).isTls() && authorities.isPresent()) {
-      throw new IllegalArgumentException("authorities need mqtts://");
+      throw new IllegalArgumentException("CA certificates (authorities) require an mqtts:// URL");
     }
   }
 
-  /** Creates settings from a URL alone. */
+  /** Creates settings without separate credentials or CA certificates. */
   public MqttConfig(String url, boolean anonymous) {
     this(url, "", "", Optional.empty(), anonymous);
   }
 
   static Optional<MqttConfig> of(Section section) {
-    String url = text(section, "url", "must be an address such as mqtts://broker.example");
-    String user = text(section, "user", "must be a text");
-    String password = text(section, "password", "must be a text");
+    String url = text(section, "url", "must be a URL such as mqtts://broker.example");
+    String user = text(section, "user", "must be a string");
+    String password = text(section, "password", "must be a string");
     Optional<Path> authorities =
         section.has("authorities")
             ? Optional.of(section.path("authorities", "must be the path of a PEM file"))
@@ -46,18 +46,18 @@ public record MqttConfig(
       section.warning(
           "group",
           "is not set, so any account at the broker may be able to divert the first packets of"
-              + " devices; set it to the same secret at all nodes");
+              + " devices; set it to the same secret on all nodes");
     }
     section.finish();
     if (user.isEmpty() && !password.isEmpty()) {
-      section.problem("password", "needs " + section.at("user"));
+      section.problem("password", "requires " + section.at("user"));
     }
     try {
       return url.isEmpty()
           ? Optional.empty()
           : Optional.of(new MqttConfig(url, user, password, authorities, anonymous));
     } catch (IllegalArgumentException e) {
-      section.problem("url", "is wrong: " + e.getMessage());
+      section.problem("url", "is invalid: " + e.getMessage());
       return Optional.empty();
     }
   }
@@ -66,7 +66,7 @@ public record MqttConfig(
     return section.has(key) ? section.text(key, text -> true, rule, "") : "";
   }
 
-  /** Omits the secrets. */
+  /** Returns the broker's URL without credentials. */
   @Override
   public String toString() {
     return Broker.parse(url).toString();

@@ -9,31 +9,30 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A node's start-up configuration. Immutable.
+ * A node's startup configuration. Immutable.
  *
- * @param name the node's configured name, such as {@code node-1}; valid as a {@link
+ * @param name the node's name, such as {@code node-1}; must be a valid {@link
  *     dev.converge.crdt.clock.ReplicaId#name()}
- * @param dataDir the folder of the node's own database; created if absent, locked while the node
- *     runs
- * @param http where the HTTP API listens
- * @param remote where Pekko remoting listens
- * @param peers the other nodes, this one left out; by name
- * @param maxBodyBytes the largest HTTP request body taken, in bytes
- * @param faultsEnabled whether {@code /v1/faults} exists (tests and the local cluster only)
+ * @param dataDir the data directory; created if absent, and locked while the node runs
+ * @param http the listen address of the HTTP API
+ * @param remote the listen address of Pekko remoting
+ * @param peers the other nodes of the cluster, excluding this one
+ * @param maxBodyBytes the maximum size of an HTTP request body, in bytes
+ * @param faultsEnabled whether {@code /v1/faults} is enabled (for tests and the local cluster only)
  * @param documents the declared document types by name
- * @param entities how entities are kept
- * @param database where
- * @param isStoreDurable whether the store of CRDTs is kept in the database too
- * @param storeExpiry which keys of the store are removed when nobody writes them
- * @param httpAccess who may ask over HTTP, and how many at once
- * @param holdsUpgrade whether all nodes go on writing what the version before reads, see {@code
+ * @param entities the settings for replicated entities
+ * @param database the database settings
+ * @param isStoreDurable whether the CRDT store is persisted in the database
+ * @param storeExpiry the time-to-live rules for store keys
+ * @param httpAccess the allowed origins, host names and limits of the HTTP API
+ * @param holdsUpgrade whether all nodes keep writing the previous format version; see {@code
  *     converge.upgrade.hold}
- * @param maxValueBytes how large a value of the store may grow, in bytes of its binary form
- * @param edge what devices may send
- * @param tls the files by which the node and its peers encrypt, and know each other; empty for none
- * @param access who may ask what
- * @param tracing what spans of requests say
- * @param drainTime how long a node that is to stop goes on serving while its health check says no
+ * @param maxValueBytes the maximum size of a store value, in bytes of its binary encoding
+ * @param edge the settings for device sync
+ * @param tls the certificates for TLS and for mutual authentication of nodes; empty to disable TLS
+ * @param access the authentication and authorization settings
+ * @param tracing the content of trace spans
+ * @param drainTime how long a stopping node keeps serving while it fails its readiness check
  */
 public record NodeConfig(
     String name,
@@ -66,13 +65,14 @@ public record NodeConfig(
   }
 
   /**
-   * Keys that start with {@code prefix} are removed when they were not written for {@code after}.
+   * A time-to-live rule: a key that starts with {@code prefix} is removed once it has not been
+   * written for {@code after}.
    */
   public record Expiry(String prefix, Duration after) {}
 
   /**
-   * Creates a configuration with defaults for HTTP, devices and value size, and no upgrade held
-   * back.
+   * Creates a configuration with defaults for HTTP access, devices, value size, security, tracing
+   * and drain time, and without an upgrade hold.
    */
   public NodeConfig(
       String name,
@@ -145,12 +145,12 @@ public record NodeConfig(
     return new NodeConfigBuilder(this);
   }
 
-  /** Returns a copy with other entity settings. */
+  /** Returns a copy with the given entity settings. */
   public NodeConfig withEntities(EntitiesConfig other) {
     return toBuilder().entities(other).build();
   }
 
-  /** Returns a copy with other HTTP access settings. */
+  /** Returns a copy with the given HTTP access settings. */
   public NodeConfig withHttpAccess(HttpAccess other) {
     return toBuilder().httpAccess(other).build();
   }
@@ -158,11 +158,11 @@ public record NodeConfig(
   /**
    * A host and a port.
    *
-   * @param host a name or address
+   * @param host a host name or an IP address
    * @param port 1 to 65,535
    */
   public record Endpoint(String host, int port) {
-    /** Returns whether only programs on this machine reach it. */
+    /** Returns whether the host resolves to a loopback address. */
     public boolean isLoopback() {
       InetSocketAddress address = new InetSocketAddress(host, port);
       return !address.isUnresolved() && address.getAddress().isLoopbackAddress();
@@ -177,19 +177,19 @@ public record NodeConfig(
   /**
    * Another node of the cluster.
    *
-   * @param name its configured name
-   * @param remote where its Pekko remoting listens
-   * @param http where its HTTP API listens
+   * @param name the peer's node name
+   * @param remote the peer's Pekko remoting address
+   * @param http the peer's HTTP API address
    */
   public record Peer(String name, Endpoint remote, Endpoint http) {}
 
   /**
-   * The conflict rules of one document type.
+   * The conflict resolution rules of one document type.
    *
-   * @param resolver how concurrent writes of the same document are judged
-   * @param onDeleteUpdate who wins between a delete and a concurrent update
-   * @param onCreateCreate what two concurrent creations become
-   * @param sealed the fields that devices encrypt, in which plaintext is refused; {@code *} for all
+   * @param resolver how concurrent writes to the same document are resolved
+   * @param onDeleteUpdate which side wins when a delete and an update are concurrent
+   * @param onCreateCreate how concurrent creations are resolved
+   * @param sealed the fields that devices encrypt, in which plaintext is rejected; {@code *} for all
    */
   public record DocumentTypeConfig(
       Resolver resolver,
@@ -209,29 +209,29 @@ public record NodeConfig(
 
   /** The policy for concurrent writes to one document. */
   public enum Resolver {
-    /** The last writer's version of the whole document stands. */
+    /** The last writer's version of the entire document wins. */
     LAST_WRITER_WINS,
-    /** Field by field; of one field the last writer's value stands. */
+    /** Merges field by field. For each field, the last writer's value wins. */
     FIELD_MERGE,
-    /** Escalated to a person. */
+    /** Escalates the conflict for manual resolution. */
     MANUAL,
-    /** Field by field; the change that was made last stands, however late a device sends it. */
+    /** Merges field by field. The most recent edit wins, regardless of when a device uploads it. */
     LAST_EDIT_WINS
   }
 
   /** The policy for a delete that is concurrent with an update. */
   public enum OnDeleteUpdate {
-    /** The document is deleted. */
+    /** The delete wins: the document is deleted. */
     DELETE_WINS,
-    /** The document lives on. */
+    /** The update wins: the document is kept. */
     UPDATE_WINS
   }
 
   /** The policy for two concurrent creations of one document. */
   public enum OnCreateCreate {
-    /** One document with the fields of both. */
+    /** Merges the fields of both creations into one document. */
     MERGE,
-    /** The first in the total order. */
+    /** The creation that comes first in the total order wins. */
     FIRST_WINS
   }
 }

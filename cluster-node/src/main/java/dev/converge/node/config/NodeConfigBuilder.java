@@ -12,10 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Makes a {@link NodeConfig} of what differs from the defaults, which are those of a configuration
- * file. For one thread at a time.
- */
+/** Builds a {@link NodeConfig}, with the same defaults as a configuration file. Not thread-safe. */
 public final class NodeConfigBuilder {
   private final String name;
   private Path dataDir;
@@ -41,7 +38,7 @@ public final class NodeConfigBuilder {
   NodeConfigBuilder(String name) {
     if (!ReplicaId.isValidName(name)) {
       throw new IllegalArgumentException(
-          "a node's name has 1 to 64 characters of [A-Za-z0-9._-], not " + name);
+          "a node name must have 1 to 64 characters of [A-Za-z0-9._-], not " + name);
     }
     this.name = name;
     this.dataDir = Path.of("data", name);
@@ -70,31 +67,33 @@ public final class NodeConfigBuilder {
     this.drainTime = from.drainTime();
   }
 
-  /** Sets the folder of the node's own database; {@code data/NAME} by default. */
+  /** Sets the data directory. The default is {@code data/NAME}. */
   public NodeConfigBuilder dataDir(Path folder) {
     this.dataDir = folder;
     return this;
   }
 
-  /** Sets where the HTTP API listens. */
+  /** Sets the listen address of the HTTP API. */
   public NodeConfigBuilder http(Endpoint where) {
     this.http = where;
     return this;
   }
 
-  /** Sets where Pekko remoting listens; the host is also what peers are told to connect to. */
+  /** Sets the listen address of Pekko remoting. The host is also advertised to peers. */
   public NodeConfigBuilder remote(Endpoint where) {
     this.remote = where;
     return this;
   }
 
-  /** Sets the ports of HTTP and of remoting, and keeps their hosts: 127.0.0.1 by default. */
+  /** Sets the HTTP and remoting ports. The hosts, 127.0.0.1 by default, are unchanged. */
   public NodeConfigBuilder ports(int httpPort, int remotePort) {
     return http(new Endpoint(http.host(), httpPort))
         .remote(new Endpoint(remote.host(), remotePort));
   }
 
-  /** Sets the nodes of the cluster; the list can be the same at each, a node leaves itself out. */
+  /**
+   * Sets the nodes of the cluster. This node's entry is ignored, so all nodes can share one list.
+   */
   public NodeConfigBuilder peers(List<Peer> nodes) {
     List<Peer> others = new ArrayList<>(nodes);
     others.removeIf(node -> node.name().equals(name));
@@ -102,13 +101,13 @@ public final class NodeConfigBuilder {
     return this;
   }
 
-  /** Sets the largest HTTP request body taken. */
+  /** Sets the maximum size of an HTTP request body. */
   public NodeConfigBuilder maxBodyBytes(long bytes) {
     this.maxBodyBytes = bytes;
     return this;
   }
 
-  /** Sets whether tests may cut links by {@code /v1/faults}. */
+  /** Sets whether {@code /v1/faults} is enabled, which tests use to inject network partitions. */
   public NodeConfigBuilder faultsEnabled(boolean areThere) {
     this.faultsEnabled = areThere;
     return this;
@@ -120,25 +119,25 @@ public final class NodeConfigBuilder {
     return this;
   }
 
-  /** Sets how entities are kept. */
+  /** Sets the settings for replicated entities. */
   public NodeConfigBuilder entities(EntitiesConfig how) {
     this.entities = how;
     return this;
   }
 
-  /** Sets where entities and store are kept. */
+  /** Sets the database for entities and the store. */
   public NodeConfigBuilder database(DatabaseConfig where) {
     this.database = where;
     return this;
   }
 
-  /** Sets whether the store of CRDTs is kept in the database too. */
+  /** Sets whether the CRDT store is persisted in the database. */
   public NodeConfigBuilder storeDurable(boolean isDurable) {
     this.isStoreDurable = isDurable;
     return this;
   }
 
-  /** Sets which keys of the store are removed when nobody writes them. */
+  /** Sets the time-to-live rules for store keys. */
   public NodeConfigBuilder storeExpiry(List<Expiry> rules) {
     this.storeExpiry = rules;
     return this;
@@ -150,46 +149,46 @@ public final class NodeConfigBuilder {
     return this;
   }
 
-  /** Sets whether all nodes go on writing what the version before reads. */
+  /** Sets whether all nodes keep writing the previous format version, to allow a rollback. */
   public NodeConfigBuilder holdsUpgrade(boolean holds) {
     this.holdsUpgrade = holds;
     return this;
   }
 
-  /** Sets how large a value of the store may grow, in bytes of its binary form. */
+  /** Sets the maximum size of a store value, in bytes of its binary encoding. */
   public NodeConfigBuilder maxValueBytes(int bytes) {
     this.maxValueBytes = bytes;
     return this;
   }
 
-  /** Sets the limits for devices. */
+  /** Sets the settings and limits for device sync. */
   public NodeConfigBuilder edge(EdgeConfig limits) {
     this.edge = limits;
     return this;
   }
 
   /**
-   * Sets the files that encrypt all connections. Certificates of the hosts named in this
-   * configuration are nodes'.
+   * Enables TLS for all connections. Certificates for the hosts in this configuration are accepted
+   * as node certificates.
    */
   public NodeConfigBuilder tls(TlsConfig files) {
     this.tls = Optional.of(files);
     return this;
   }
 
-  /** Sets the access control. */
+  /** Sets the authentication and authorization settings. */
   public NodeConfigBuilder access(AccessConfig who) {
     this.access = who;
     return this;
   }
 
-  /** Serves for so long while the health check says no, before it stops. */
+  /** Sets how long a stopping node keeps serving while it fails its readiness check. */
   public NodeConfigBuilder drainTime(Duration forBalancers) {
     this.drainTime = forBalancers;
     return this;
   }
 
-  /** Sets the content of request spans. */
+  /** Sets the content of trace spans. */
   public NodeConfigBuilder tracing(TracingConfig what) {
     this.tracing = what;
     return this;

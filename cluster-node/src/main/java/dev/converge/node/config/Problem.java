@@ -1,11 +1,11 @@
 package dev.converge.node.config;
 
 /**
- * One thing wrong with a configuration.
+ * One error or warning in a configuration.
  *
  * @param key the full key, such as {@code converge.http.port}
- * @param where file and line, as well as they are known
- * @param what the bad value and what is allowed instead
+ * @param where the file and line, if known
+ * @param what the invalid value and the allowed values
  */
 public record Problem(String key, String where, String what) {
   @Override

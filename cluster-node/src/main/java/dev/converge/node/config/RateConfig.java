@@ -3,9 +3,9 @@ package dev.converge.node.config;
 /**
  * The per-caller rate limits of the HTTP API. Immutable.
  *
- * @param rate requests a second of each token, and of each address without one; 0 for any number
- * @param burst how many of them may come at once
- * @param maxStreams how many streams of changes each token may have open at once
+ * @param rate requests per second, per token, or per client address without a token; 0 for no limit
+ * @param burst the number of requests allowed in a burst
+ * @param maxStreams the maximum number of concurrent change streams per token
  */
 public record RateConfig(int rate, int burst, int maxStreams) {
   /** The defaults of {@code reference-converge.conf}. */
@@ -16,8 +16,8 @@ public record RateConfig(int rate, int burst, int maxStreams) {
   /** Reads it from {@code converge.http}. */
   static RateConfig of(Section http) {
     return new RateConfig(
-        http.number("rate", 0, MOST, "must be a whole number from 0 to 1000000; 0 is no limit"),
-        http.number("burst", 1, MOST, "must be a whole number from 1 to 1000000"),
-        http.number("max-streams-each", 1, MOST, "must be a whole number from 1 to 1000000"));
+        http.number("rate", 0, MOST, "must be an integer from 0 to 1000000; 0 is no limit"),
+        http.number("burst", 1, MOST, "must be an integer from 1 to 1000000"),
+        http.number("max-streams-each", 1, MOST, "must be an integer from 1 to 1000000"));
   }
 }

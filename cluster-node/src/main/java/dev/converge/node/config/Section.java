@@ -118,7 +118,7 @@ final class Section {
 
   /** Reads a port number. */
   int port(String key) {
-    return number(key, 1, 65_535, "must be a port, a whole number from 1 to 65535");
+    return number(key, 1, 65_535, "must be a port from 1 to 65535");
   }
 
   /** Reads a whole number within bounds. */
@@ -256,7 +256,7 @@ final class Section {
 
   /** Reads the path of a folder. */
   Path folder(String key) {
-    return path(key, "must be the path of a folder");
+    return path(key, "must be a directory path");
   }
 
   /** Reads a path. */
@@ -264,7 +264,7 @@ final class Section {
     String characters = System.getProperty("sun.jnu.encoding", "UTF-8");
     String rule = description;
     if (!characters.equals("UTF-8")) {
-      rule += " in the characters of the locale, " + characters + " (LC_ALL=C.UTF-8 has all)";
+      rule += " in the encoding of the locale, " + characters + " (set LC_ALL=C.UTF-8 to allow all characters)";
     }
     return ConfiguredPath.resolve(null, text(key, Section::isPath, rule, "invalid")).toPath();
   }
@@ -312,7 +312,7 @@ final class Section {
             key,
             "is not a known key; "
                 + (near == null
-                    ? "known here: " + String.join(", ", known)
+                    ? "valid keys: " + String.join(", ", known)
                     : "did you mean " + at(near) + "?"));
       }
     }
@@ -328,7 +328,7 @@ final class Section {
   }
 
   private static String shown(String key, ConfigValue value) {
-    return SECRET.contains(key) ? "what is there" : shown(value);
+    return SECRET.contains(key) ? "the configured value (redacted)" : shown(value);
   }
 
   private static String shown(ConfigValue value) {

@@ -29,7 +29,7 @@ final class StorageKeys {
             Duration.ofDays(1),
             "must be a duration from 1s to 1d");
     int maxLive =
-        section.number("max-live", 100, 10_000_000, "must be a whole number from 100 to 10000000");
+        section.number("max-live", 100, 10_000_000, "must be an integer from 100 to 10000000");
     Duration askTimeout =
         section.duration(
             "ask-timeout",
@@ -92,7 +92,7 @@ final class StorageKeys {
               ? level.text(
                   "write",
                   text -> text.matches("local|majority|[1-9]\\d{0,4}"),
-                  "must be local, majority, or a number of replicas from 1",
+                  "must be local, majority, or a positive number of replicas",
                   "local")
               : "local";
       String read =
@@ -122,7 +122,7 @@ final class StorageKeys {
           entry.text(
               "prefix",
               text -> text.length() <= MAX_PREFIX,
-              "must be what keys start with, of at most " + MAX_PREFIX + " characters",
+              "must be a key prefix of at most " + MAX_PREFIX + " characters",
               "");
       Duration after =
           entry.lifetime(
@@ -130,10 +130,10 @@ final class StorageKeys {
               Duration.ofMillis(100),
               Duration.ofSeconds(1),
               Duration.ofDays(36_500),
-              "must be a duration from 100ms");
+              "must be a duration from 100ms to 36500d");
       entry.finish();
       if (!prefixes.add(prefix)) {
-        entry.problem("prefix", "must be another one; \"" + prefix + "\" is in the list already");
+        entry.problem("prefix", "must be unique; \"" + prefix + "\" is already in the list");
       }
       rules.add(new NodeConfig.Expiry(prefix, after));
     }
@@ -150,7 +150,7 @@ final class StorageKeys {
       for (String key : List.of("url", "user", "password")) {
         if (section.has(key)) {
           section.problem(
-              key, "is for kind = postgresql; a file is in converge.node.data-dir always");
+              key, "applies only to kind = postgresql; embedded databases are always stored in converge.node.data-dir");
         }
       }
       section.finish();
@@ -160,12 +160,12 @@ final class StorageKeys {
         section.text(
             "url",
             text -> text.startsWith(POSTGRESQL_URL) && text.length() > POSTGRESQL_URL.length(),
-            "must be like jdbc:postgresql://host:5432/name, with a database for this node alone",
+            "must be a JDBC URL such as jdbc:postgresql://host:5432/name, of a database that only this node uses",
             "");
     String user =
         section.text("user", text -> !text.isBlank(), "must be the name of a database user", "");
     String password =
-        section.has("password") ? section.text("password", text -> true, "must be a text", "") : "";
+        section.has("password") ? section.text("password", text -> true, "must be a string", "") : "";
     section.finish();
     return new DatabaseConfig(kind, url, user, password, durability);
   }

@@ -5,23 +5,23 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The tiers in which a node keeps devices' readings. Immutable.
+ * The storage tiers for device telemetry. Immutable.
  *
- * @param hot after how long, at the latest, segments are copied from the journal to files
- * @param cold the folder of those files; empty for {@code telemetry} in the data folder
- * @param forget how long after their arrival readings are dropped; zero for never
+ * @param hot the maximum age at which segments are copied from the journal to cold files
+ * @param cold the directory for cold files; empty for {@code telemetry} in the data directory
+ * @param forget how long readings are retained after they arrive; zero to keep them forever
  */
 public record TelemetryConfig(Duration hot, Optional<Path> cold, Duration forget) {
-  /** The values of {@code reference-converge.conf}. */
+  /** The defaults of {@code reference-converge.conf}. */
   public static final TelemetryConfig DEFAULT =
       new TelemetryConfig(Duration.ofDays(7), Optional.empty(), Duration.ZERO);
 
   private static final Duration LONGEST = Duration.ofDays(36_500);
 
-  /** Rejects negative times. */
+  /** Rejects negative durations. */
   public TelemetryConfig {
     if (hot.isNegative() || forget.isNegative()) {
-      throw new IllegalArgumentException("hot and forget are not negative");
+      throw new IllegalArgumentException("hot and forget must not be negative");
     }
   }
 

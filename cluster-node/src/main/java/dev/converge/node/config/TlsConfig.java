@@ -13,13 +13,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The location of a node's certificate, and the names that identify nodes' certificates. Immutable.
+ * A node's TLS files, and the host names that identify node certificates. Immutable.
  *
- * @param certificate a PEM file with the node's certificate, and intermediate ones if there are any
- * @param key a PEM file with its private key
- * @param authorities a PEM file with the authorities whose certificates are taken
- * @param reload how often the files are looked at, as they may change at any time
- * @param nodes host names and addresses of nodes, {@code *.} for any one label in front
+ * @param certificate a PEM file with the node's certificate and any intermediate certificates
+ * @param key a PEM file with the node's private key
+ * @param authorities a PEM file with the trusted CA certificates
+ * @param reload how often the files are checked for changes
+ * @param nodes the host names and addresses of nodes; a leading {@code *.} matches one DNS label
  */
 public record TlsConfig(
     Path certificate, Path key, Path authorities, Duration reload, Set<String> nodes) {
@@ -68,7 +68,7 @@ public record TlsConfig(
     return tls.path(key, "must be the path of a PEM file");
   }
 
-  /** Converts to settings, for components that see only the raw configuration. */
+  /** Converts this object to settings, for components that see only the raw configuration. */
   public Config toSettings() {
     return ConfigFactory.parseMap(
         Map.of(
@@ -79,7 +79,7 @@ public record TlsConfig(
             "nodes", nodes));
   }
 
-  /** Reads {@link #toSettings}. */
+  /** Parses the result of {@link #toSettings}. */
   public static TlsConfig fromSettings(Config settings) {
     return new TlsConfig(
         Path.of(settings.getString("certificate")),

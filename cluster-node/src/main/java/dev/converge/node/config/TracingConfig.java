@@ -1,10 +1,10 @@
 package dev.converge.node.config;
 
 /**
- * The content of request spans. OpenTelemetry's own variables control whether and where they are
- * exported. Immutable.
+ * The content of trace spans. The standard OpenTelemetry environment variables control whether and
+ * where spans are exported. Immutable.
  *
- * @param showsIds whether they name entities, keys and paths
+ * @param showsIds whether spans include entity ids, keys and paths
  */
 public record TracingConfig(boolean showsIds) {
   /** The defaults of {@code reference-converge.conf}. */

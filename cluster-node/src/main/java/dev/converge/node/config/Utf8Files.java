@@ -59,7 +59,7 @@ record Utf8Files(@Nullable ConfigIncluder parser) implements ConfigIncluder, Con
     if (StandardCharsets.UTF_8.newDecoder().decode(in, text, true).isError()) {
       long line = 1 + text.flip().chars().filter(c -> c == '\n').count();
       throw new ConfigException.Generic(
-          "%s:%d has the byte 0x%02X, which is not UTF-8; save the file as UTF-8"
+          "%s:%d contains the byte 0x%02X, which is not UTF-8; save the file as UTF-8"
               .formatted(file, line, bytes[in.position()]));
     }
     return text.flip().toString();

@@ -1,4 +1,4 @@
-/** A node's configuration: read once, checked whole, then passed on as plain values. */
+/** Node configuration: loaded and validated once, then passed on as immutable values. */
 @NullMarked
 package dev.converge.node.config;
 

@@ -39,7 +39,7 @@ public final class DataFolderLock implements AutoCloseable {
     try {
       Files.createDirectories(folder);
     } catch (FileAlreadyExistsException e) {
-      throw new StartupException("The data folder " + folder + " is not a folder.", e);
+      throw new StartupException("The data directory " + folder + " is not a directory.", e);
     } catch (IOException e) {
       throw new StartupException(notWritable("created", folder, e), e);
     }
@@ -78,16 +78,16 @@ public final class DataFolderLock implements AutoCloseable {
     ByteBuffer content = ByteBuffer.allocate(20);
     channel.read(content, 0);
     String pid = new String(content.array(), 0, content.position(), StandardCharsets.UTF_8).trim();
-    return "The data folder "
+    return "The data directory "
         + folder
         + " is in use by "
         + (pid.matches("[0-9]+") ? "process " + pid : "another process")
-        + ". Stop that first, or give another folder.";
+        + ". Stop that process, or use another directory.";
   }
 
   private static String notWritable(String verb, Path folder, IOException e) {
     String reason = e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
-    return "The data folder " + folder + " cannot be " + verb + " (" + reason + ").";
+    return "The data directory " + folder + " cannot be " + verb + " (" + reason + ").";
   }
 
   private static void closeQuietly(@Nullable FileChannel channel, IOException cause) {

@@ -7,16 +7,15 @@ import dev.converge.node.config.NodeConfig;
 @FunctionalInterface
 public interface NodeRunner {
   /**
-   * Starts one node in this JVM and returns as soon as it serves HTTP; it may join its cluster
-   * later. The implementation takes the {@link DataFolderLock} of {@link NodeConfig#dataDir} before
-   * it touches anything in that folder, and gives it back when the node has stopped or failed to
-   * start.
+   * Starts a node in this JVM and returns as soon as it serves HTTP. The node may join its cluster
+   * later. An implementation acquires the {@link DataFolderLock} of {@link NodeConfig#dataDir} before
+   * it accesses that directory, and releases it when the node stops or fails to start.
    *
-   * @param config what the node is told
-   * @param raw the whole configuration file, resolved; its {@code pekko.*} and other foreign keys
-   *     win over the node's own settings of them
-   * @throws StartupException if it cannot start, for a reason that its user can act on; nothing of
-   *     it is left running then
+   * @param config the node's configuration
+   * @param raw the entire resolved configuration file; its {@code pekko.*} and other third-party keys
+   *     override the node's defaults for them
+   * @throws StartupException if the node cannot start for a reason that the user can fix; no part of
+   *     the node is left running
    */
   RunningNode start(NodeConfig config, Config raw) throws StartupException;
 }

@@ -2,19 +2,19 @@ package dev.converge.node.lifecycle;
 
 import java.util.concurrent.CompletionStage;
 
-/** A node that has started. Thread-safe. */
+/** A handle to a started node. Thread-safe. */
 public interface RunningNode {
   /**
-   * Stops gracefully: takes no new requests, finishes those under way, leaves the cluster, closes
-   * the database, releases the folder. Returns when all that is done; the caller sets the limit of
-   * time. Calls after the first wait for the same end. Called from a shutdown hook, so it must not
-   * wait for another one.
+   * Stops the node gracefully: it stops accepting requests, completes those in flight, leaves the
+   * cluster, closes the database and unlocks the data directory. Blocks until the node has stopped;
+   * the caller is responsible for any timeout. Further calls wait for the same shutdown. This method
+   * is called from a shutdown hook, so it must not wait for another hook.
    */
   void stop();
 
   /**
-   * Completes when the node has stopped; exceptionally if it failed by itself, with an exception
-   * whose message says why.
+   * Returns a stage that completes when the node has stopped. If the node failed, the stage completes
+   * exceptionally with the cause.
    */
   CompletionStage<Void> terminated();
 }

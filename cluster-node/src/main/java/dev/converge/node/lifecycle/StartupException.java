@@ -1,8 +1,8 @@
 package dev.converge.node.lifecycle;
 
 /**
- * A start-up failure, explained in one clear line that says what to do. The command line prints the
- * message alone and exits with code 1.
+ * Thrown when a node cannot start. The message is one line with the cause and the remedy. The
+ * command line prints only the message and exits with code 1.
  */
 public final class StartupException extends Exception {
   private static final long serialVersionUID = 1L;

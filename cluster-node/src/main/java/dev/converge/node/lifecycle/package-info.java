@@ -1,8 +1,9 @@
 /**
- * Node start-up and shutdown, shared by the command line, tests and embedding programs. {@link
- * dev.converge.node.lifecycle.NodeRunner} starts one, {@link
- * dev.converge.node.lifecycle.StartupException} says in one line why it did not start, and {@link
- * dev.converge.node.lifecycle.DataFolderLock} keeps two processes out of one data folder.
+ * Node startup and shutdown, shared by the command line, tests and embedding applications. {@link
+ * dev.converge.node.lifecycle.NodeRunner} starts a node, {@link
+ * dev.converge.node.lifecycle.StartupException} reports why it could not start, and {@link
+ * dev.converge.node.lifecycle.DataFolderLock} prevents two processes from using the same data
+ * directory.
  */
 @NullMarked
 package dev.converge.node.lifecycle;

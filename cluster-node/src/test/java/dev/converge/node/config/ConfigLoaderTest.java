@@ -155,7 +155,7 @@ class ConfigLoaderTest {
             at(2)
                 + "converge.node.name must be a name of 1 to 64 characters of [A-Za-z0-9._-], not"
                 + " \"node 1\"",
-            at(3) + "converge.http.port must be a port, a whole number from 1 to 65535, not 70000",
+            at(3) + "converge.http.port must be a port from 1 to 65535, not 70000",
             at(4)
                 + "converge.http.max-body must be a size from 1 KiB to 256 MiB, not \"12 parsecs\"",
             at(5)
@@ -245,7 +245,7 @@ class ConfigLoaderTest {
                     + " { prefix = a, after = 1s, afer = 2s }, { after = 1s } ] }"))
         .contains(
             "converge.store.expiry[0].after must be a duration from 100ms",
-            "converge.store.expiry[1].prefix must be another one; \"a\" is in the list already",
+            "converge.store.expiry[1].prefix must be unique; \"a\" is already in the list",
             "converge.store.expiry[1].afer is not a known key; did you mean",
             "converge.store.expiry[2].prefix is missing");
   }
@@ -270,8 +270,7 @@ class ConfigLoaderTest {
                 "converge { node.name = a, entities.levels"
                     + " { cart { write = all, read = 1 }, note { reads = local }, x = 1 } }"))
         .contains(
-            "converge.entities.levels.cart.write must be local, majority, or a number of replicas"
-                + " from 1, not \"all\"",
+            "converge.entities.levels.cart.write must be local, majority, or a positive number of replicas, not \"all\"",
             "converge.entities.levels.cart.read must be local, session or majority, not 1",
             "did you mean converge.entities.levels.note.read?",
             "converge.entities.levels.x must be an object, not 1");
@@ -298,7 +297,7 @@ class ConfigLoaderTest {
         .containsExactlyInAnyOrder(
             at(3) + "converge.entities.idle-time must be a duration from 1s to 1d, not \"100ms\"",
             at(4)
-                + "converge.entities.max-live must be a whole number from 100 to 10000000, not"
+                + "converge.entities.max-live must be an integer from 100 to 10000000, not"
                 + " 99.5",
             at(5)
                 + "converge.entities.retention must be a duration such as 7d; 0s for none, not"
@@ -306,10 +305,10 @@ class ConfigLoaderTest {
             at(6)
                 + "converge.entities.promise-intervall is not a known key; did you mean"
                 + " converge.entities.promise-interval?",
-            at(7) + "converge.entities.archive must be the path of a folder, not \" \"",
+            at(7) + "converge.entities.archive must be a directory path, not \" \"",
             at(8)
-                + "converge.database.url is for kind = postgresql; a file is in"
-                + " converge.node.data-dir always",
+                + "converge.database.url applies only to kind = postgresql; embedded databases"
+                + " are always stored in converge.node.data-dir",
             at(9) + "converge.database.durability must be one of process, power, not \"disk\"");
   }
 
@@ -317,13 +316,13 @@ class ConfigLoaderTest {
   void postgresqlNeedsAUrlAndAUser() {
     assertThat(rejected("converge { node.name = a, database.kind = postgresql }"))
         .contains(
-            "converge.database.url is missing; it must be like jdbc:postgresql://host:5432/name",
+            "converge.database.url is missing; it must be a JDBC URL such as jdbc:postgresql://host:5432/name",
             "converge.database.user is missing");
     assertThat(
             rejected(
                 "converge { node.name = a, database { kind = postgresql, user = u, url ="
                     + " \"jdbc:h2:mem:a\" } }"))
-        .contains("converge.database.url must be like jdbc:postgresql://");
+        .contains("converge.database.url must be a JDBC URL such as jdbc:postgresql://");
   }
 
   @Test
@@ -335,7 +334,7 @@ class ConfigLoaderTest {
   @Test
   void aKeyThatResemblesNothingShowsTheKnownOnes() {
     assertThat(rejected("converge { node.name = a, remote.banana = 1 }"))
-        .contains("converge.remote.banana is not a known key; known here: host, port");
+        .contains("converge.remote.banana is not a known key; valid keys: host, port");
   }
 
   @Test
@@ -376,9 +375,9 @@ class ConfigLoaderTest {
                 }
                 """))
         .contains(
-            "converge.peers[1].name must be another name; \"b\" is in the list already",
-            "converge.peers[2].remote must be another address; b:1 is that of b",
-            "converge.peers[3].remote must be another address; 127.0.0.1:25551 is that of this"
+            "converge.peers[1].name must be unique; \"b\" is already in the list",
+            "converge.peers[2].remote must be unique; b:1 is already the address of b",
+            "converge.peers[3].remote must be unique; 127.0.0.1:25551 is the address of this"
                 + " node, a",
             "converge.peers[4].remote is this node's own entry and must have the port of"
                 + " converge.remote, 25551, not 25552");
@@ -405,8 +404,8 @@ class ConfigLoaderTest {
   void documentTypesDoNotShadowReadyMadeOnes() {
     assertThat(rejected("converge { node.name = a, documents { cart {}, \"Big One\" {} } }"))
         .contains(
-            "converge.documents.cart must be named otherwise",
-            "converge.documents.\"Big One\" must be named with 1 to 64 characters of [a-z0-9-]");
+            "converge.documents.cart must be renamed",
+            "converge.documents.\"Big One\" must have a name of 1 to 64 characters of [a-z0-9-]");
   }
 
   @Test
@@ -457,10 +456,10 @@ class ConfigLoaderTest {
   void anAbsentFileAndBadSyntaxSaySo() throws Exception {
     assertThatThrownBy(() -> ConfigLoader.load(folder.resolve("none.conf")))
         .isInstanceOf(InvalidConfigException.class)
-        .hasMessage("There is no configuration file " + folder.resolve("none.conf") + ".");
+        .hasMessage("Configuration file " + folder.resolve("none.conf") + " not found.");
     assertThatThrownBy(() -> ConfigLoader.load(folder))
         .hasMessage("The configuration " + folder + " is not a file.");
-    assertThat(rejected("converge { node")).contains("node.conf cannot be understood: ");
+    assertThat(rejected("converge { node")).contains("node.conf cannot be parsed: ");
     assertThat(rejected("converge.node.name = ${nowhere}")).contains("nowhere");
     assertThat(rejected("converge = 7")).contains("converge must be an object");
   }
@@ -470,7 +469,7 @@ class ConfigLoaderTest {
     String text = "converge.node {\n name = a\n data-dir = \"Zürich\" }";
     Path file = folder.resolve("other.conf");
     Files.write(file, text.getBytes(StandardCharsets.ISO_8859_1));
-    String problem = file + ":3 has the byte 0xFC, which is not UTF-8; save the file as UTF-8";
+    String problem = file + ":3 contains the byte 0xFC, which is not UTF-8; save the file as UTF-8";
 
     assertThatThrownBy(() -> ConfigLoader.load(file)).hasMessageEndingWith(problem);
     assertThat(rejected("include \"other\"")).endsWith(problem);

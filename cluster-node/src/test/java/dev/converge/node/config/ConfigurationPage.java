@@ -15,21 +15,64 @@ final class ConfigurationPage {
       """
       # Configuration
 
-      <!-- Made from reference-converge.conf and the rules of the loader; ConfigurationPageTest says how. -->
+      <!-- Generated from reference-converge.conf by ConfigurationPageTest. Do not edit. -->
 
-      A node's configuration is a file in HOCON (JSON, properties and a notation between them), which says only what differs
-      from the defaults here. [`config/local`](../config/local) has three to copy. Keys outside `converge`, such as
-      `pekko.loglevel`, are passed on as they are. Each key can also be given to the JVM as a system property:
+      A node is configured with a file in HOCON, a superset of JSON. The file needs only the settings that differ from the
+      defaults on this page. [`config/local`](../config/local) contains three examples. Keys outside `converge`, such as
+      `pekko.loglevel`, are passed through unchanged. Any setting can be overridden with a JVM system property, such as
       `-Dconverge.http.port=9001`.
 
+      To validate a file without starting a node:
+
       ```sh by hand
-      ./converge config --check config/local/node-1.conf        # exit code 1, with key, file and line, if something is wrong
+      ./converge config --check config/local/node-1.conf        # reports each error with its key, file and line
       ```
 
-      In a key, `NAME` stands for a name of your choice and `[]` for the entries of a list. Sizes have units such as `64 KiB`,
-      durations such as `500ms`, `10s`, `7d`; `m` is minutes. A duration after which data is deleted must have a unit. Others
-      without one are milliseconds, with a warning. A path may begin with `~/`.
+      In the tables, `NAME` is a name that you choose and `[]` is an entry of a list. Sizes are written like `64 KiB`, and
+      durations like `500ms`, `10s` or `7d` (`m` means minutes). A duration that controls data deletion must have a unit. Any
+      other duration without a unit is read as milliseconds and causes a warning. A path may start with `~/`.
       """;
+
+  /** The settings that the loader does not read. */
+  private static final String FOOT =
+      """
+
+      ## Settings outside the node's file
+
+      These settings are not valid in the configuration file of a standalone node.
+
+      | Key | Default | Set in | Description |
+      | --- | --- | --- | --- |
+      | `converge.first-nodes` | `1` | the actor system's configuration | For the [Pekko extension](pekko.md): how many nodes must discover each other before a node without data starts. These nodes form the initial cluster, and later nodes join it. |
+      | `converge.enabled` | `true` | Spring properties | For the [Spring Boot starter](spring-boot.md): `false` disables the auto-configuration. |
+      | `converge.log.level` | `INFO` | a JVM system property | The log level of Converge's own loggers in nodes started from the command line. |
+
+      The [command-line reference](cli.md#environment-variables) lists the environment variables.
+      """;
+
+  /** The descriptions of keys in lists and named sections, which have no line in the reference. */
+  private static final Map<String, String> NESTED =
+      Map.ofEntries(
+          Map.entry("peers[].name", "The peer's node name."),
+          Map.entry("peers[].remote.host", "The peer's remoting address."),
+          Map.entry("peers[].remote.port", "The peer's remoting port."),
+          Map.entry("peers[].http.host", "The peer's HTTP address."),
+          Map.entry("peers[].http.port", "The peer's HTTP port."),
+          Map.entry("entities.levels.NAME.write", "The write consistency level. Defaults to local."),
+          Map.entry(
+              "entities.levels.NAME.read",
+              "The read consistency level. Defaults to local. session waits for the events in the"
+                  + " request's Converge-Context header, if it has one."),
+          Map.entry("store.expiry[].prefix", "The keys that the rule applies to."),
+          Map.entry("store.expiry[].after", "The time to live since the last change."),
+          Map.entry("documents.NAME.resolver", "How concurrent writes are resolved."),
+          Map.entry(
+              "documents.NAME.on-delete-update",
+              "Which side wins when a delete and an update are concurrent."),
+          Map.entry("documents.NAME.on-create-create", "How concurrent creations are resolved."),
+          Map.entry(
+              "documents.NAME.sealed",
+              "The fields that devices encrypt end to end. Nodes reject plaintext in them."));
 
   /** A key that has no default, but an example behind a comment sign. */
   private static final Pattern EXAMPLE = Pattern.compile("([a-z-]+) = (\\S+)(?: +# (.*))?");
@@ -71,7 +114,7 @@ final class ConfigurationPage {
       Matcher example = EXAMPLE.matcher(text.strip());
       if (example.matches() && rules.containsKey(at(example.group(1)))) {
         entry(at(example.group(1)), "", example.group(3));
-        comments.merge(at(example.group(1)), "Such as " + code(example.group(2)), this::joined);
+        comments.merge(at(example.group(1)), "Example: " + code(example.group(2)), this::joined);
       } else {
         comment.add(text.startsWith("   ") ? text : text.strip());
       }
@@ -172,16 +215,16 @@ final class ConfigurationPage {
               .append("`\n\n");
           String said = sections.getOrDefault(section, "");
           page.append(said.isEmpty() || section.isEmpty() ? "" : said + "\n\n");
-          page.append("| key | default | allowed | |\n| --- | --- | --- | --- |\n");
+          page.append("| Key | Default | Allowed values | Description |\n| --- | --- | --- | --- |\n");
           rows.forEach(page::append);
         });
-    return page.toString();
+    return page.append(FOOT).toString();
   }
 
   private String row(String key, String section) {
     KnownKeys.Rule rule = rules.get(key);
     String value = values.getOrDefault(key, "");
-    String allowed = rule == null ? "by name, as below" : rule.allowed();
+    String allowed = rule == null ? "named sections with the keys below" : rule.allowed();
     boolean isChoice = value.isEmpty() && allowed.startsWith("one of ") && !key.equals(section);
     String fallback =
         rule != null && rule.isRequired()
@@ -194,7 +237,7 @@ final class ConfigurationPage {
                     ? fallback.replace("{}", "")
                     : fallback.startsWith("`") ? fallback : code(fallback),
                 escaped(allowed),
-                comments.getOrDefault(key, ""))
+                comments.getOrDefault(key, NESTED.getOrDefault(key, "")))
             .replaceAll(" +", " ")
         + "\n";
   }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The manual has each setting as the loader takes it. After a change of the settings, {@code
- * -Dconverge.docs=write} writes the page anew.
+ * -Dconverge.docs=write} regenerates the page.
  */
 class ConfigurationPageTest {
   private static final Path PAGE = Path.of("../docs/configuration.md");
@@ -22,7 +22,7 @@ class ConfigurationPageTest {
     }
     assertThat(Files.readString(PAGE))
         .as(
-            "docs/configuration.md is made from the settings, which have changed. Make it anew: mvn"
+            "docs/configuration.md is out of date. Regenerate it with: mvn"
                 + " test -pl cluster-node -am -Dtest=ConfigurationPageTest"
                 + " -Dsurefire.failIfNoSpecifiedTests=false -Dconverge.docs=write")
         .isEqualTo(page);

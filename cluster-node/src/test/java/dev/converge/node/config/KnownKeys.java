@@ -48,7 +48,7 @@ final class KnownKeys {
       explore(path + ".NAME");
       return;
     }
-    for (String key : known.get().replaceFirst(".*known here: ", "").split(", ")) {
+    for (String key : known.get().replaceFirst(".*valid keys: ", "").split(", ")) {
       key(path + "." + key);
     }
   }
@@ -58,12 +58,12 @@ final class KnownKeys {
     if (rule.startsWith("must be an object")) {
       explore(path);
     } else if (rule.isEmpty()) {
-      rules.put(path.substring(1), new Rule("a list, of what is below", false));
+      rules.put(path.substring(1), new Rule("a list of objects with the keys below", false));
       explore(path + "[]");
     } else {
       String allowed =
-          rule.replaceFirst(", not (\\[.*|what is there)", "")
-              .replaceFirst(" in the characters of the locale.*", "")
+          rule.replaceFirst(", not (\\[.*|the configured value .*)", "")
+              .replaceFirst(" in the encoding of the locale.*", "")
               .replaceFirst("^must (be|have) ", "");
       rules.put(path.substring(1), new Rule(allowed, isRequired(path)));
     }

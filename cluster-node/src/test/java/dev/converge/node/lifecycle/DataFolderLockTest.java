@@ -19,7 +19,7 @@ class DataFolderLockTest {
     assertThatThrownBy(() -> DataFolderLock.acquire(data))
         .isInstanceOf(StartupException.class)
         .hasMessage(
-            "The data folder %s is in use by process %d. Stop that first, or give another folder.",
+            "The data directory %s is in use by process %d. Stop that process, or use another directory.",
             data, ProcessHandle.current().pid());
 
     first.close();
@@ -32,7 +32,7 @@ class DataFolderLockTest {
     Path file = Files.writeString(folder.resolve("file"), "");
 
     assertThatThrownBy(() -> DataFolderLock.acquire(file))
-        .hasMessage("The data folder " + file + " is not a folder.");
+        .hasMessage("The data directory " + file + " is not a directory.");
     assertThatThrownBy(() -> DataFolderLock.acquire(file.resolve("below")))
         .isInstanceOf(StartupException.class)
         .hasMessageContaining("cannot be created");
