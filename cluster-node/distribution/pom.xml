@@ -11,7 +11,7 @@
   <artifactId>converge</artifactId>
   <packaging>pom</packaging>
   <name>Converge: packages</name>
-  <description>The server with all it needs but Java: archives, a Debian package, a list of its parts.</description>
+  <description>The server with all dependencies except Java: archives, a Debian package and a software bill of materials.</description>
   <properties>
     <archive>converge-${project.version}</archive>
   </properties>
@@ -46,7 +46,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- In Java alone, so that the package is built on any machine. -->
+        <!-- Pure Java, so the package can be built on any platform. -->
         <groupId>org.vafer</groupId>
         <artifactId>jdeb</artifactId>
         <version>1.15</version>
@@ -84,6 +84,11 @@
                   <src>src/deb/converge.service</src>
                   <type>file</type>
                   <mapper><type>perm</type><prefix>/lib/systemd/system</prefix></mapper>
+                </data>
+                <data>
+                  <src>src/deb/bash-completion/converge</src>
+                  <type>file</type>
+                  <mapper><type>perm</type><prefix>/usr/share/bash-completion/completions</prefix></mapper>
                 </data>
                 <data>
                   <type>link</type>

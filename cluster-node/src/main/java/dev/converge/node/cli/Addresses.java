@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -35,35 +34,30 @@ final class Addresses {
   @Option(
       names = "--url",
       paramLabel = "URL",
-      showDefaultValue = Visibility.NEVER,
-      description =
-          "A node's HTTP API; can be repeated. Else those in CONVERGE_URL, with commas between, or"
-              + " of the local cluster.")
+      description = "Base URL of a node's HTTP API. Repeatable. Default: the comma-separated URLs in"
+              + " CONVERGE_URL, or the local cluster.")
   private List<URI> urls = new ArrayList<>();
 
-  @Option(names = "--nodes", paramLabel = "N", description = "The local cluster's nodes.")
+  @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes in the local cluster. Default: ${DEFAULT-VALUE}.")
   private int nodes = 3;
 
   @Option(
       names = "--http-port",
-      paramLabel = "P",
-      description = "The local cluster's first HTTP port.")
+      paramLabel = "PORT",
+      description = "HTTP port of the local cluster's first node. Default: ${DEFAULT-VALUE}.")
   private int httpPort = 8551;
 
   @Option(
       names = "--token-file",
       paramLabel = "FILE",
-      showDefaultValue = Visibility.NEVER,
-      description = "A file with your token. Else it is the one in CONVERGE_TOKEN.")
+      description = "File that contains the bearer token. Default: the token in CONVERGE_TOKEN.")
   private @Nullable Path tokenFile;
 
   @Option(
       names = "--ca",
       paramLabel = "FILE",
-      showDefaultValue = Visibility.NEVER,
-      description =
-          "The authorities of the nodes' certificates, a PEM file. Else the file that CONVERGE_CA"
-              + " names, or those of the JVM.")
+      description = "PEM file with the CA certificates that verify the nodes. Default: the file"
+              + " named by CONVERGE_CA, or the JVM's trust store.")
   private @Nullable Path authorities;
 
   Addresses() {
@@ -86,7 +80,7 @@ final class Addresses {
         throw new ParameterException(
             spec.commandLine(),
             (urls.isEmpty() ? "CONVERGE_URL" : "--url")
-                + " must be like http://127.0.0.1:8551, not "
+                + " must be a URL such as http://127.0.0.1:8551, not "
                 + ShownAddress.of(url.toString()));
       }
       if (url.getHost() == null && String.valueOf(url.getRawAuthority()).contains("_")) {
@@ -94,7 +88,7 @@ final class Addresses {
             spec.commandLine(),
             "The host name in "
                 + ShownAddress.of(url.toString())
-                + " has an underscore, which Java's HTTP client refuses; use an alias or an IP address.");
+                + " contains an underscore, which Java's HTTP client rejects; use an alias or an IP address.");
       }
     }
     if (!named.isEmpty()) {
@@ -102,7 +96,7 @@ final class Addresses {
     }
     if (nodes < 1 || nodes > LocalLayout.MAX_NODES || httpPort < 1 || httpPort + nodes > 65_536) {
       throw new ParameterException(
-          spec.commandLine(), "--nodes must be from 1 to 16 and --http-port a port");
+          spec.commandLine(), "--nodes must be from 1 to 16 and --http-port must be a valid port");
     }
     // Whoever names an authority means a cluster with certificates.
     String scheme = authorities().isPresent() ? "https://" : "http://";
@@ -136,7 +130,7 @@ final class Addresses {
       // Without the cause, which quotes the address: a broker's may hold a password.
       throw new ParameterException(
           spec.commandLine(),
-          "CONVERGE_URL must be addresses like http://127.0.0.1:8551; percent-encode special characters");
+          "CONVERGE_URL must be comma-separated URLs such as http://127.0.0.1:8551; percent-encode special characters");
     }
   }
 
@@ -146,7 +140,7 @@ final class Addresses {
     if (named.size() != 1) {
       throw new ParameterException(
           spec.commandLine(),
-          "--url must be given once: the node that this is done to, like http://127.0.0.1:8551");
+          "Specify the target node with exactly one --url, such as http://127.0.0.1:8551");
     }
     return all().get(0);
   }
@@ -171,7 +165,7 @@ final class Addresses {
   Optional<String> token() throws CommandFailedException {
     Optional<String> token = readToken();
     if (token.isPresent() && !token.get().chars().allMatch(c -> c > ' ' && c < 0x7f)) {
-      throw new CommandFailedException("The token has characters that no token has.");
+      throw new CommandFailedException("The token contains whitespace or non-ASCII characters; check --token-file or CONVERGE_TOKEN.");
     }
     return token;
   }

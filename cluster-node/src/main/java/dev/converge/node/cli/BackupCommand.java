@@ -26,30 +26,32 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "backup",
     description = {
-      "Get all that a running node has into one file: entities with their history, and the store."
-          + " That is the whole cluster, as each node has everything. A node begins with it by:"
-          + " converge restore-from FILE --config NODE"
+      "Back up a running node, or verify a backup file.",
+      "The file contains the entities with their history, and the store. Every node holds"
+          + " a full replica, so one node's backup can restore the cluster with converge"
+          + " restore-from.",
+      "Cold telemetry files, journal archives, events of non-replicated persistent actors,"
+          + " configuration, certificates, tokens and plug-ins are not included. Copy them"
+          + " separately."
     },
-    mixinStandardHelpOptions = true,
-    showDefaultValues = true)
+    mixinStandardHelpOptions = true)
 final class BackupCommand implements Callable<Integer> {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(names = "--out", paramLabel = "FILE", description = "The new file.")
+  @Option(names = "--out", paramLabel = "FILE", description = "Backup file to create. It must not exist.")
   private @Nullable Path out;
 
   @Option(
       names = "--complete",
-      description =
-          "First have the node get what the others have that it can reach, for up to 30 s.")
+      description = "Let the node catch up with its reachable peers first, for up to 30 s.")
   private boolean complete;
 
   @Option(
       names = "--check",
       paramLabel = "FILE",
-      description = "Read a backup instead, all of it, and say whether it is whole.")
+      description = "Verify the integrity of this backup file instead of creating one.")
   private @Nullable Path check;
 
   @Mixin private Addresses addresses = new Addresses();
@@ -58,10 +60,10 @@ final class BackupCommand implements Callable<Integer> {
   public Integer call() throws CommandFailedException {
     if ((out == null) == (check == null)) {
       throw new ParameterException(
-          spec.commandLine(), "Give --out FILE for a new backup, or --check FILE for one to read.");
+          spec.commandLine(), "Specify either --out FILE to create a backup or --check FILE to verify one.");
     }
     if (check != null) {
-      say("Whole: " + contents(check).shown() + ".");
+      say("Backup is intact: " + contents(check).shown() + ".");
     } else if (out != null) {
       get(addresses.one(), out);
     }
@@ -81,7 +83,7 @@ final class BackupCommand implements Callable<Integer> {
     } catch (BackupException e) {
       throw new CommandFailedException(file + " cannot be used: " + e.getMessage() + ".");
     } catch (NoSuchFileException e) {
-      throw new CommandFailedException("There is no file " + file + ".");
+      throw new CommandFailedException("Backup file " + file + " not found.");
     } catch (IOException e) {
       throw new CommandFailedException("Cannot read " + file + ": " + e.getMessage());
     }
@@ -89,7 +91,7 @@ final class BackupCommand implements Callable<Integer> {
 
   private void get(URI node, Path file) throws CommandFailedException {
     if (Files.exists(file)) {
-      throw new CommandFailedException(file + " is there already; give another name.");
+      throw new CommandFailedException(file + " already exists; choose another file name.");
     }
     // Under its own name it is whole, or not there.
     Path part = file.resolveSibling(file.getFileName() + ".part");
@@ -97,7 +99,7 @@ final class BackupCommand implements Callable<Integer> {
     try (OutputStream copy = Files.newOutputStream(part)) {
       contents = get(node, copy);
     } catch (NoSuchFileException e) {
-      throw new CommandFailedException("There is no folder for " + file + ".");
+      throw new CommandFailedException("Cannot create " + file + ": its directory does not exist.");
     } catch (IOException | UncheckedIOException e) {
       delete(part);
       throw new CommandFailedException("Cannot write " + part + ": " + reason(e));
@@ -109,9 +111,9 @@ final class BackupCommand implements Callable<Integer> {
       Files.move(part, file);
     } catch (IOException e) {
       throw new CommandFailedException(
-          "The backup is whole, and is " + part + ", but cannot be renamed: " + e);
+          "The backup in " + part + " is complete, but cannot be renamed: " + e);
     }
-    say(file + " has " + contents.shown() + ".");
+    say(file + " contains " + contents.shown() + ".");
   }
 
   private static String reason(Exception e) {
@@ -139,10 +141,10 @@ final class BackupCommand implements Callable<Integer> {
     try {
       return BackupContents.check(new Copied(body, copy));
     } catch (BackupException e) {
-      throw new CommandFailedException("No backup of " + node + ": " + e.getMessage() + ".");
+      throw new CommandFailedException("Backup of " + node + " failed: " + e.getMessage() + ".");
     } catch (IOException e) {
       throw new CommandFailedException(
-          "No backup of " + node + ": it stopped in the middle: " + e.getMessage());
+          "Backup of " + node + " failed: the transfer was interrupted: " + e.getMessage());
     }
   }
 

@@ -19,34 +19,35 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "certs",
     description = {
-      "Make certificates for nodes, by an authority in the same folder, which is made first.",
-      "Call it again for further ones, or to exchange them: nodes take new files over as they are."
+      "Create TLS certificates for nodes and clients.",
+      "The first run creates a certificate authority (CA) in the output directory. Run the"
+          + " command again to add or rotate certificates. Nodes reload changed files without a"
+          + " restart."
     },
-    mixinStandardHelpOptions = true,
-    showDefaultValues = true)
+    mixinStandardHelpOptions = true)
 final class CertsCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(names = "--out", paramLabel = "DIR", description = "The folder of all files.")
+  @Option(names = "--out", paramLabel = "DIR", description = "Directory for the CA, certificates and keys. Default: ${DEFAULT-VALUE}.")
   private Path out = Path.of("certs");
 
   @Option(
       names = "--client",
       paramLabel = "NAME",
-      description = "A certificate for a program that asks nodes; can be repeated.")
+      description = "Create a client certificate for mutual TLS (mTLS). Repeatable.")
   private List<String> clients = new ArrayList<>();
 
   @Parameters(
       paramLabel = "NODE=HOST[,HOST]",
       arity = "0..*",
-      description = "A node's name, and the addresses and names by which it is reached.")
+      description = "A node's name, and the host names and IP addresses for its certificate.")
   private List<String> nodes = new ArrayList<>();
 
   @Override
   public Integer call() throws CommandFailedException {
     if (nodes.isEmpty() && clients.isEmpty()) {
       throw new ParameterException(
-          spec.commandLine(), "Name a node, such as node-1=10.0.0.1,node-1.example");
+          spec.commandLine(), "Specify a node, such as node-1=10.0.0.1,node-1.example, or --client NAME");
     }
     PrintWriter terminal = spec.commandLine().getOut();
     boolean isNew = !Files.exists(out.resolve("ca.crt"));
@@ -56,15 +57,15 @@ final class CertsCommand implements Callable<Integer> {
         int equals = node.indexOf('=');
         if (equals < 1 || equals == node.length() - 1) {
           throw new IllegalArgumentException(
-              "'" + node + "' names no address; write it as node-1=10.0.0.1,node-1.example");
+              "'" + node + "' must have the format NODE=HOST[,HOST], such as node-1=10.0.0.1,node-1.example");
         }
         String name = node.substring(0, equals);
         authority.issueNode(name, List.of(node.substring(equals + 1).split(",")));
-        terminal.println(out.resolve(name + ".crt") + " and .key: for " + name);
+        terminal.println(out.resolve(name + ".crt") + " and .key: node certificate for " + name);
       }
       for (String client : clients) {
         authority.issueClient(client);
-        terminal.println(out.resolve(client + ".crt") + " and .key: for a program");
+        terminal.println(out.resolve(client + ".crt") + " and .key: client certificate");
       }
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
@@ -72,9 +73,9 @@ final class CertsCommand implements Callable<Integer> {
       throw new CommandFailedException(String.valueOf(e.getMessage()));
     }
     if (isNew) {
-      terminal.println(out.resolve("ca.crt") + ": the authority, for every node and program");
+      terminal.println(out.resolve("ca.crt") + ": CA certificate; copy it to every node and client");
       terminal.println(
-          out.resolve("ca.key") + ": keep it somewhere else; whoever has it can make nodes");
+          out.resolve("ca.key") + ": CA private key; store it securely, because it can issue node certificates");
     }
     terminal.flush();
     return 0;

@@ -17,7 +17,11 @@ import picocli.CommandLine.Spec;
 /** Reads a configuration as a node would. */
 @Command(
     name = "config",
-    description = "Check a node's configuration file without starting anything.",
+    description = {
+      "Validate a node's configuration file.",
+      "Reports each error with its key, file and line, and exits with code 1 if the file"
+          + " is invalid. No node is started."
+    },
     mixinStandardHelpOptions = true)
 final class ConfigCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -26,9 +30,7 @@ final class ConfigCommand implements Callable<Integer> {
       names = "--check",
       required = true,
       paramLabel = "FILE",
-      description =
-          "Such as config/local/node-1.conf. What is wrong is told with key, file and line, and the"
-              + " exit code is 1.")
+      description = "Configuration file to validate, such as config/local/node-1.conf.")
   private Path file = Path.of("");
 
   @Override
@@ -39,7 +41,7 @@ final class ConfigCommand implements Callable<Integer> {
     warnings.forEach(warning -> out.println("Warning: " + warning));
     out.println(
         file
-            + (warnings.isEmpty() ? " is fine: " : " is valid, with warnings: ")
+            + (warnings.isEmpty() ? " is valid: " : " is valid, with warnings: ")
             + node.name()
             + ", HTTP on "
             + node.http()

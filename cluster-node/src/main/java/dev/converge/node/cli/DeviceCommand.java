@@ -26,13 +26,15 @@ import picocli.CommandLine.Spec;
 /** A phone in a terminal: a real client with data of its own. */
 @Command(
     name = "device",
-    description =
-        "Be a device: write entities offline, unplug it, plug it in again. Two terminals with two"
-            + " folders are two devices. Commands come from the keyboard or a pipe; 'help' lists"
-            + " them. --url may name an MQTT broker. At the end of piped input it syncs, and exits"
-            + " with 1 if a write did not arrive.",
-    mixinStandardHelpOptions = true,
-    showDefaultValues = true)
+    description = {
+      "Run an offline-capable device in an interactive shell.",
+      "Write entities offline, then reconnect and sync. Each data directory is a separate"
+          + " device. Commands are read from standard input; 'help' lists them. --url also"
+          + " accepts an MQTT broker.",
+      "At the end of piped input the device syncs, unless it is unplugged. The exit code"
+          + " is 1 if a write was rejected or that sync did not deliver it."
+    },
+    mixinStandardHelpOptions = true)
 final class DeviceCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -40,23 +42,23 @@ final class DeviceCommand implements Callable<Integer> {
       names = "--data",
       required = true,
       paramLabel = "DIR",
-      description = "The folder of the device's data.")
+      description = "The device's data directory.")
   private Path data = Path.of("device");
 
   @Option(
       names = "--name",
       paramLabel = "NAME",
-      description = "The device's name, at its first start. One by chance if there is none.")
+      description = "Device name, used on the first start. Default: a random name.")
   private @Nullable String name;
 
   @Option(
       names = "--documents",
       paramLabel = "TYPE",
       split = ",",
-      description = "The cluster's document types.")
+      description = "Comma-separated names of the cluster's document types. Default: note.")
   private List<String> documents = List.of("note");
 
-  @Option(names = "--unplugged", description = "Begin without a network.")
+  @Option(names = "--unplugged", description = "Start offline.")
   private boolean isUnplugged;
 
   @Mixin private Addresses addresses = new Addresses();
@@ -85,7 +87,7 @@ final class DeviceCommand implements Callable<Integer> {
       if (isUnplugged) {
         shell.answer("unplug");
       }
-      print(out, List.of("This is " + device.device() + ". 'help' lists the commands."));
+      print(out, List.of("Device " + device.device() + " started. Type 'help' to list the commands."));
       talk(shell, out);
     }
     return 0;
@@ -111,7 +113,7 @@ final class DeviceCommand implements Callable<Integer> {
         print(out, shell.answer(line));
       }
     } catch (IOException e) {
-      throw new CommandFailedException("Cannot read what is typed: " + e.getMessage());
+      throw new CommandFailedException("Cannot read standard input: " + e.getMessage());
     }
     print(out, shell.finish());
   }
@@ -128,9 +130,9 @@ final class DeviceCommand implements Callable<Integer> {
       print(
           out,
           List.of(
-              "write " + write.seq() + " to " + write.entity() + " was refused: " + write.why()));
+              "write " + write.seq() + " to " + write.entity() + " was rejected: " + write.why()));
     } else if (news instanceof News.Stopped stopped) {
-      print(out, List.of("the cluster does not let this device in: " + stopped.problem().detail()));
+      print(out, List.of("the cluster rejected this device: " + stopped.problem().detail()));
     }
   }
 }

@@ -30,19 +30,19 @@ final class DeviceShell {
       Columns.lines(
           List.of(
               List.of(
-                  "patch TYPE ID FIELD=VALUE ...", "set fields of a document; no VALUE: remove"),
+                  "patch TYPE ID FIELD=VALUE ...", "set document fields; an empty VALUE removes the field"),
               List.of("delete TYPE ID", "delete a document"),
               List.of(
                   "do TYPE ID JSON",
-                  "any command, such as do counter c1 {\"command\":\"increment\"}"),
-              List.of("show [TYPE ID]", "an entity as this device sees it, or all of them"),
-              List.of("want TYPE [PREFIX]", "have all whose ids begin so, also those of others"),
-              List.of("unplug, plug", "leave the network, come back"),
-              List.of("sync", "sync now, and say what came of it"),
-              List.of("queue", "the writes of this device that are not safe yet"),
-              List.of("drop N, again N", "give up a write that was refused, or send it again"),
-              List.of("export", "the queue as JSON"),
-              List.of("quit", "end; what is pending stays on the disk")));
+                  "send any command, such as do counter c1 {\"command\":\"increment\"}"),
+              List.of("show [TYPE ID]", "show the local state of one entity, or of all"),
+              List.of("want TYPE [PREFIX]", "subscribe to all entities whose ids have this prefix"),
+              List.of("unplug, plug", "go offline, go back online"),
+              List.of("sync", "sync now and print the result"),
+              List.of("queue", "list this device's writes that are not yet safe"),
+              List.of("drop N, again N", "discard or retry a rejected write"),
+              List.of("export", "print the queue as JSON"),
+              List.of("quit", "exit; pending writes stay on disk")));
 
   private final EdgeClient device;
   private final int refusedBefore;
@@ -65,12 +65,12 @@ final class DeviceShell {
     int unsent = queue.pending() + queue.sending();
     if (isPlugged && unsent > 0) {
       throw new CommandFailedException(
-          "%d writes did not reach the cluster (%s). They remain in the data folder; run the command again to send them."
+          "%d writes did not reach the cluster (%s). They remain in the data directory; run the command again to send them."
               .formatted(unsent, outcome.get(0)));
     }
     int failed = failedLines + Math.max(0, queue.failed() - refusedBefore);
     if (failed > 0) {
-      throw new CommandFailedException(failed + " commands failed or were refused; see above.");
+      throw new CommandFailedException(failed + " commands failed or were rejected; see above.");
     }
     return outcome;
   }
@@ -89,17 +89,17 @@ final class DeviceShell {
         case "want" -> {
           String type = words.size() < 2 ? "" : words.get(1);
           device.want(type, words.size() < 3 ? "" : words.get(2));
-          yield List.of("they come with the next sync");
+          yield List.of("subscribed: the entities arrive with the next sync");
         }
         case "unplug" -> {
           device.pause();
           isPlugged = false;
-          yield List.of("unplugged: writes stay here");
+          yield List.of("unplugged: writes are queued locally");
         }
         case "plug" -> {
           device.resume();
           isPlugged = true;
-          yield List.of("plugged in: syncs by itself");
+          yield List.of("plugged in: syncing automatically");
         }
         case "sync" -> sync();
         case "queue" -> queue();
@@ -109,14 +109,14 @@ final class DeviceShell {
         }
         case "again" -> {
           device.queue().again(number(words));
-          yield List.of("it will be sent again");
+          yield List.of("queued for retry");
         }
         case "export" -> List.of(text(device.queue().export()));
-        default -> List.of("there is no command '" + words.get(0) + "'; try help");
+        default -> List.of("unknown command '" + words.get(0) + "'; try help");
       };
     } catch (RefusedException e) {
       failedLines++;
-      return List.of("refused: " + e.getMessage());
+      return List.of("rejected: " + e.getMessage());
     } catch (BadInputException | IllegalArgumentException | StoreException e) {
       failedLines++;
       return List.of(String.valueOf(e.getMessage()));
@@ -128,12 +128,12 @@ final class DeviceShell {
     for (String part : fields(words.size() < 4 ? "" : words.get(3))) {
       int equals = part.indexOf('=');
       if (equals < 1) {
-        return List.of("a field is set by FIELD=VALUE, not by '" + part + "'");
+        return List.of("expected FIELD=VALUE, but got '" + part + "'");
       }
       fields.set(part.substring(0, equals), value(part.substring(equals + 1)));
     }
     if (fields.isEmpty()) {
-      return List.of("which fields? Such as: patch note n1 title=hello");
+      return List.of("missing fields; example: patch note n1 title=hello");
     }
     return write(words, 4, Json.object().put("command", "patch").set("fields", fields));
   }
@@ -178,7 +178,7 @@ final class DeviceShell {
   private List<String> write(List<String> words, int least, JsonNode command) {
     if (words.size() < least) {
       return List.of(
-          "which one? Such as: " + words.get(0) + " note n1" + (least > 3 ? " ..." : ""));
+          "missing arguments; example: " + words.get(0) + " note n1" + (least > 3 ? " ..." : ""));
     }
     return List.of(shown(device.entity(words.get(1), words.get(2)).write(command).view()));
   }
@@ -192,7 +192,7 @@ final class DeviceShell {
     for (EntityName name : names) {
       rows.add(List.of(name.toString(), shown(device.entity(name.type(), name.id()).view())));
     }
-    return rows.isEmpty() ? List.of("nothing is here yet") : Columns.lines(rows);
+    return rows.isEmpty() ? List.of("no entities on this device") : Columns.lines(rows);
   }
 
   private static String shown(View view) {
@@ -203,18 +203,18 @@ final class DeviceShell {
 
   private List<String> sync() throws InterruptedException {
     return List.of(
-        isPlugged ? syncOnce("; it is tried again by itself") : "this device is unplugged");
+        isPlugged ? syncOnce("; retrying automatically") : "this device is unplugged");
   }
 
   private String syncOnce(String afterFailure) throws InterruptedException {
     try {
       News.Synced came = device.sync().get(SYNC_SECONDS, TimeUnit.SECONDS);
       return came.error() == null
-          ? "in step: %d up, %d down, %d conflicts, %d refused"
+          ? "synced: %d up, %d down, %d conflicts, %d rejected"
               .formatted(came.uploaded(), came.downloaded(), came.conflicts(), came.refused())
-          : "not in step: " + came.error() + afterFailure;
+          : "sync failed: " + came.error() + afterFailure;
     } catch (ExecutionException | TimeoutException | IllegalStateException e) {
-      return "not in step: " + e.getMessage();
+      return "sync failed: " + e.getMessage();
     }
   }
 
@@ -234,11 +234,11 @@ final class DeviceShell {
     List<String> lines = new ArrayList<>(Columns.lines(rows));
     lines.add(
         (all.pending() + all.sending())
-            + " to be sent, "
+            + " pending, "
             + all.synced()
-            + " at the cluster, "
+            + " synced, "
             + all.failed()
-            + " refused");
+            + " rejected");
     return lines;
   }
 
@@ -246,7 +246,7 @@ final class DeviceShell {
     try {
       return Long.parseLong(words.size() < 2 ? "" : words.get(1));
     } catch (NumberFormatException e) {
-      throw new IllegalArgumentException("which write? Its number stands first in: queue", e);
+      throw new IllegalArgumentException("expected a write number; see the first column of 'queue'", e);
     }
   }
 }

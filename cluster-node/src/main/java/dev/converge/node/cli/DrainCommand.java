@@ -16,12 +16,14 @@ import picocli.CommandLine.Spec;
 /** Stops a node once its clients have gone. */
 @Command(
     name = "drain",
-    description =
-        "Stop a node as SIGTERM does: its health check says no, its clients go to other nodes, these"
-            + " get what it wrote, and it ends. Returns when it has ended. Whatever watches the"
-            + " process may start it again.",
-    mixinStandardHelpOptions = true,
-    showDefaultValues = true)
+    description = {
+      "Stop a node gracefully.",
+      "The node fails its readiness check, moves clients to other nodes, replicates"
+          + " pending writes, then exits, as it does on SIGTERM. The command returns when the"
+          + " node has stopped. A process supervisor may restart the node. Requires exactly one"
+          + " --url."
+    },
+    mixinStandardHelpOptions = true)
 final class DrainCommand implements Callable<Integer> {
   private static final Duration POLL = Duration.ofMillis(200);
 
@@ -36,16 +38,16 @@ final class DrainCommand implements Callable<Integer> {
     try {
       Answer answer = client.post(node, "/v1/drain", JsonNodeFactory.instance.objectNode());
       if (!answer.isSuccess()) {
-        throw new CommandFailedException("Not drained: " + answer.detail());
+        throw new CommandFailedException("Drain failed: " + answer.detail());
       }
     } catch (IOException e) {
       throw new CommandFailedException(node + " " + e.getMessage());
     }
-    say("Begun: its health check says no, and it goes on serving for converge.node.drain-time.");
+    say("Draining: the node fails its readiness check and keeps serving for converge.node.drain-time.");
     while (isThere(client, node)) {
       TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
     }
-    say("It has stopped.");
+    say("The node has stopped.");
     return 0;
   }
 

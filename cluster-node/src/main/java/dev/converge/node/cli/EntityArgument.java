@@ -6,10 +6,10 @@ import picocli.CommandLine.Parameters;
 
 /** The type and id of the entity that a command addresses. */
 final class EntityArgument {
-  @Parameters(index = "0", paramLabel = "TYPE", description = "The entity's type, such as cart.")
+  @Parameters(index = "0", paramLabel = "TYPE", description = "Entity type, such as cart.")
   private String type = "";
 
-  @Parameters(index = "1", paramLabel = "ID", description = "The entity's id, as it is.")
+  @Parameters(index = "1", paramLabel = "ID", description = "Entity id, without URL encoding.")
   private String id = "";
 
   /** Returns the path of {@code action} on that entity. */

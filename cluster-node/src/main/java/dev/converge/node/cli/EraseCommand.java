@@ -19,11 +19,12 @@ import picocli.CommandLine.Spec;
 /** Has an entity erased with its history, by the first node that answers. */
 @Command(
     name = "erase",
-    description =
-        "Erase an entity with its history, at all nodes and for good. What is left is that it was"
-            + " erased: when, by which node, and the reason. Its id cannot be used again.",
-    mixinStandardHelpOptions = true,
-    showDefaultValues = true)
+    description = {
+      "Permanently erase an entity and its history.",
+      "The entity is erased on all nodes. Only a tombstone with the time, the erasing node"
+          + " and the reason remains. The id cannot be reused."
+    },
+    mixinStandardHelpOptions = true)
 final class EraseCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -33,7 +34,7 @@ final class EraseCommand implements Callable<Integer> {
       names = "--reason",
       required = true,
       paramLabel = "TEXT",
-      description = "Why, for the record. It is kept, so name nobody in it.")
+      description = "Reason for the erasure. It is stored permanently, so omit personal data.")
   private String reason = "";
 
   @Mixin private Addresses addresses = new Addresses();
@@ -53,7 +54,7 @@ final class EraseCommand implements Callable<Integer> {
         continue;
       }
       if (!answer.isSuccess()) {
-        throw new CommandFailedException("Not erased: " + answer.detail());
+        throw new CommandFailedException("Erase failed: " + answer.detail());
       }
       JsonNode erased = answer.body().path("erased");
       PrintWriter out = spec.commandLine().getOut();
@@ -67,6 +68,6 @@ final class EraseCommand implements Callable<Integer> {
       out.flush();
       return 0;
     }
-    throw new CommandFailedException("No node can be asked: " + String.join("; ", silent) + ".");
+    throw new CommandFailedException("No node is reachable: " + String.join("; ", silent) + ".");
   }
 }

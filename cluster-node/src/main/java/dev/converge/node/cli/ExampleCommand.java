@@ -17,7 +17,11 @@ import picocli.CommandLine.Spec;
 /** Lists the examples, each a command of its own below this one. */
 @Command(
     name = "example",
-    description = "Run an example; without a name, list them.",
+    description = {
+      "Run an example, or list the examples.",
+      "Without a name, lists the examples. Use converge example NAME --help for the"
+          + " options of one."
+    },
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "NAME")
 final class ExampleCommand implements Callable<Integer> {
@@ -42,11 +46,11 @@ final class ExampleCommand implements Callable<Integer> {
     if (unknown != null) {
       String known = String.join(", ", spec.subcommands().keySet());
       throw new ParameterException(
-          spec.commandLine(), "There is no example " + unknown + "; known: " + known);
+          spec.commandLine(), "Unknown example " + unknown + "; available examples: " + known);
     }
     PrintWriter out = spec.commandLine().getOut();
     if (examples.isEmpty()) {
-      out.println("There are no examples on the class path.");
+      out.println("No examples found on the class path.");
     }
     for (CommandLine example : examples) {
       String summary = String.join(" ", example.getCommandSpec().usageMessage().description());

@@ -3,8 +3,9 @@ package dev.converge.node.cli;
 import java.util.concurrent.Callable;
 
 /**
- * An example that {@code converge example NAME} runs: a class with picocli's {@code @Command} (its
- * name, its one-line description and its options), found by {@link java.util.ServiceLoader}. {@link
- * #call} answers the exit code: 0 if everything was as the example explains, else 1.
+ * An example that {@code converge example NAME} runs. Implementations are discovered with {@link
+ * java.util.ServiceLoader}, and declare their name, one-line description and options with picocli's
+ * {@code @Command}. {@link #call} returns the exit code: 0 if the example behaved as described, and
+ * 1 otherwise.
  */
 public interface ExampleMain extends Callable<Integer> {}

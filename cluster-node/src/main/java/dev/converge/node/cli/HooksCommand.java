@@ -10,6 +10,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -24,17 +25,22 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "hooks",
     description = {
-      "List, retry or skip the hooks that fail.",
-      "Exit code 1 if a node does not respond, if the list is not empty, or if the named entity has"
-          + " no failing hook."
+      "List, retry or skip failing hooks.",
+      "Exits with code 1 if a node does not respond, if the list is not empty, or if the"
+          + " specified entity has no failing hook."
     },
-    mixinStandardHelpOptions = true,
-    showDefaultValues = true)
+    mixinStandardHelpOptions = true)
 final class HooksCommand implements Callable<Integer> {
   enum Action {
     LIST,
     RETRY,
-    SKIP
+    SKIP;
+
+    /** Shell completion offers this spelling. */
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
   }
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -43,18 +49,18 @@ final class HooksCommand implements Callable<Integer> {
       index = "0",
       arity = "0..1",
       paramLabel = "ACTION",
-      description =
-          "list: show the entities whose hook fails. retry: call it now, for one entity or for"
-              + " all. skip: give up an entity's failing event permanently.")
+      description = "list shows the entities whose hook is failing. retry calls the hook now, for"
+              + " one entity or for all. skip permanently skips an entity's failing event."
+              + " Default: list.")
   private Action action = Action.LIST;
 
-  @Parameters(index = "1", arity = "0..1", paramLabel = "TYPE", description = "The entity's type.")
+  @Parameters(index = "1", arity = "0..1", paramLabel = "TYPE", description = "Entity type, for retry and skip.")
   private @Nullable String type;
 
-  @Parameters(index = "2", arity = "0..1", paramLabel = "ID", description = "The entity's id.")
+  @Parameters(index = "2", arity = "0..1", paramLabel = "ID", description = "Entity id, for retry and skip.")
   private @Nullable String id;
 
-  @Option(names = "--all", description = "With skip: give up all waiting events of the entity.")
+  @Option(names = "--all", description = "With skip: skip all pending events of the entity.")
   private boolean all;
 
   @Mixin private Addresses addresses = new Addresses();
@@ -90,7 +96,7 @@ final class HooksCommand implements Callable<Integer> {
   private String path() {
     if ((all && action != Action.SKIP) || (type != null && action == Action.LIST)) {
       throw new ParameterException(
-          spec.commandLine(), "--all is for skip, and TYPE and ID are for retry and skip");
+          spec.commandLine(), "--all applies only to skip; TYPE and ID apply only to retry and skip");
     }
     if (type != null && id != null) {
       return "/v1/hooks/"
@@ -98,7 +104,7 @@ final class HooksCommand implements Callable<Integer> {
           + (action == Action.SKIP ? "/skip" : "/retry");
     }
     if (type != null || action == Action.SKIP) {
-      throw new ParameterException(spec.commandLine(), "Name the entity by TYPE and ID");
+      throw new ParameterException(spec.commandLine(), "Specify the entity with both TYPE and ID");
     }
     return action == Action.LIST ? "/v1/hooks" : "/v1/hooks/retry";
   }

@@ -20,52 +20,56 @@ import picocli.CommandLine.Spec;
 /** Runs a cluster of nodes on this machine and keeps it alive. */
 @Command(
     name = "local",
-    description = "Run a cluster on this machine, each node a process; Ctrl-C stops it.",
-    mixinStandardHelpOptions = true,
-    showDefaultValues = true)
+    description = {
+      "Run a local cluster for development.",
+      "Each node runs in its own process and is restarted if it exits. Press Ctrl-C to"
+          + " stop the cluster."
+    },
+    mixinStandardHelpOptions = true)
 final class LocalCommand implements Callable<Integer> {
   private final Class<?> mainClass;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(names = "--nodes", paramLabel = "N", description = "How many nodes, 1 to 16.")
+  @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes, 1 to 16. Default: ${DEFAULT-VALUE}.")
   private int nodes = 3;
 
-  @Option(names = "--data", paramLabel = "DIR", description = "The folder of all data.")
+  @Option(names = "--data", paramLabel = "DIR", description = "Data directory, with a subdirectory for each node. Default: ${DEFAULT-VALUE}.")
   private Path data = Path.of("data");
 
-  @Option(names = "--fresh", description = "Forget the data of earlier starts.")
+  @Option(names = "--fresh", description = "Delete the nodes' existing data before starting.")
   private boolean fresh;
 
-  @Option(names = "--http-port", paramLabel = "P", description = "The first node's HTTP port.")
+  @Option(names = "--http-port", paramLabel = "PORT", description = "HTTP port of the first node. The others use the following ports. Default:"
+              + " ${DEFAULT-VALUE}.")
   private int httpPort = 8551;
 
   @Option(
       names = "--remote-port",
-      paramLabel = "P",
-      description = "The first node's port for the other nodes.")
+      paramLabel = "PORT",
+      description = "Remoting port of the first node. The others use the following ports. Default:"
+              + " ${DEFAULT-VALUE}.")
   private int remotePort = 25551;
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "Settings for all nodes, such as document types.")
+      description = "Configuration file applied to all nodes, for example to declare document types.")
   private @Nullable Path config;
 
   @Option(
       names = "--secure",
-      description =
-          "With certificates and a token, made at the first start in the data folder. What is"
-              + " printed says how to sign in.")
+      description = "Enable TLS and token authentication. Creates certificates and a token in the"
+              + " data directory, and prints how to sign in.")
   private boolean secure;
 
   @Option(
       names = "--mqtt",
       arity = "0..1",
       fallbackValue = "11883",
-      paramLabel = "P",
-      description =
-          "Also run the MQTT broker Mosquitto, on port ${FALLBACK-VALUE} or this one, and serve devices over it.")
+      paramLabel = "PORT",
+      description = "Also run a Mosquitto MQTT broker and serve devices through it. The broker"
+              + " listens on PORT, or on ${FALLBACK-VALUE} if PORT is omitted.")
   private @Nullable Integer mqttPort;
 
   LocalCommand(Class<?> mainClass) {
@@ -78,7 +82,7 @@ final class LocalCommand implements Callable<Integer> {
     LocalLayout layout = layout();
     if (mqttPort != null) {
       // The broker ends with this JVM.
-      out.println("An MQTT broker for devices runs at " + LocalBroker.start(mqttPort).url());
+      out.println("MQTT broker for devices listening at " + LocalBroker.start(mqttPort).url());
     }
     LocalCluster cluster =
         LocalCluster.start(
@@ -91,7 +95,7 @@ final class LocalCommand implements Callable<Integer> {
             });
     Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop"));
     if (cluster.awaitFailure()) {
-      throw new StartupException("No node could be kept running.");
+      throw new StartupException("All nodes failed to start; see the output above and node.log in their data directories.");
     }
     return 0;
   }

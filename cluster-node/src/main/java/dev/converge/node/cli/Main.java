@@ -16,7 +16,7 @@ public final class Main {
 
   private Main() {}
 
-  /** Runs one command and ends the JVM with its exit code. */
+  /** Runs one command and exits the JVM with its exit code. */
   public static void main(String[] args) {
     configureLogging();
     System.exit(run(Main.class, NODE, args));
@@ -34,10 +34,10 @@ public final class Main {
   }
 
   /**
-   * Runs one command and answers its exit code.
+   * Runs one command and returns its exit code.
    *
-   * @param mainClass the class whose main method calls this: what {@code local} starts its nodes by
-   * @param node what starts a node
+   * @param mainClass the class whose main method calls this; {@code local} starts nodes with it
+   * @param node starts a node
    */
   public static int run(Class<?> mainClass, NodeRunner node, String... args) {
     return commandLine(mainClass, node).execute(args);
@@ -56,7 +56,7 @@ public final class Main {
     line.addSubcommand(new DrainCommand());
     line.addSubcommand(new TokenCommand());
     line.addSubcommand(new RetireCommand());
-    line.addSubcommand(new RestoreCommand());
+    line.addSubcommand(new RejoinCommand());
     line.addSubcommand(new BackupCommand());
     line.addSubcommand(new RestoreFromCommand());
     line.addSubcommand(new RepairCommand());
@@ -65,6 +65,7 @@ public final class Main {
     line.addSubcommand(new ReplayCommand());
     line.addSubcommand(new MigrateCommand());
     line.addSubcommand(new PrepareCommand(node));
+    line.addSubcommand(new CompletionCommand());
     line.addSubcommand(new CommandLine.HelpCommand());
     showVersionEverywhere(line);
     line.setExecutionExceptionHandler(Main::explain);
@@ -109,13 +110,14 @@ public final class Main {
       name = "converge",
       description = "Active-active replicated state: every node accepts writes for the same data.",
       mixinStandardHelpOptions = true,
-      synopsisSubcommandLabel = "COMMAND")
+      synopsisSubcommandLabel = "COMMAND",
+      footer = "%nRun 'converge COMMAND --help' for the options of a command.")
   private static final class Root implements Runnable {
     @CommandLine.Spec private CommandSpec spec = CommandSpec.create();
 
     @Override
     public void run() {
-      throw new ParameterException(spec.commandLine(), "A command is missing, such as local.");
+      throw new ParameterException(spec.commandLine(), "Missing command, such as local.");
     }
   }
 }

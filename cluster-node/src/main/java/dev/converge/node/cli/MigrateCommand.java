@@ -32,12 +32,12 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "migrate",
     description = {
-      "Take the journal of plain persistent entities (pekko-persistence-jdbc) over, as the first"
-          + " history of replicated ones, into the database of one node that does not run. The old"
-          + " journal is only read. Run it again after an interruption: nothing counts twice."
+      "Import a pekko-persistence-jdbc journal.",
+      "Imports the events of non-replicated persistent entities into a stopped node's"
+          + " database, as the initial history of replicated entities. The source journal is"
+          + " only read. The import is idempotent: run it again after an interruption."
     },
-    mixinStandardHelpOptions = true,
-    showDefaultValues = true)
+    mixinStandardHelpOptions = true)
 final class MigrateCommand implements Callable<Integer> {
   private static final long SHOW_EACH = 50_000;
 
@@ -47,10 +47,10 @@ final class MigrateCommand implements Callable<Integer> {
       names = "--from",
       paramLabel = "JDBC-URL",
       required = true,
-      description = "The old database, such as jdbc:postgresql://host/app or jdbc:h2:file:/path.")
+      description = "Source database, such as jdbc:postgresql://host/app or jdbc:h2:file:/path.")
   private String from = "";
 
-  @Option(names = "--user", paramLabel = "NAME", description = "Who logs in there.")
+  @Option(names = "--user", paramLabel = "NAME", description = "User name for the source database.")
   private String user = "";
 
   @Option(
@@ -58,32 +58,31 @@ final class MigrateCommand implements Callable<Integer> {
       paramLabel = "PASSWORD",
       interactive = true,
       arity = "0..1",
-      description = "The password there; without a value it is asked for.")
+      description = "Password for the source database. Prompts for it if no value is given.")
   private String password = "";
 
-  @Option(names = "--table", paramLabel = "NAME", description = "The table of the old journal.")
+  @Option(names = "--table", paramLabel = "NAME", description = "Source journal table. Default: ${DEFAULT-VALUE}.")
   private String table = "event_journal";
 
   @Option(
       names = "--type",
       paramLabel = "TYPE",
       required = true,
-      description = "The entity type that they become.")
+      description = "Target entity type.")
   private String type = "";
 
   @Option(
       names = "--ids",
       paramLabel = "PREFIX",
-      description =
-          "What their persistence ids start with; the rest is the id. By default the type and a"
-              + " bar, such as cart|.")
+      description = "Prefix of the persistence ids to import. The remainder becomes the entity id."
+              + " Default: the type and a vertical bar, such as cart|.")
   private @Nullable String prefix;
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
       required = true,
-      description = "The configuration of the node whose database they go into.")
+      description = "Configuration file of the target node.")
   private Path config = Path.of("");
 
   private long shown;
@@ -99,7 +98,7 @@ final class MigrateCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     out.println(line(report));
     if (report.entities() == 0) {
-      out.println("No persistence id there starts with '" + prefix() + "'; see --ids.");
+      out.println("No persistence id in the source starts with '" + prefix() + "'; set the prefix with --ids.");
     }
     out.flush();
     return report.entities() == 0 ? 1 : 0;
@@ -121,15 +120,13 @@ final class MigrateCommand implements Callable<Integer> {
       }
     }
     throw new CommandFailedException(
-        "There is no entity type '"
-            + type
-            + "' at "
+        "Entity type '" + type + "' not found on "
             + node.name()
-            + "; it has "
+            + "; available types: "
             + types.stream().map(known -> known.type().name()).collect(Collectors.joining(", "))
-            + ". Document types are declared in "
+            + ". Declare document types in "
             + config
-            + ", types of your own come from the class path (CONVERGE_CLASSPATH).");
+            + ", or add custom types to the class path (CONVERGE_CLASSPATH).");
   }
 
   private <C, E, S> Migration.Report migrate(NodeConfig node, HostedType<C, E, S> hosted)
@@ -139,7 +136,7 @@ final class MigrateCommand implements Callable<Integer> {
           new JdbcOldEvents(new PlainSource(from, user, password), OldPayload.reader(), table);
       return OfflineMigration.run(node, old, hosted.type(), adapter(hosted), prefix(), this::show);
     } catch (MigrationException | JournalException | IllegalArgumentException e) {
-      throw new CommandFailedException("Not all is migrated: " + e.getMessage());
+      throw new CommandFailedException("Migration incomplete: " + e.getMessage());
     }
   }
 
@@ -169,6 +166,6 @@ final class MigrateCommand implements Callable<Integer> {
         + " events read, "
         + report.appended()
         + " new"
-        + (report.leftOut() == 0 ? "" : ", " + report.leftOut() + " left out");
+        + (report.leftOut() == 0 ? "" : ", " + report.leftOut() + " skipped");
   }
 }

@@ -47,8 +47,8 @@ final class NodeClient {
 
     /** Returns the detail of the problem document. */
     String detail() {
-      String detail = body.path("detail").asText("it answers with status " + status);
-      return status == 401 ? detail + " (--token-file, or CONVERGE_TOKEN)" : detail;
+      String detail = body.path("detail").asText("unexpected HTTP status " + status);
+      return status == 401 ? detail + " (pass a token with --token-file or CONVERGE_TOKEN)" : detail;
     }
   }
 
@@ -70,7 +70,7 @@ final class NodeClient {
       try {
         builder.sslContext(Authorities.trusting(authorities.get()));
       } catch (IOException e) {
-        throw new CommandFailedException("The authorities cannot be read: " + e.getMessage());
+        throw new CommandFailedException("Cannot read the CA certificates: " + e.getMessage());
       }
     }
     this.client = builder.build();
@@ -117,7 +117,7 @@ final class NodeClient {
     if (response.statusCode() != 200) {
       try (InputStream body = response.body()) {
         throw new IOException(
-            "answers: " + answer(response.statusCode(), body.readAllBytes()).detail());
+            "returned an error: " + answer(response.statusCode(), body.readAllBytes()).detail());
       }
     }
     return response.body();
@@ -191,17 +191,17 @@ final class NodeClient {
   private String reason(Throwable e) {
     Throwable cause = Failures.cause(e);
     if (cause instanceof HttpTimeoutException) {
-      return "does not answer within " + limit.toSeconds() + " s";
+      return "did not respond within " + limit.toSeconds() + " s";
     }
     if (cause instanceof ConnectException) {
-      return "does not answer: nothing listens there";
+      return "is unreachable: connection failed; check the URL and that the node is running";
     }
     if (cause instanceof SSLHandshakeException) {
       return "is not trusted: "
           + cause.getMessage()
-          + "; --ca, or CONVERGE_CA, names a file with its authority";
+          + "; pass its CA certificate with --ca or CONVERGE_CA";
     }
     String message = cause.getMessage();
-    return "does not answer: " + (message == null ? cause.getClass().getSimpleName() : message);
+    return "did not respond: " + (message == null ? cause.getClass().getSimpleName() : message);
   }
 }

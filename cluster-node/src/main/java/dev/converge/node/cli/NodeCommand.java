@@ -19,7 +19,10 @@ import picocli.CommandLine.Option;
 /** Runs one node in the foreground until a signal, its own end, or the end of its supervisor. */
 @Command(
     name = "node",
-    description = "Run one node in the foreground.",
+    description = {
+      "Run one node in the foreground.",
+      "The node logs to standard output. SIGTERM or Ctrl-C drains and stops it."
+    },
     mixinStandardHelpOptions = true)
 final class NodeCommand implements Callable<Integer> {
   private final NodeRunner runner;
@@ -28,13 +31,13 @@ final class NodeCommand implements Callable<Integer> {
       names = "--config",
       required = true,
       paramLabel = "FILE",
-      description = "The node's configuration, such as config/local/node-1.conf.")
+      description = "The node's configuration file, such as config/local/node-1.conf.")
   private Path config = Path.of("");
 
   @Option(
       names = "--supervised",
       hidden = true,
-      description = "Stop when standard input ends, as it does when the supervisor ends.")
+      description = "Stop when standard input closes, which happens when the supervisor exits.")
   private boolean supervised;
 
   NodeCommand(NodeRunner runner) {
@@ -61,7 +64,7 @@ final class NodeCommand implements Callable<Integer> {
       return 0;
     } catch (ExecutionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
-      throw new StartupException("The node has failed: " + cause.getMessage(), cause);
+      throw new StartupException("The node failed: " + cause.getMessage(), cause);
     }
   }
 
@@ -109,7 +112,7 @@ final class NodeCommand implements Callable<Integer> {
         Thread.currentThread().interrupt();
       }
       if (stopping.isAlive()) {
-        System.err.println(name + " has not stopped within " + limit + "; ending it by force");
+        System.err.println(name + " did not stop within " + limit + "; forcing exit (see converge.node.stop-timeout)");
         Runtime.getRuntime().halt(1);
       }
     }

@@ -66,7 +66,7 @@ record PlainSource(String url, String user, String password) implements DataSour
 
   @Override
   public <T> T unwrap(Class<T> type) throws SQLException {
-    throw new SQLException("wraps nothing");
+    throw new SQLException("this data source is not a wrapper");
   }
 
   @Override

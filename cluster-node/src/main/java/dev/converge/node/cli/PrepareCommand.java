@@ -29,7 +29,11 @@ import picocli.CommandLine.Command;
  */
 @Command(
     name = "prepare",
-    description = "Prepare quicker starts for this Java: run it once, after an installation.",
+    description = {
+      "Create a class data archive for faster startup.",
+      "Run it once after installing or upgrading Converge or Java. Nodes also start"
+          + " without the archive."
+    },
     mixinStandardHelpOptions = true)
 final class PrepareCommand implements Callable<Integer> {
   private static final Map<String, String> WRITTEN =

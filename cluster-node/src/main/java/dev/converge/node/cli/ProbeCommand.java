@@ -35,12 +35,13 @@ import picocli.CommandLine.TypeConversionException;
 /** Measures a cluster as its clients see it. */
 @Command(
     name = "probe",
-    description =
-        "Write at each node in turn, and tell how long the answer takes and how long it takes until"
-            + " the others show it. Exit code 1 if that is longer than --limit. Writes one key of"
-            + " the store and one counter, the same each time.",
-    mixinStandardHelpOptions = true,
-    showDefaultValues = true)
+    description = {
+      "Measure write latency and replication lag.",
+      "Writes to each node in turn, and measures the response time and the time until the"
+          + " other nodes show the write. Every round increments the same store key and counter"
+          + " entity. Exits with code 1 if a write fails or exceeds --limit."
+    },
+    mixinStandardHelpOptions = true)
 final class ProbeCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -50,9 +51,8 @@ final class ProbeCommand implements Callable<Integer> {
       names = "--every",
       paramLabel = "TIME",
       converter = Times.class,
-      description =
-          "Go on, with a round every 10s or so, until one is beyond the limit. With --metrics: until"
-              + " the process is ended.")
+      description = "Repeat at this interval, such as 10s, until a round fails. With --metrics,"
+              + " repeat until the process is stopped.")
   private @Nullable Duration every;
 
   @Option(
@@ -60,32 +60,34 @@ final class ProbeCommand implements Callable<Integer> {
       paramLabel = "TIME",
       converter = Times.class,
       defaultValue = "2s",
-      description = "Until a write has to be visible everywhere.")
+      description = "Maximum time for a write to become visible on all nodes. Default:"
+              + " ${DEFAULT-VALUE}.")
   private Duration limit = Duration.ofSeconds(2);
 
   @Option(
       names = "--name",
       paramLabel = "NAME",
-      description =
-          "Of the key, the counter and the device. Each of several probes needs one of its own.")
+      description = "Name of the key, the counter and the device. Concurrent probes need distinct"
+              + " names. Default: ${DEFAULT-VALUE}.")
   private String name = "converge-probe";
 
   @Option(
       names = "--metrics",
       paramLabel = "[HOST:]PORT",
-      description = "Tell Prometheus, at /metrics; to this machine alone unless a host is named.")
+      description = "Serve Prometheus metrics at /metrics. Binds to 127.0.0.1 unless HOST is given.")
   private @Nullable String listen;
 
   @Option(
       names = "--device",
-      description =
-          "Measure as devices see it: cold start, reconnect, and from a write until other devices show it. Writes the counter alone.")
+      description = "Measure with synthetic devices: cold start, reconnect, and the time until other"
+              + " devices see a write. Writes only the counter.")
   private boolean isDevice;
 
   @Option(
       names = "--loss",
       paramLabel = "PERCENT",
-      description = "With --device: drop this share of the messages, each with its connection.")
+      description = "With --device: drop this percentage of messages. Each loss closes the"
+              + " connection. Default: ${DEFAULT-VALUE}.")
   private int loss;
 
   /** Durations as configurations have them, such as 500ms. */
@@ -100,7 +102,7 @@ final class ProbeCommand implements Callable<Integer> {
       } catch (ConfigException e) {
         // Told below.
       }
-      throw new TypeConversionException("must be a time such as 500ms or 10s, not " + text);
+      throw new TypeConversionException("must be a duration such as 500ms or 10s, not " + text);
     }
   }
 
@@ -109,16 +111,16 @@ final class ProbeCommand implements Callable<Integer> {
     List<URI> nodes = isDevice ? addresses.gateways() : addresses.all();
     if (!name.matches("[A-Za-z0-9._-]{1,64}") || name.matches("\\.{1,2}")) {
       throw new ParameterException(
-          spec.commandLine(), "--name has 1 to 64 characters of [A-Za-z0-9._-], not " + name);
+          spec.commandLine(), "--name must have 1 to 64 characters of [A-Za-z0-9._-], not " + name);
     }
     if (isDevice && !name.matches("[A-Za-z0-9-]{1,40}")) {
       throw new ParameterException(
           spec.commandLine(),
-          "--name of a device has 1 to 40 characters of [A-Za-z0-9-], not " + name);
+          "--name with --device must have 1 to 40 characters of [A-Za-z0-9-], not " + name);
     }
     if (loss < 0 || loss > 100 || (loss > 0 && !isDevice)) {
       throw new ParameterException(
-          spec.commandLine(), "--loss is from 0 to 100, and needs --device");
+          spec.commandLine(), "--loss must be from 0 to 100, and requires --device");
     }
     ProbeMetrics metrics = new ProbeMetrics();
     serve(metrics);
@@ -157,8 +159,8 @@ final class ProbeCommand implements Callable<Integer> {
         say(
             node
                 + (time == null
-                    ? " does not begin a stream"
-                    : " shows its state after " + shown(time)));
+                    ? " did not open a change stream"
+                    : " sent its initial state after " + shown(time)));
       }
       return rounds(
           () -> {
@@ -196,7 +198,7 @@ final class ProbeCommand implements Callable<Integer> {
     String port = where.substring(colon + 1);
     if (!port.matches("\\d{1,5}") || Integer.parseInt(port) > 65_535) {
       throw new ParameterException(
-          spec.commandLine(), "--metrics must be like 9100 or 10.0.0.1:9100, not " + where);
+          spec.commandLine(), "--metrics must be [HOST:]PORT, such as 9100 or 10.0.0.1:9100, not " + where);
     }
     String host = colon < 0 ? "127.0.0.1" : where.substring(0, colon);
     try {
@@ -215,7 +217,7 @@ final class ProbeCommand implements Callable<Integer> {
 
   private List<List<String>> table(List<Result> results, List<URI> nodes) {
     List<List<String>> rows = new ArrayList<>();
-    List<String> head = new ArrayList<>(List.of("WRITTEN AT", "WHAT", "ANSWER"));
+    List<String> head = new ArrayList<>(List.of("WRITTEN AT", "TARGET", "RESPONSE"));
     nodes.forEach(node -> head.add("AT " + node.getAuthority()));
     rows.add(head);
     for (Result result : results) {

@@ -21,16 +21,16 @@ final class ProbeMetrics {
 
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final Histogram answers =
-      times("converge_probe_answer", "From a write to its answer.", "node", "what");
+      times("converge_probe_answer", "Time from a write request to its response.", "node", "what");
   private final Histogram visible =
       times(
-          "converge_probe_visible", "From a write until a stream tells it.", "from", "to", "what");
+          "converge_probe_visible", "Time from a write until a change stream delivers it.", "from", "to", "what");
   private final Histogram connects =
-      times("converge_probe_connect", "From opening a stream to its first event.", "node");
+      times("converge_probe_connect", "Time from opening a stream to its first event.", "node");
   private final Histogram syncs =
       times(
           "converge_probe_device_sync",
-          "From a device's connecting until it is in step.",
+          "Time from a device connecting until it is in sync.",
           "node",
           "what");
   private final Counter failures =

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -23,34 +22,31 @@ import picocli.CommandLine.Spec;
 /** Has nodes replace the damaged rows of entities, and fold their states again. */
 @Command(
     name = "repair",
-    description =
-        "At each node, replace an entity's damaged rows with copies from other nodes, and fold its"
-            + " state again. If no node has a row, nothing is changed, and the"
-            + " output shows what would be lost. Exit"
-            + " code 1 if an entity could not be repaired at one of the nodes.",
-    mixinStandardHelpOptions = true,
-    showDefaultValues = true)
+    description = {
+      "Repair an entity's damaged rows from other replicas.",
+      "Each node replaces damaged rows with copies from other nodes and rebuilds the"
+          + " entity's state. If no node has an intact copy of a row, nothing is changed and the"
+          + " output lists what would be lost. Exits with code 1 if a repair fails on any node."
+    },
+    mixinStandardHelpOptions = true)
 final class RepairCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(index = "0", paramLabel = "TYPE", description = "The entity's type, such as cart.")
+  @Parameters(index = "0", paramLabel = "TYPE", description = "Entity type, such as cart.")
   private String type = "";
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "ID",
-      showDefaultValue = Visibility.NEVER,
-      description = "The entity's id. Default: every entity of the type.")
+      description = "Entity id. Default: every entity of the type.")
   private @Nullable String id;
 
   @Option(
       names = "--from",
       paramLabel = "NODE",
-      showDefaultValue = Visibility.NEVER,
-      description =
-          "Make each node adopt the state of this node, such as node-1. For compacted entities that"
-              + " differ between nodes.")
+      description = "Make each node adopt the state of this node, such as node-1. Use it for"
+              + " compacted entities that differ between nodes.")
   private @Nullable String from;
 
   @Mixin private Addresses addresses = new Addresses();
@@ -140,7 +136,7 @@ final class RepairCommand implements Callable<Integer> {
             + body.path("checked").asLong()
             + " rows checked, "
             + (body.path("repaired").isEmpty()
-                ? "all whole"
+                ? "all intact"
                 : body.path("repaired").size() + " repaired"));
     body.path("repaired").forEach(row -> out.println("  repaired: " + row.asText()));
   }

@@ -35,25 +35,25 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "replay",
     description = {
-      "Fold an exported history again, from its beginning, and print what it comes to. Equal"
-          + " histories have equal hashes, so two nodes' exports can be compared. Get one by:"
-          + " curl http://127.0.0.1:8551/v1/entities/TYPE/ID/export > FILE",
-      "Or decide recorded writes of devices again; exit code 1 unless all ends the same. Record by:"
-          + " curl 'http://127.0.0.1:8551/v1/recording?seconds=60' > FILE"
+      "Replay an entity history or recorded sync traffic offline.",
+      "For an exported history, folds all events and prints the resulting state and a"
+          + " hash. Equal histories have equal hashes, so you can compare exports from two"
+          + " nodes. To export a history, use GET /v1/entities/TYPE/ID/export.",
+      "For a recording, processes the device writes again and exits with code 1 if any"
+          + " outcome differs. To record, use GET /v1/recording?seconds=60."
     },
     mixinStandardHelpOptions = true)
 final class ReplayCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(paramLabel = "FILE", description = "The exported history, or the recording.")
+  @Parameters(paramLabel = "FILE", description = "Exported history or recording.")
   private Path file = Path.of("");
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description =
-          "A node's configuration, for its entity types. By default those of the local"
-              + " cluster.")
+      description = "Node configuration file that defines the entity types. Default: the local"
+              + " cluster's types.")
   private @Nullable Path config;
 
   @Override
@@ -76,7 +76,7 @@ final class ReplayCommand implements Callable<Integer> {
     } catch (BadInputException | FoldException e) {
       throw new CommandFailedException(file + ": " + e.getMessage());
     } catch (IOException e) {
-      throw new CommandFailedException("cannot read " + file + ": " + e);
+      throw new CommandFailedException("Cannot read " + file + ": " + e);
     } finally {
       out.flush();
     }
@@ -103,8 +103,8 @@ final class ReplayCommand implements Callable<Integer> {
     }
     throw new CommandFailedException(
         file
-            + " is of the entity type '"
+            + " has the unknown entity type '"
             + history.type()
-            + "', which is not known here; --config FILE declares document types");
+            + "'; use --config FILE with a configuration that defines it");
   }
 }

@@ -87,13 +87,13 @@ final class ReplicasTable {
             .map(Map.Entry::getKey)
             .toList();
     if (behind.size() == read.size()) {
-      return "forms: " + written;
+      return "format version: " + written;
     }
-    return "forms: "
+    return "format version: "
         + written
         + (behind.isEmpty()
             ? ", all nodes read " + Collections.min(read.values())
-            : ", a newer one waits for the upgrade of " + String.join(", ", behind))
+            : ", a newer version requires upgrading " + String.join(", ", behind))
         + (holding.isEmpty()
             ? ""
             : ", held back at " + String.join(", ", holding) + " (converge.upgrade.hold)");
@@ -103,8 +103,8 @@ final class ReplicasTable {
     List<String> remarks = new ArrayList<>();
     replicas
         .refusesWrites()
-        .ifPresent(reason -> remarks.add(self + " takes no commands: " + reason));
-    replicas.proposals().forEach(wanted -> remarks.add(self + " wants: " + wanted));
+        .ifPresent(reason -> remarks.add(self + " rejects commands: " + reason));
+    replicas.proposals().forEach(wanted -> remarks.add(self + " proposes: " + wanted));
     replicas.notes().forEach(note -> remarks.add(self + ": " + note));
     return remarks;
   }

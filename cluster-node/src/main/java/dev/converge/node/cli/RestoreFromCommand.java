@@ -34,9 +34,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "restore-from",
     description = {
-      "Put a backup into the empty data folder or database of a node that does not run. The node"
-          + " begins a cluster of its own with it, and the others, started with empty data, join."
-          + " For a single lost disk an empty folder is enough, without a backup."
+      "Restore a cluster from a backup file.",
+      "Loads the backup into the empty data directory or database of a stopped node. That"
+          + " node starts a new cluster, which the other nodes join with empty data.",
+      "If only one node lost its data, no backup is needed: start it with an empty data"
+          + " directory."
     },
     mixinStandardHelpOptions = true)
 final class RestoreFromCommand implements Callable<Integer> {
@@ -44,25 +46,24 @@ final class RestoreFromCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(paramLabel = "FILE", description = "What converge backup wrote.")
+  @Parameters(paramLabel = "FILE", description = "Backup file created by converge backup.")
   private Path file = Path.of("");
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
       required = true,
-      description = "The configuration of the node.")
+      description = "Configuration file of the node to restore.")
   private Path config = Path.of("");
 
   @Option(
       names = "--until",
       paramLabel = "TIME",
-      description =
-          "Leave out what came after this moment, such as 2027-03-01T12:00:00Z. Of entities: the"
-              + " store has no history, and comes back as it was when the backup was made.")
+      description = "Restore entities to this point in time, such as 2027-03-01T12:00:00Z. The store"
+              + " has no history and is restored as of the backup.")
   private @Nullable String until;
 
-  @Option(names = "--yes", description = "Also if another node of the configuration answers.")
+  @Option(names = "--yes", description = "Proceed even if a configured peer is running.")
   private boolean yes;
 
   @Override
@@ -72,7 +73,7 @@ final class RestoreFromCommand implements Callable<Integer> {
     try {
       OfflineRestore.requireEmpty(node);
       BackupContents backup = BackupCommand.contents(file);
-      say(file + " has " + backup.shown() + ".");
+      say(file + " contains " + backup.shown() + ".");
       say(plan(node, moment));
       checkPeers(node);
       Restoring.Report report = OfflineRestore.run(node, file, backup, moment);
@@ -82,15 +83,15 @@ final class RestoreFromCommand implements Callable<Integer> {
               + " events"
               + (report.events() == 0
                   ? ""
-                  : ", the last of " + Instant.ofEpochMilli(report.newest().millis()))
+                  : ", the latest from " + Instant.ofEpochMilli(report.newest().millis()))
               + ". Start the node: converge node --config "
               + config);
       return 0;
     } catch (BackupException e) {
       throw new CommandFailedException(
-          "Not restored, nothing is changed. " + file + ": " + e.getMessage() + ".");
+          "Restore failed; nothing was changed. " + file + ": " + e.getMessage() + ".");
     } catch (IOException | JournalException e) {
-      throw new CommandFailedException("Not restored: " + e.getMessage());
+      throw new CommandFailedException("Restore failed: " + e.getMessage());
     }
   }
 
@@ -100,7 +101,7 @@ final class RestoreFromCommand implements Callable<Integer> {
     } catch (DateTimeException e) {
       throw new ParameterException(
           spec.commandLine(),
-          "--until must be a time with its zone, like 2027-03-01T12:00:00Z, not " + until);
+          "--until must be a timestamp with a UTC offset, such as 2027-03-01T12:00:00Z, not " + until);
     }
   }
 
@@ -113,14 +114,14 @@ final class RestoreFromCommand implements Callable<Integer> {
   private static String plan(NodeConfig node, @Nullable Instant moment) {
     String what =
         moment == null
-            ? "All of it becomes the data of "
-            : "The store, and the entities as they were at " + moment + ", become the data of ";
+            ? "Restoring the entire backup to "
+            : "Restoring the store, and the entities as of " + moment + ", to ";
     String others =
         node.peers().stream().map(NodeConfig.Peer::name).collect(Collectors.joining(", "));
     return what
         + node.name()
-        + ", which begins a cluster of its own."
-        + (others.isEmpty() ? "" : " Then start " + others + " with empty data: they join.");
+        + ", which will start a new cluster."
+        + (others.isEmpty() ? "" : " Then start " + others + " with empty data to join it.");
   }
 
   /**
@@ -135,13 +136,10 @@ final class RestoreFromCommand implements Callable<Integer> {
     }
     if (!answering.isEmpty()) {
       throw new CommandFailedException(
-          "Not restored: "
+          "Restore failed: "
               + String.join(", ", answering)
-              + (answering.size() == 1 ? " runs" : " run")
-              + ". The backup would not be merged with what is there, and keys of the store that are"
-              + " newer there would come back. Stop all nodes and empty their data first; or give"
-              + " --yes if that is what you want. If only this node has lost its data, start it"
-              + " with an empty folder instead: it gets everything from the others.");
+              + (answering.size() == 1 ? " is running" : " are running")
+              + ". The backup would not be merged with the running cluster's data, and newer store keys would reappear. Stop all nodes and clear their data first, or pass --yes to proceed anyway. If only this node lost its data, start it with an empty data directory instead: it fetches all data from its peers.");
     }
   }
 

@@ -21,26 +21,26 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "retire",
     description = {
-      "Take nodes that are gone for good out of the set of replicas, so that finality waits for"
-          + " them no more. Name all that are gone at once: those that stay must all answer, and"
-          + " be a majority. A node that lives nevertheless comes back by itself under a new"
-          + " incarnation, with what it alone had acknowledged."
+      "Permanently remove nodes from the replica set.",
+      "Finality stops waiting for retired nodes. List all lost nodes in one command. The"
+          + " remaining replicas must all respond and form a majority. A retired node that is"
+          + " still running rejoins automatically as a new incarnation, with the writes that"
+          + " only it acknowledged."
     },
-    mixinStandardHelpOptions = true,
-    showDefaultValues = true)
+    mixinStandardHelpOptions = true)
 final class RetireCommand implements Callable<Integer> {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(arity = "1..*", paramLabel = "NODE", description = "Such as node-3.")
+  @Parameters(arity = "1..*", paramLabel = "NODE", description = "Name of a node to retire, such as node-3.")
   private List<String> names = new ArrayList<>();
 
   @Option(
       names = "--force",
-      description =
-          "Decide without a majority, as one of two has to. UNSAFE if a node that is retired lives:"
-              + " stop it first.")
+      description = "Retire without a majority, for example one of two nodes. UNSAFE if the retired"
+              + " node is still running, because it can cause a split brain. Stop that node"
+              + " first.")
   private boolean force;
 
   @Mixin private Addresses addresses = new Addresses();
@@ -56,10 +56,10 @@ final class RetireCommand implements Callable<Integer> {
       answer = client.post(node, "/v1/replicas/retire", body);
     } catch (IOException e) {
       throw new CommandFailedException(
-          node + " " + e.getMessage() + "; it may be decided all the same, see: converge status");
+          node + " " + e.getMessage() + "; the retirement may still take effect, check with: converge status");
     }
     if (!answer.isSuccess()) {
-      throw new CommandFailedException("Not retired: " + answer.detail());
+      throw new CommandFailedException("Retirement failed: " + answer.detail());
     }
     List<String> members = new ArrayList<>();
     answer.body().path("members").forEach(member -> members.add(member.path("replica").asText()));
@@ -87,7 +87,7 @@ final class RetireCommand implements Callable<Integer> {
       }
     }
     throw new CommandFailedException(
-        "No node that stays can be asked"
+        "No remaining node is available"
             + (silent.isEmpty() ? "." : ": " + String.join("; ", silent) + "."));
   }
 }

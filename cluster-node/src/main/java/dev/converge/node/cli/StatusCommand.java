@@ -16,12 +16,13 @@ import picocli.CommandLine.Spec;
 /** Asks each node what it sees. */
 @Command(
     name = "status",
-    description =
-        "Show the nodes, what each sees of the others, how far the replicas are, and where their"
-            + " entity types differ."
-            + " Exit code 1 if a node is missing or not ready.",
-    mixinStandardHelpOptions = true,
-    showDefaultValues = true)
+    description = {
+      "Show cluster membership and replication status.",
+      "Shows each node's readiness, its view of the other members, replication and"
+          + " finality lag, and differences between the nodes' entity types. Exits with code 1"
+          + " if a node is unreachable or not ready."
+    },
+    mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {
   private static final Duration LIMIT = Duration.ofSeconds(3);
 

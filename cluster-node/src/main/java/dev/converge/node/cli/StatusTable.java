@@ -36,7 +36,7 @@ final class StatusTable {
 
   static List<String> lines(List<NodeView> views) {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("URL", "NODE", "STATE", "LEADER", "SEES"));
+    rows.add(List.of("URL", "NODE", "STATE", "LEADER", "MEMBERS"));
     for (NodeView view : views) {
       rows.add(row(view));
     }

@@ -65,7 +65,7 @@ final class SyntheticDevice implements AutoCloseable {
       if (earlier.status() == Status.REFUSED) {
         client.queue().drop(earlier.number());
       } else if (earlier.status() == Status.PENDING || earlier.status() == Status.SENDING) {
-        throw new IOException("an earlier write still waits" + because(earlier.why()));
+        throw new IOException("an earlier write is still pending" + because(earlier.why()));
       }
     }
     long begin = System.nanoTime();
@@ -81,7 +81,7 @@ final class SyntheticDevice implements AutoCloseable {
     Queued write = ((News.Moved) verdict.news()).write();
     SessionToken place = write.place();
     if (place == null) {
-      throw new IOException("refused" + because(write.why()));
+      throw new IOException("rejected" + because(write.why()));
     }
     return new Taken(begin, verdict.at(), place);
   }

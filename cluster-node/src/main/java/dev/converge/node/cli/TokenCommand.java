@@ -26,8 +26,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "token",
     description = {
-      "Make, list and remove tokens, by which programs and people ask nodes.",
-      "Nodes take the file over within a second; copy it to each of them."
+      "Create, list and revoke access tokens.",
+      "These commands edit a local tokens file. Copy it to every node. Nodes reload it"
+          + " within a second."
     },
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND")
@@ -36,7 +37,7 @@ final class TokenCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "A command is missing, such as create.");
+    throw new ParameterException(spec.commandLine(), "Missing command: create, list or remove.");
   }
 
   /** The option that locates the tokens. */
@@ -44,7 +45,8 @@ final class TokenCommand implements Runnable {
     @Option(
         names = "--file",
         paramLabel = "FILE",
-        description = "What converge.security.tokens-file names.")
+        description = "Tokens file, as configured in converge.security.tokens-file. Default:"
+              + " ${DEFAULT-VALUE}.")
     private Path file = Path.of("tokens.conf");
 
     TokenLines read() throws CommandFailedException {
@@ -66,40 +68,42 @@ final class TokenCommand implements Runnable {
 
   @Command(
       name = "create",
-      description = "Make a token, and print it: nobody can read it again.",
-      mixinStandardHelpOptions = true,
-      showDefaultValues = true)
+      description = {
+      "Create a token and print it.",
+      "Only a hash is stored, so the token cannot be shown again."
+    },
+      mixinStandardHelpOptions = true)
   void create(
-      @Parameters(paramLabel = "NAME", description = "Whose it is, for messages and logs.")
+      @Parameters(paramLabel = "NAME", description = "Name of the caller, shown in messages and logs.")
           String name,
       @Option(
               names = "--role",
               required = true,
               paramLabel = "ROLE",
-              description = "What he may do: read, write or operate.")
+              description = "Role to grant: read, write or operate.")
           String role,
       @Option(
               names = "--type",
               paramLabel = "TYPE[:ID]",
-              description =
-                  "Only for these entities: cart, or cart:eu- for ids that begin so. Can be"
-                      + " repeated.")
+              description = "Restrict the token to an entity type (cart) or to an id prefix within it"
+              + " (cart:eu-). Repeatable.")
           @Nullable List<String> types,
       @Option(
               names = "--keys",
               paramLabel = "PREFIX",
-              description = "Only for keys of the store that begin so. Can be repeated.")
+              description = "Restrict the token to store keys with this prefix. Repeatable.")
           @Nullable List<String> keys,
       @Option(
               names = "--until",
               paramLabel = "DATE",
-              description = "The last day on which it counts, such as 2027-12-31, in UTC.")
+              description = "Expiry: the last valid day in UTC, such as 2027-12-31, or a timestamp.")
           @Nullable String until,
       @Option(
               names = "--certificate",
-              description = "No token: who it is shows a certificate of ./converge certs --client.")
+              description = "Authenticate with a client certificate instead of a token. Create the"
+              + " certificate with converge certs --client.")
           boolean certificate,
-      @Option(names = "--print", description = "Print the file's line too, and write no file.")
+      @Option(names = "--print", description = "Also print the entry for the tokens file, instead of writing the file.")
           boolean print,
       @Mixin TokensOption tokens)
       throws CommandFailedException {
@@ -125,7 +129,7 @@ final class TokenCommand implements Runnable {
       } catch (IllegalArgumentException e) {
         throw new CommandFailedException(tokens.file + ": " + e.getMessage());
       }
-      err.println(tokens.file + " has " + token.line());
+      err.println("Added to " + tokens.file + ": " + token.line());
     }
     if (!certificate) {
       out.println(secret);
@@ -136,12 +140,11 @@ final class TokenCommand implements Runnable {
 
   @Command(
       name = "list",
-      description = "Show who has a token, and what it is for.",
-      mixinStandardHelpOptions = true,
-      showDefaultValues = true)
+      description = "List tokens with their role, expiry and scopes.",
+      mixinStandardHelpOptions = true)
   void list(@Mixin TokensOption tokens) throws CommandFailedException {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("NAME", "ROLE", "UNTIL", "FOR"));
+    rows.add(List.of("NAME", "ROLE", "EXPIRES", "SCOPES"));
     for (Token token : tokens.read().tokens()) {
       Principal who = token.principal();
       String end = who.until().map(Token::shown).orElse("");
@@ -149,7 +152,7 @@ final class TokenCommand implements Runnable {
           List.of(
               who.name(),
               who.role().toString(),
-              who.hasEnded(Instant.now()) ? "ended " + end : end,
+              who.hasEnded(Instant.now()) ? "expired " + end : end,
               shown(who.scopes()) + (token.hash().isEmpty() ? ", by certificate" : "")));
     }
     PrintWriter out = spec.commandLine().getOut();
@@ -169,20 +172,23 @@ final class TokenCommand implements Runnable {
 
   @Command(
       name = "remove",
-      description = "Take a token out: it ends within a second, and streams with it.",
-      mixinStandardHelpOptions = true,
-      showDefaultValues = true)
+      description = {
+      "Revoke a token.",
+      "Once a node has the updated file, it rejects the token and closes its open streams"
+          + " within a second."
+    },
+      mixinStandardHelpOptions = true)
   void remove(
-      @Parameters(paramLabel = "NAME", description = "Whose it is.") String name,
+      @Parameters(paramLabel = "NAME", description = "Name of the token.") String name,
       @Mixin TokensOption tokens)
       throws CommandFailedException {
     TokenLines lines = tokens.read();
     TokenLines left = lines.without(name);
     if (left.equals(lines)) {
-      throw new CommandFailedException("There is no token '" + name + "' in " + tokens.file + ".");
+      throw new CommandFailedException("Token '" + name + "' not found in " + tokens.file + ".");
     }
     tokens.write(left);
-    spec.commandLine().getOut().println(name + " is out of " + tokens.file);
+    spec.commandLine().getOut().println("Removed " + name + " from " + tokens.file);
     spec.commandLine().getOut().flush();
   }
 }

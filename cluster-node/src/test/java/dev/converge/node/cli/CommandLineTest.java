@@ -23,11 +23,18 @@ class CommandLineTest {
     assertThat(run("--help")).isZero();
     assertThat(out.toString())
         .contains(
-            "local", "node", "example", "status", "retire", "restore", "repair", "erase", "replay");
+            "local", "node", "example", "status", "retire", "rejoin", "repair", "erase", "replay");
     assertThat(run("local", "--help")).isZero();
     assertThat(out.toString())
         .contains("--nodes", "--data", "--fresh", "--http-port", "--remote-port", "--config")
         .doesNotContain("--supervised");
+  }
+
+  @Test
+  void helpShowsDefaultsOnlyWhereTheyApply() {
+    assertThat(run("device", "--help")).isZero();
+    assertThat(out.toString().replaceAll("\\s+", " "))
+        .contains("--data=DIR The device's data directory. --documents", "Default: 8551.");
   }
 
   @Test
@@ -51,7 +58,7 @@ class CommandLineTest {
     assertThat(run("local", "--nodes", "17")).isEqualTo(2);
     assertThat(err.toString()).contains("--nodes must be from 1 to 16, not 17");
     assertThat(run("status", "--url", "localhost:8551")).isEqualTo(2);
-    assertThat(err.toString()).contains("--url must be like http://127.0.0.1:8551");
+    assertThat(err.toString()).contains("--url must be a URL such as http://127.0.0.1:8551");
   }
 
   @Test
@@ -59,7 +66,7 @@ class CommandLineTest {
     Path file = folder.resolve("a.conf");
     Files.writeString(file, "converge { node.name = a, http.port = 9001 }");
     assertThat(run("config", "--check", file.toString())).isZero();
-    assertThat(out.toString()).contains("is fine: a, HTTP on 127.0.0.1:9001");
+    assertThat(out.toString()).contains("is valid: a, HTTP on 127.0.0.1:9001");
     String jwt = "security.jwt { issuer = \"https://id.example\", audience = a }";
     Files.writeString(file, "converge { node.name = a, " + jwt + " }");
     assertThat(run("config", "--check", file.toString())).isZero();
@@ -72,7 +79,7 @@ class CommandLineTest {
   @Test
   void aMissingOrUnknownCommandIsExitCodeTwo() {
     assertThat(run()).isEqualTo(2);
-    assertThat(err.toString()).startsWith("A command is missing, such as local.");
+    assertThat(err.toString()).startsWith("Missing command, such as local.");
     assertThat(run("locla")).isEqualTo(2);
     assertThat(err.toString()).contains("locla");
     assertThat(run("node")).isEqualTo(2);
@@ -84,16 +91,16 @@ class CommandLineTest {
     assertThat(run("retire")).isEqualTo(2);
     assertThat(err.toString()).contains("NODE");
     assertThat(run("retire", "node-3", "--farce")).isEqualTo(2);
-    assertThat(run("restore")).isEqualTo(2);
-    assertThat(err.toString()).contains("--url must be given once");
+    assertThat(run("rejoin")).isEqualTo(2);
+    assertThat(err.toString()).contains("Specify the target node with exactly one --url");
     assertThat(run("erase", "cart", "c")).as("without a reason").isEqualTo(2);
     assertThat(run("repair")).isEqualTo(2);
     assertThat(err.toString()).contains("TYPE");
     assertThat(run("repair", "cart", "c", "d")).isEqualTo(2);
-    for (String command : List.of("retire", "restore", "repair")) {
+    for (String command : List.of("retire", "rejoin", "restore", "repair")) {
       assertThat(run(command, "--help")).isZero();
     }
-    assertThat(out.toString())
+    assertThat(out.toString().replaceAll("\\s+", " "))
         .contains("--force", "--url", "UNSAFE", "old backup", "would be lost");
   }
 
@@ -112,19 +119,19 @@ class CommandLineTest {
     assertThat(run("replay", file.toString())).as("with blank lines").isZero();
     Files.writeString(file, Files.readString(file).replace("note", "nothing"));
     assertThat(run("replay", file.toString())).isEqualTo(1);
-    assertThat(err.toString()).contains("'nothing', which is not known here");
+    assertThat(err.toString()).contains("has the unknown entity type 'nothing'");
     Files.writeString(file, "x");
     assertThat(run("replay", file.toString())).isEqualTo(1);
     assertThat(err.toString()).contains("line 1 is not JSON");
     assertThat(run("replay", folder.resolve("none").toString())).isEqualTo(1);
-    assertThat(err.toString()).contains("cannot read");
+    assertThat(err.toString()).contains("Cannot read");
     assertThat(run("replay")).isEqualTo(2);
   }
 
   @Test
   void anUnknownExampleIsNamed() {
     assertThat(run("example", "nothing")).isEqualTo(2);
-    assertThat(err.toString()).contains("There is no example nothing");
+    assertThat(err.toString()).contains("Unknown example nothing");
   }
 
   @Test

@@ -40,7 +40,7 @@ class LocalCommandProcessTest {
 
     Launched.kill("KILL", Long.toString(first.pid()));
 
-    local.awaitLine("node-2 was ended by SIGKILL; starting it again in 2 s");
+    local.awaitLine("node-2 was terminated by SIGKILL; restarting in 2 s");
     local.awaitLine("node-2 ready again").awaitLine("All nodes are ready again.");
     assertThat(local.child("node-2").pid()).isNotEqualTo(first.pid());
     local.signal("TERM");
@@ -123,8 +123,8 @@ class LocalCommandProcessTest {
           .containsExactly(
               "Port "
                   + taken.getLocalPort()
-                  + " on 127.0.0.1 is taken (wanted for HTTP of node-2). Stop the program that"
-                  + " listens there, or choose another row of ports with --http-port.");
+                  + " on 127.0.0.1 is already in use (needed for HTTP on node-2). Stop the process"
+                  + " that uses it, or choose another port range with --http-port.");
     }
   }
 
@@ -137,11 +137,11 @@ class LocalCommandProcessTest {
     assertThat(second.awaitExit()).isEqualTo(1);
     assertThat(second.lines())
         .containsExactly(
-            "The data folder "
+            "The data directory "
                 + folder.resolve("node-1")
                 + " is in use by process "
                 + first.child("node-1").pid()
-                + ". Stop that first, or give another folder.");
+                + ". Stop that process, or use another directory.");
     assertThat(FakeNode.starts(folder.resolve("node-1"))).exists();
     first.signal("TERM");
     first.awaitExit();
@@ -153,7 +153,7 @@ class LocalCommandProcessTest {
         Files.writeString(folder.resolve("f.conf"), "fake.fails = \"The disk is full.\"");
     Launched local = local("--nodes=1", "--config", settings.toString());
 
-    local.awaitLine("node-1 ended with exit code 1 before it was ready; starting it again in 2 s");
+    local.awaitLine("node-1 exited with code 1 before it was ready; restarting in 2 s");
     local.awaitLine("    The disk is full.");
     local.signal("TERM");
     local.awaitExit();
@@ -180,6 +180,6 @@ class LocalCommandProcessTest {
 
   private static void assertEndsWithoutDeaths(Launched local) {
     assertThat(local.lines()).last().isEqualTo("All nodes have stopped.");
-    assertThat(local.lines()).noneMatch(l -> l.contains("ended") || l.contains("again"));
+    assertThat(local.lines()).noneMatch(l -> l.matches(".*(exited|terminated|restarting|again).*"));
   }
 }

@@ -20,6 +20,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** The commands for operators, against servers that answer what a test has laid down. */
@@ -109,7 +111,7 @@ class OperatorCommandsTest {
     one.status = 409;
     one.answers.put("POST /v1/replicas/retire", "{\"detail\":\"two replicas need --force\"}");
     assertThat(run("retire", "node-2", "--url", one.url())).isEqualTo(1);
-    assertThat(err.toString()).isEqualToIgnoringNewLines("Not retired: two replicas need --force");
+    assertThat(err.toString()).isEqualToIgnoringNewLines("Retirement failed: two replicas need --force");
   }
 
   @Test
@@ -117,19 +119,20 @@ class OperatorCommandsTest {
     other.server.stop(0);
     assertThat(run("retire", "node-1", "--url", one.url(), "--url", other.url())).isEqualTo(1);
     assertThat(err.toString())
-        .contains("No node that stays can be asked", other.url(), "nothing listens there");
+        .contains("No remaining node is available", other.url(), "connection failed");
   }
 
-  @Test
-  void aRestoreGoesToTheNodeThatIsNamed() {
+  @ParameterizedTest
+  @ValueSource(strings = {"rejoin", "restore"})
+  void aRejoinGoesToTheNodeThatIsNamed(String command) {
     one.status = 202;
     one.answers.put("POST /v1/replicas/restore", "{}");
-    assertThat(run("restore", "--url", one.url())).isZero();
-    assertThat(out.toString()).contains("Begun", "converge status --url " + one.url());
+    assertThat(run(command, "--url", one.url())).isZero();
+    assertThat(out.toString()).contains("Rejoin started", "converge status --url " + one.url());
     other.status = 409;
     other.answers.put("POST /v1/replicas/restore", "{\"detail\":\"there is no other member\"}");
-    assertThat(run("restore", "--url", other.url())).isEqualTo(1);
-    assertThat(err.toString()).contains("Not restored: there is no other member");
+    assertThat(run(command, "--url", other.url())).isEqualTo(1);
+    assertThat(err.toString()).contains("Rejoin failed: there is no other member");
   }
 
   @Test
@@ -144,7 +147,7 @@ class OperatorCommandsTest {
     }
     one.server.stop(0);
     assertThat(drain.get(30, TimeUnit.SECONDS)).isZero();
-    assertThat(out.toString().lines()).last().isEqualTo("It has stopped.");
+    assertThat(out.toString().lines()).last().isEqualTo("The node has stopped.");
   }
 
   @Test
@@ -157,7 +160,7 @@ class OperatorCommandsTest {
         .containsExactly(
             one.url() + " 7 rows checked, 1 repaired",
             "  repaired: row 3, from node-2",
-            other.url() + " 7 rows checked, all whole");
+            other.url() + " 7 rows checked, all intact");
   }
 
   @Test
@@ -200,6 +203,6 @@ class OperatorCommandsTest {
     one.status = 503;
     one.answers.put(path, "{\"detail\":\"later\"}");
     assertThat(run(line)).isEqualTo(1);
-    assertThat(err.toString()).contains("Not erased: later");
+    assertThat(err.toString()).contains("Erase failed: later");
   }
 }

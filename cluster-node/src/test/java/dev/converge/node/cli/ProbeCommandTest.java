@@ -86,7 +86,7 @@ class ProbeCommandTest {
         .as(out.toString())
         .isZero();
     String table = out.toString();
-    assertThat(table.lines().filter(line -> line.contains("shows its state after"))).hasSize(2);
+    assertThat(table.lines().filter(line -> line.contains("sent its initial state after"))).hasSize(2);
     assertThat(table.lines().filter(line -> line.matches(".* (key|entity) +\\d+ ms .*\\d+ ms.*")))
         .hasSize(4);
     assertThat(get("http://127.0.0.1:" + freePort + "/metrics"))
@@ -208,13 +208,13 @@ class ProbeCommandTest {
     assertThat(probe("--device", "--name", "a.b")).isEqualTo(2);
     assertThat(probe("--device", "--ca", "missing.crt")).isEqualTo(1);
     assertThat(out.toString())
-        .contains("needs --device", "--name of a device", "missing.crt")
+        .contains("requires --device", "--name with --device", "missing.crt")
         .doesNotContain("\tat ");
   }
 
   @Test
   void aTimeWithoutAUnitIsRefused() {
     assertThat(probe("--every", "10")).isEqualTo(2);
-    assertThat(out.toString()).contains("must be a time such as 500ms or 10s, not 10");
+    assertThat(out.toString()).contains("must be a duration such as 500ms or 10s, not 10");
   }
 }

@@ -38,13 +38,13 @@ class StatusTest {
         StatusTable.lines(
             List.of(
                 new Answering(A, "node-1", true, "", "node-1", members, Optional.empty()),
-                new Silent(B, "does not answer: nothing listens there")));
+                new Silent(B, "is unreachable: connection failed; check the URL and that the node is running")));
 
     assertThat(lines)
         .containsExactly(
-            "URL                    NODE    STATE  LEADER  SEES",
+            "URL                    NODE    STATE  LEADER  MEMBERS",
             "http://127.0.0.1:8551  node-1  ready  node-1  node-1 up, node-2~4 up (unreachable)",
-            "http://127.0.0.1:8552  does not answer: nothing listens there");
+            "http://127.0.0.1:8552  is unreachable: connection failed; check the URL and that the node is running");
   }
 
   @Test
@@ -85,9 +85,9 @@ class StatusTest {
             "node-1  4      active    1.5 s      node-2~2   node-1, node-2~2 (unreachable, 12 rows"
                 + " behind), node-3 (1 rows behind)",
             "node-2  -      unformed  -          -          -",
-            "forms: 1",
-            "node-1 takes no commands: the disk is full",
-            "node-1 wants: retire node-2~2",
+            "format version: 1",
+            "node-1 rejects commands: the disk is full",
+            "node-1 proposes: retire node-2~2",
             "node-1: a clock is off");
     assertThat(ReplicasTable.lines(List.of(new Silent(B, "does not answer")))).isEmpty();
   }
@@ -96,17 +96,17 @@ class StatusTest {
   void howFarAnUpgradeIsFollowsFromWhatAllNodesSay() {
     Forms first = new Forms(1, false, Map.of());
     assertThat(forms(new Forms(1, false, Map.of("node-1", 2, "node-2", 1)), first))
-        .isEqualTo("forms: 1, a newer one waits for the upgrade of node-2");
+        .isEqualTo("format version: 1, a newer version requires upgrading node-2");
     assertThat(
             forms(
                 new Forms(1, true, Map.of("node-1", 2, "node-2", 2)),
                 new Forms(1, false, Map.of("node-1", 1, "node-2", 2))))
-        .isEqualTo("forms: 1, all nodes read 2, held back at node-1 (converge.upgrade.hold)");
+        .isEqualTo("format version: 1, all nodes read 2, held back at node-1 (converge.upgrade.hold)");
     assertThat(
             forms(
                 new Forms(2, false, Map.of("node-1", 2, "node-2", 2)),
                 new Forms(1, false, Map.of("node-1", 2, "node-2", 2))))
-        .isEqualTo("forms: 2");
+        .isEqualTo("format version: 2");
   }
 
   private static String forms(Forms one, Forms two) {
@@ -153,7 +153,7 @@ class StatusTest {
                   "node-1",
                   List.of(new Member("node-1", "Up", true), new Member("node-2", "Up", false)),
                   Optional.empty()),
-              new Silent(nowhere, "does not answer: nothing listens there"));
+              new Silent(nowhere, "is unreachable: connection failed; check the URL and that the node is running"));
     } finally {
       node.stop();
     }

@@ -84,9 +84,9 @@ class TokenCommandTest {
     assertThat(out.toString())
         .isEqualToNormalizingNewlines(
             """
-            NAME        ROLE     UNTIL             FOR
-            ops         operate  ended 2020-12-31  everything
-            prometheus  read                       everything, by certificate
+            NAME        ROLE     EXPIRES             SCOPES
+            ops         operate  expired 2020-12-31  everything
+            prometheus  read                         everything, by certificate
             """);
     assertThat(run("remove", "ops", at)).isZero();
     assertThat(Files.readAllLines(file))
@@ -95,7 +95,7 @@ class TokenCommandTest {
         .as("who could read it still can")
         .isEqualTo("rw-r-----");
     assertThat(run("remove", "ops", at)).isEqualTo(1);
-    assertThat(err.toString()).contains("There is no token 'ops'");
+    assertThat(err.toString()).contains("Token 'ops' not found");
   }
 
   @Test

@@ -31,7 +31,7 @@ final class Announcer {
 
   String starting() {
     return String.format(
-        "Starting %d node%s with data in %s; each logs to its node.log there.",
+        "Starting %d node%s with data in %s; each node logs to node.log in its subdirectory.",
         layout.nodes(), layout.nodes() == 1 ? "" : "s", layout.data());
   }
 
@@ -55,7 +55,7 @@ final class Announcer {
     } else if (said instanceof Effect.SayDied d) {
       String line =
           String.format(
-              "%s %s%s; starting it again in %s",
+              "%s %s%s; restarting in %s",
               layout.name(d.node()),
               ended(d.exit()),
               d.wasReady() ? "" : " before it was ready",
@@ -64,13 +64,13 @@ final class Announcer {
     } else if (said instanceof Effect.SayGaveUp g) {
       String line =
           String.format(
-              "%s %s before it was ready, %d times in a row; it is not started again",
+              "%s %s before it was ready, %d times in a row; giving up",
               layout.name(g.node()), ended(g.exit()), g.attempts());
       return withTail(line, g.node(), tail);
     } else if (said instanceof Effect.SayKilled k) {
       return List.of(
           String.format(
-              "%s has not stopped within %s and is killed",
+              "%s did not stop within %s; killing it",
               layout.name(k.node()), seconds(k.limitMillis())));
     }
     return List.of(said instanceof Effect.SayStopping ? "Stopping." : "All nodes have stopped.");
@@ -90,9 +90,9 @@ final class Announcer {
   private List<String> withTail(String line, int node, List<String> tail) {
     List<String> last = tail.subList(Math.max(0, tail.size() - TAIL), tail.size());
     if (last.isEmpty()) {
-      return List.of(line + " (it left no reason; see " + layout.logFile(node) + ")");
+      return List.of(line + " (no output; see " + layout.logFile(node) + ")");
     }
-    List<String> lines = new ArrayList<>(List.of(line + ". Its last lines:"));
+    List<String> lines = new ArrayList<>(List.of(line + ". Last output:"));
     last.forEach(l -> lines.add("    " + l));
     return lines;
   }
@@ -100,10 +100,10 @@ final class Announcer {
   /** Describes how a process ended, from its exit code. */
   static String ended(int exit) {
     if (exit == OUT_OF_MEMORY) {
-      return "ran out of memory (CONVERGE_JAVA_OPTS=-Xmx1g gives each node more)";
+      return "ran out of memory (raise the heap with CONVERGE_JAVA_OPTS=-Xmx1g)";
     }
     String signal = SIGNALS.get(exit);
-    return signal != null ? "was ended by " + signal : "ended with exit code " + exit;
+    return signal != null ? "was terminated by " + signal : "exited with code " + exit;
   }
 
   private URI url(int node) {

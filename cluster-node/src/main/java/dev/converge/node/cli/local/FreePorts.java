@@ -32,7 +32,7 @@ public final class FreePorts {
         return first;
       }
     }
-    throw new IllegalStateException("no " + length + " free ports in a row on this machine");
+    throw new IllegalStateException("cannot find " + length + " consecutive free ports");
   }
 
   static boolean isFree(int port) {

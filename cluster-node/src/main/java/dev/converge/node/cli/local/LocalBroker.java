@@ -70,7 +70,7 @@ public final class LocalBroker implements AutoCloseable {
             .orElseThrow(
                 () ->
                     new StartupException(
-                        "This needs the MQTT broker Mosquitto: apt install mosquitto, or brew install mosquitto."));
+                        "The Mosquitto MQTT broker was not found. Install it: apt install mosquitto, or brew install mosquitto."));
     List<String> lines =
         new ArrayList<>(
             List.of(
@@ -97,7 +97,7 @@ public final class LocalBroker implements AutoCloseable {
       }
     } catch (IOException | ExecutionException e) {
       throw new StartupException(
-          "Mosquitto does not start on port " + port + ": " + e.getMessage());
+          "Mosquitto failed to start on port " + port + ": " + e.getMessage());
     }
   }
 
@@ -105,7 +105,7 @@ public final class LocalBroker implements AutoCloseable {
     CompletableFuture<String> failure = new CompletableFuture<>();
     Daemon.thread("mosquitto", () -> readLog(failure)).start();
     String why =
-        failure.completeOnTimeout("no answer", START_LIMIT.toSeconds(), TimeUnit.SECONDS).get();
+        failure.completeOnTimeout("timed out", START_LIMIT.toSeconds(), TimeUnit.SECONDS).get();
     if (!why.isEmpty()) {
       close();
       throw new IOException(why);
@@ -117,7 +117,7 @@ public final class LocalBroker implements AutoCloseable {
    * words.
    */
   private void readLog(CompletableFuture<String> failure) {
-    String last = "it has ended";
+    String last = "the process exited";
     try (BufferedReader log = process.inputReader(UTF_8)) {
       for (String line = log.readLine(); line != null; line = log.readLine()) {
         if (line.endsWith(" running")) {

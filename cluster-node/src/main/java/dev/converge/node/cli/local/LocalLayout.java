@@ -51,7 +51,7 @@ public record LocalLayout(
     if (Math.abs(httpPort - remotePort) < nodes) {
       throw new IllegalArgumentException(
           ("--http-port " + httpPort + " and --remote-port " + remotePort)
-              + (" must be at least " + nodes + " apart: each is the first of a row"));
+              + (" must be at least " + nodes + " apart, because each starts a range of ports"));
     }
   }
 
@@ -112,7 +112,7 @@ public record LocalLayout(
    */
   String configText(int n) {
     StringBuilder text = new StringBuilder(1024);
-    text.append("# Written by \"converge local\" at each start; changes here are lost.\n")
+    text.append("# Written by \"converge local\" on every start. Do not edit: changes are overwritten.\n")
         .append("include required(classpath(\"local-cluster.conf\"))\n");
     settings.ifPresent(
         file ->

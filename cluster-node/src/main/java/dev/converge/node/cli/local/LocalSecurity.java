@@ -60,7 +60,7 @@ record LocalSecurity(String token, SSLContext trust) {
       }
       return new LocalSecurity(token(data), Authorities.trusting(authority(data)));
     } catch (IOException | IllegalArgumentException e) {
-      throw new StartupException("The cluster cannot be secured: " + e.getMessage(), e);
+      throw new StartupException("Cannot set up the cluster's certificates and token: " + e.getMessage(), e);
     }
   }
 
@@ -94,8 +94,7 @@ record LocalSecurity(String token, SSLContext trust) {
             + layout.url(1)
             + "/v1/cluster",
         layout.url(1) + "/#token=" + token,
-        "That is the console. Your browser does not know the authority: go on nevertheless, or let"
-            + " it trust "
+        "Open this URL for the console. Accept the browser's certificate warning, or import the CA certificate "
             + authority(data)
             + ".   Stop: Ctrl-C");
   }

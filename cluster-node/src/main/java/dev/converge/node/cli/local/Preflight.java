@@ -54,7 +54,7 @@ final class Preflight {
           ConfigFactory.parseFile(
               file.toFile(), ConfigParseOptions.defaults().setAllowMissing(false));
     } catch (ConfigException e) {
-      throw new StartupException("The settings " + file + " cannot be read: " + e.getMessage(), e);
+      throw new StartupException("The configuration file " + file + " cannot be read: " + e.getMessage(), e);
     }
     for (String key : OF_THE_LAYOUT) {
       if (said.hasPathOrNull("converge." + key)) {
@@ -62,8 +62,7 @@ final class Preflight {
             file
                 + " sets converge."
                 + key
-                + ", which the local cluster decides itself. Leave it out there; --http-port,"
-                + " --remote-port, --nodes and --data choose it.");
+                + ", which the local cluster manages. Remove the setting and use --http-port, --remote-port, --nodes or --data instead.");
       }
     }
   }
@@ -73,11 +72,11 @@ final class Preflight {
       Files.createDirectories(layout.data());
     } catch (IOException e) {
       throw new StartupException(
-          "The data folder " + layout.data() + " cannot be created: " + e.getMessage(), e);
+          "The data directory " + layout.data() + " cannot be created: " + e.getMessage(), e);
     }
     if (!Files.isWritable(layout.data())) {
       throw new StartupException(
-          "The data folder " + layout.data() + " is not writable. Give another with --data.");
+          "The data directory " + layout.data() + " is not writable. Choose another with --data.");
     }
     for (int n = 1; n <= layout.nodes(); n++) {
       DataFolderLock.acquire(layout.folder(n)).close();
@@ -91,16 +90,16 @@ final class Preflight {
 
   private static void checkPorts(LocalLayout layout) throws StartupException {
     for (int n = 1; n <= layout.nodes(); n++) {
-      checkPort(layout.httpPort() + n - 1, "HTTP of " + layout.name(n), "--http-port");
-      checkPort(layout.remotePort() + n - 1, "remoting of " + layout.name(n), "--remote-port");
+      checkPort(layout.httpPort() + n - 1, "HTTP on " + layout.name(n), "--http-port");
+      checkPort(layout.remotePort() + n - 1, "remoting on " + layout.name(n), "--remote-port");
     }
   }
 
   private static void checkPort(int port, String purpose, String option) throws StartupException {
     if (!FreePorts.isFree(port)) {
       throw new StartupException(
-          ("Port " + port + " on " + LocalLayout.HOST + " is taken (wanted for " + purpose + "). ")
-              + "Stop the program that listens there, or choose another row of ports with "
+          ("Port " + port + " on " + LocalLayout.HOST + " is already in use (needed for " + purpose + "). ")
+              + "Stop the process that uses it, or choose another port range with "
               + option
               + ".");
     }
@@ -117,7 +116,7 @@ final class Preflight {
           .sorted()
           .toList();
     } catch (IOException e) {
-      throw new StartupException("The data folder " + data + " cannot be read: " + e, e);
+      throw new StartupException("The data directory " + data + " cannot be read: " + e, e);
     }
   }
 

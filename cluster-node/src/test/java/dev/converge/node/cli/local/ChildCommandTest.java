@@ -33,6 +33,6 @@ class ChildCommandTest {
   @Test
   void aNodeThatRanOutOfMemoryIsNotCalledByItsExitCode() {
     assertThat(Announcer.ended(3)).startsWith("ran out of memory");
-    assertThat(Announcer.ended(1)).isEqualTo("ended with exit code 1");
+    assertThat(Announcer.ended(1)).isEqualTo("exited with code 1");
   }
 }

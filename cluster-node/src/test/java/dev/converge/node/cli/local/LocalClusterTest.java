@@ -41,8 +41,8 @@ class LocalClusterTest {
     }
     assertThat(lines)
         .endsWith(
-            "node-1 ended with exit code 1 before it was ready, 2 times in a row; it is not"
-                + " started again. Its last lines:",
+            "node-1 exited with code 1 before it was ready, 2 times in a row; giving up."
+                + " Last output:",
             "    The disk is full");
   }
 

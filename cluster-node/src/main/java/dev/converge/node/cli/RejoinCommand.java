@@ -12,16 +12,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Tells a node that its data is an old backup. */
+/** Makes a node whose data is an old backup rejoin as a new incarnation. */
 @Command(
-    name = "restore",
-    description =
-        "Tell a node that its data was put back from an old backup: it goes on as a new"
-            + " incarnation, gets everything from the others, and brings along what only the backup"
-            + " has.",
-    mixinStandardHelpOptions = true,
-    showDefaultValues = true)
-final class RestoreCommand implements Callable<Integer> {
+    name = "rejoin",
+    aliases = "restore",
+    description = {
+      "Rejoin a node whose data was rolled back.",
+      "Use it after a node's files or database were replaced with an old backup. The"
+          + " running node rejoins as a new incarnation, fetches all data from its peers, and"
+          + " contributes the events that only it holds. Requires exactly one --url.",
+      "This command does not read a backup file; see converge restore-from."
+    },
+    mixinStandardHelpOptions = true)
+final class RejoinCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private Addresses addresses = new Addresses();
@@ -35,13 +38,13 @@ final class RestoreCommand implements Callable<Integer> {
               .client(Duration.ofSeconds(30))
               .post(node, "/v1/replicas/restore", JsonNodeFactory.instance.objectNode());
       if (!answer.isSuccess()) {
-        throw new CommandFailedException("Not restored: " + answer.detail());
+        throw new CommandFailedException("Rejoin failed: " + answer.detail());
       }
     } catch (IOException e) {
       throw new CommandFailedException(node + " " + e.getMessage());
     }
     PrintWriter out = spec.commandLine().getOut();
-    out.println("Begun. How far it is: converge status --url " + node);
+    out.println("Rejoin started. To follow its progress: converge status --url " + node);
     out.flush();
     return 0;
   }
