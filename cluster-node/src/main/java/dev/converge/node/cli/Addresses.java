@@ -88,7 +88,8 @@ final class Addresses {
             spec.commandLine(),
             "The host name in "
                 + ShownAddress.of(url.toString())
-                + " contains an underscore, which Java's HTTP client rejects; use an alias or an IP address.");
+                + " contains an underscore, which Java's HTTP client rejects; use an alias or an"
+                + " IP address.");
       }
     }
     if (!named.isEmpty()) {
@@ -130,7 +131,8 @@ final class Addresses {
       // Without the cause, which quotes the address: a broker's may hold a password.
       throw new ParameterException(
           spec.commandLine(),
-          "CONVERGE_URL must be comma-separated URLs such as http://127.0.0.1:8551; percent-encode special characters");
+          "CONVERGE_URL must be comma-separated URLs such as http://127.0.0.1:8551;"
+                + " percent-encode special characters");
     }
   }
 
@@ -165,7 +167,8 @@ final class Addresses {
   Optional<String> token() throws CommandFailedException {
     Optional<String> token = readToken();
     if (token.isPresent() && !token.get().chars().allMatch(c -> c > ' ' && c < 0x7f)) {
-      throw new CommandFailedException("The token contains whitespace or non-ASCII characters; check --token-file or CONVERGE_TOKEN.");
+      throw new CommandFailedException("The token contains whitespace or non-ASCII characters; check --token-file or"
+                + " CONVERGE_TOKEN.");
     }
     return token;
   }

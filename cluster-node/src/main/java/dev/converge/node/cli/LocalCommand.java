@@ -95,7 +95,8 @@ final class LocalCommand implements Callable<Integer> {
             });
     Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop"));
     if (cluster.awaitFailure()) {
-      throw new StartupException("All nodes failed to start; see the output above and node.log in their data directories.");
+      throw new StartupException("All nodes failed to start; see the output above and node.log in their data"
+                + " directories.");
     }
     return 0;
   }

@@ -139,7 +139,10 @@ final class RestoreFromCommand implements Callable<Integer> {
           "Restore failed: "
               + String.join(", ", answering)
               + (answering.size() == 1 ? " is running" : " are running")
-              + ". The backup would not be merged with the running cluster's data, and newer store keys would reappear. Stop all nodes and clear their data first, or pass --yes to proceed anyway. If only this node lost its data, start it with an empty data directory instead: it fetches all data from its peers.");
+              + ". The backup would not be merged with the running cluster's data, and newer"
+                + " store keys would reappear. Stop all nodes and clear their data first, or"
+                + " pass --yes to proceed anyway. If only this node lost its data, start it with"
+                + " an empty data directory instead: it fetches all data from its peers.");
     }
   }
 

@@ -401,7 +401,8 @@ public final class ConfigLoader {
       if (!type.matches("[a-z][a-z0-9-]{0,63}")) {
         section.problem(
             type,
-            "must have a name of 1 to 64 characters of [a-z0-9-] that starts with a letter, not \""
+            "must have a name of 1 to 64 characters of [a-z0-9-] that starts with a"
+                + " letter, not \""
                 + (type + '"'));
       } else if (READY_MADE_TYPES.contains(type)) {
         section.problem(type, "must be renamed; " + type + " is a built-in entity type");

@@ -150,7 +150,8 @@ final class StorageKeys {
       for (String key : List.of("url", "user", "password")) {
         if (section.has(key)) {
           section.problem(
-              key, "applies only to kind = postgresql; embedded databases are always stored in converge.node.data-dir");
+              key, "applies only to kind = postgresql; embedded databases are always stored in"
+                + " converge.node.data-dir");
         }
       }
       section.finish();
@@ -160,7 +161,8 @@ final class StorageKeys {
         section.text(
             "url",
             text -> text.startsWith(POSTGRESQL_URL) && text.length() > POSTGRESQL_URL.length(),
-            "must be a JDBC URL such as jdbc:postgresql://host:5432/name, of a database that only this node uses",
+            "must be a JDBC URL such as jdbc:postgresql://host:5432/name, of a database"
+                + " that only this node uses",
             "");
     String user =
         section.text("user", text -> !text.isBlank(), "must be the name of a database user", "");

@@ -70,7 +70,8 @@ public final class LocalBroker implements AutoCloseable {
             .orElseThrow(
                 () ->
                     new StartupException(
-                        "The Mosquitto MQTT broker was not found. Install it: apt install mosquitto, or brew install mosquitto."));
+                        "The Mosquitto MQTT broker was not found. Install it: apt install mosquitto,"
+                + " or brew install mosquitto."));
     List<String> lines =
         new ArrayList<>(
             List.of(

@@ -94,7 +94,8 @@ record LocalSecurity(String token, SSLContext trust) {
             + layout.url(1)
             + "/v1/cluster",
         layout.url(1) + "/#token=" + token,
-        "Open this URL for the console. Accept the browser's certificate warning, or import the CA certificate "
+        "Open this URL for the console. Accept the browser's certificate warning, or"
+                + " import the CA certificate "
             + authority(data)
             + ".   Stop: Ctrl-C");
   }

@@ -62,7 +62,8 @@ final class Preflight {
             file
                 + " sets converge."
                 + key
-                + ", which the local cluster manages. Remove the setting and use --http-port, --remote-port, --nodes or --data instead.");
+                + ", which the local cluster manages. Remove the setting and use --http-port,"
+                + " --remote-port, --nodes or --data instead.");
       }
     }
   }
