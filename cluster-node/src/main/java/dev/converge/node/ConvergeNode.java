@@ -36,11 +36,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A whole node in this JVM: replicated entities on their own database, the store, the HTTP API, and
- * a place in the cluster. Several can run in one JVM.
+ * A Converge node embedded in this JVM. It runs the replicated entities with their database, the
+ * store, the HTTP API and cluster membership. Several nodes can run in one JVM.
  *
- * <p>Two actor systems: the node's own, which lives as long as the node, and the cluster's, which
- * is replaced when clusters merge. Nothing that a write needs is in the second. Thread-safe.
+ * <p>A node has two actor systems: its own, which runs for the lifetime of the node, and the
+ * cluster system, which is replaced when clusters merge. Writes do not depend on the cluster
+ * system. Thread-safe.
  */
 public final class ConvergeNode implements RunningNode, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
@@ -69,32 +70,34 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
     this.wiring = wiring;
   }
 
-  /** Begins a node that is configured in code; see {@link NodeConfig#builder}. */
+  /** Returns a builder for a node that is configured in code; see {@link NodeConfig#builder}. */
   public static NodeBuilder builder(NodeConfig config) {
     return new NodeBuilder(config);
   }
 
-  /** Begins a node from a configuration file: {@code builder(ConfigLoader.load(file))}. */
+  /**
+   * Returns a builder for a node that is configured from a file: {@code
+   * builder(ConfigLoader.load(file))}.
+   */
   public static NodeBuilder builder(LoadedConfig config) {
     return builder(config.node()).settings(config.raw());
   }
 
   /**
-   * Starts a node with the ready-made entity types.
+   * Starts a node with the built-in entity types.
    *
-   * @param raw settings that win over the node's own, such as {@code pekko.loglevel}
-   * @throws StartupException if it cannot start; nothing of it is left running then
+   * @param raw settings that override the node's defaults, such as {@code pekko.loglevel}
+   * @throws StartupException if the node cannot start; anything already started is stopped
    */
   public static ConvergeNode start(NodeConfig config, Config raw) throws StartupException {
     return start(config, raw, List.of());
   }
 
   /**
-   * Starts a node that hosts entity types of the caller's own too, for use through {@link
-   * #entities}.
+   * Starts a node that also hosts custom entity types, for use through {@link #entities}.
    *
-   * @param raw settings that win over the node's own, such as {@code pekko.loglevel}
-   * @throws StartupException if it cannot start; nothing of it is left running then
+   * @param raw settings that override the node's defaults, such as {@code pekko.loglevel}
+   * @throws StartupException if the node cannot start; anything already started is stopped
    */
   public static ConvergeNode start(
       NodeConfig config, Config raw, List<? extends EntityType<?, ?, ?>> ownTypes)
@@ -103,11 +106,11 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
   }
 
   /**
-   * Starts a node that takes the time from elsewhere, as tests of wrong clocks do.
+   * Starts a node with a custom wall clock, for example to test clock skew.
    *
-   * @param raw settings that win over the node's own, such as {@code pekko.loglevel}
-   * @param wallMillis milliseconds since the epoch; may jump
-   * @throws StartupException if it cannot start; nothing of it is left running then
+   * @param raw settings that override the node's defaults, such as {@code pekko.loglevel}
+   * @param wallMillis milliseconds since the Unix epoch; need not be monotonic
+   * @throws StartupException if the node cannot start; anything already started is stopped
    */
   public static ConvergeNode start(
       NodeConfig config,
@@ -138,8 +141,9 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
     if (succeeded.isEmpty()) {
       throw new StartupException(
           setup.config().name()
-              + " cannot start: it proposed a new incarnation after a crash, and no majority has"
-              + " decided; start it again when a majority of the members is reachable");
+              + " cannot start: it proposed a new incarnation after a crash, but no majority has"
+              + " decided on the proposal; start it again when a majority of the members is"
+              + " reachable");
     }
     return start(setup);
   }
@@ -194,59 +198,63 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
   }
 
   /**
-   * Returns the node's actor system, for the program's own actors; start them by {@code
-   * systemActorOf}. Persistent ones write to the node's journal without settings of their own. What
-   * they write is not replicated. The system has no remoting, and ends with the node.
+   * Returns the node's actor system, in which the application can start its own actors with {@code
+   * systemActorOf}. Persistent actors use the node's journal without further configuration, but
+   * their events are not replicated. The system has no remoting and terminates with the node.
    */
   public ActorSystem<Void> system() {
     return wiring.system;
   }
 
   /**
-   * Returns the entity types that are served over HTTP; each can be asked through {@link
+   * Returns the entity types that are served over HTTP. Each is also available through {@link
    * #entities}.
    */
   public List<HostedType<?, ?, ?>> types() {
     return List.copyOf(wiring.hosted);
   }
 
-  /** Returns the store of CRDTs. */
+  /** Returns the key-value store of CRDTs. */
   public DistributedData store() {
     return wiring.store;
   }
 
-  /** Returns the cluster as this node sees it. */
+  /** Returns this node's current view of the cluster. */
   public ClusterView cluster() {
     return wiring.cluster.view();
   }
 
-  /** Cuts this node off from others, where the configuration enables that. */
+  /**
+   * Returns the API for simulating network partitions, which must be enabled with {@code
+   * converge.faults.enabled}.
+   */
   public Faults faults() {
     return wiring.cluster.faults();
   }
 
   /**
-   * Makes a node known that the configuration does not name, so that it can join, or be reached
-   * where it is now.
+   * Registers a node that is not in the configuration, so that it can join or be reached at a new
+   * address.
    *
-   * @param name its configured name
-   * @param remote where its remoting listens
+   * @param name the other node's configured name
+   * @param remote the other node's remoting address
    */
   public void introduce(String name, Endpoint remote) {
     wiring.replication.replicas().introduce(name, remote.toString());
   }
 
   /**
-   * Starts this node's part of an ordinary Pekko cluster, for actors of the program's own:
-   * singletons, sharding, topics. Start it at each node; a majority of them is needed to found it.
+   * Starts this node's member of a standard Pekko cluster, in which the application can run cluster
+   * singletons, sharding and topics. Call this method on every node; a majority of the nodes is
+   * required to form the cluster.
    *
-   * @param settings of its actor systems, such as serializers, or {@code
-   *     pekko.remote.artery.canonical.port}, which is any free one otherwise
-   * @param program starts what is to run there. It gets each new actor system: the first, and one
-   *     in its place each time that this node was cut off for so long that the others went on
-   *     without it
-   * @return stops with the node, or before
-   * @throws IllegalStateException if the node stops
+   * @param settings configuration of the actor systems, such as serializers or {@code
+   *     pekko.remote.artery.canonical.port}, which defaults to a random free port
+   * @param program starts the application's actors. It is called with the first actor system, and
+   *     with each replacement that is started after a network partition has caused this node to be
+   *     removed from the Pekko cluster
+   * @return the cluster member, which stops with the node unless it is closed earlier
+   * @throws IllegalStateException if the node is stopping
    */
   public ActorCluster startActors(Config settings, Consumer<ActorSystem<Void>> program) {
     synchronized (parts) {
@@ -285,7 +293,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
     stop(true);
   }
 
-  /** Stops the node, as {@link #stop()} does. */
+  /** Stops the node; equivalent to {@link #stop()}. */
   @Override
   public void close() {
     stop();
@@ -304,7 +312,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
       isLeaving |= first && leaves;
     }
     if (first) {
-      LOG.info("{} stops", config.name());
+      LOG.info("{} is stopping", config.name());
       Departure before = departure;
       if (leaves && before != null) {
         try {
@@ -321,19 +329,25 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
     }
   }
 
-  /** Collects the metrics that {@code /metrics} shows, for a program with a registry of its own. */
+  /**
+   * Collects the metrics that {@code /metrics} exposes, for applications that have their own
+   * metrics registry.
+   */
   public CompletionStage<MetricSnapshots> metrics() {
     return wiring.metrics.snapshots();
   }
 
-  /** Tells whether the node can commit and takes traffic, as {@code /health/ready} does. */
+  /**
+   * Returns whether the node can commit writes and accepts traffic, as reported by {@code
+   * /health/ready}.
+   */
   public boolean isReady() {
     return wiring.health().isReady();
   }
 
   /**
-   * Returns why the node is not ready, as {@code /health/ready} names it, such as {@code
-   * disk-full}; empty if it is ready.
+   * Returns the cause that {@code /health/ready} reports when the node is not ready, such as {@code
+   * disk-full}; empty if the node is ready.
    */
   public Optional<String> notReadyCause() {
     return wiring.health().cause().map(Cause::code);
@@ -347,10 +361,11 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
   }
 
   /**
-   * Completes when this incarnation of the replica is over: it was retired, or its data counts as
-   * an old backup, as it does when a database server fails over to one that was behind. The node
-   * refuses writes from then on; stop it and start it again, and it goes on, as a new incarnation
-   * where that is needed. {@link RestartingNode} does that.
+   * Returns a stage that completes when this incarnation of the replica ends. That happens when the
+   * replica is retired, or when its database turns out to be an outdated copy, for example after a
+   * database failover to a lagging standby. The node then rejects writes until it is stopped and
+   * started again, as a new incarnation if necessary. {@link RestartingNode} does this
+   * automatically.
    */
   public CompletionStage<Void> over() {
     return wiring.over;
@@ -368,7 +383,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
       ready = false;
     }
     IllegalStateException failure =
-        new IllegalStateException(config.name() + " cannot go on: " + why, why);
+        new IllegalStateException(config.name() + " cannot continue: " + why, why);
     try {
       CompletableFuture.delayedExecutor(FAILURE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
           .execute(() -> terminated.completeExceptionally(failure));
@@ -376,7 +391,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
           new Thread(
               () -> {
                 try {
-                  LOG.error("{}; it stops", failure.getMessage(), why);
+                  LOG.error("{}; stopping the node", failure.getMessage(), why);
                   parts.stop();
                 } finally {
                   terminated.completeExceptionally(failure);

@@ -86,7 +86,7 @@ final class Introduction implements AutoCloseable {
           .whenComplete(
               (answer, error) -> {
                 if (error != null) {
-                  LOG.debug("{} cannot be told of this node yet", peer.name(), error);
+                  LOG.debug("cannot introduce this node to {} yet", peer.name(), error);
                 }
               });
     }

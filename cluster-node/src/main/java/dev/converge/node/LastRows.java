@@ -60,7 +60,8 @@ final class LastRows {
   /** Says so if it was in vain. */
   void report() {
     if (!isWithMajority(written.getAsLong())) {
-      LOG.warn("a majority lacks some of what {} wrote, and gets it when {} is back", self, self);
+      LOG.warn("some writes of {} are not replicated to a majority; they will be replicated when"
+              + " {} is running again", self, self);
     }
   }
 

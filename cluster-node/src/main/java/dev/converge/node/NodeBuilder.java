@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Starts a node with the entity types of a program. Not thread-safe.
+ * Configures and starts a node with an application's entity types. Not thread-safe.
  *
  * <pre>{@code
  * try (ConvergeNode node = ConvergeNode.builder(config).serve(Room.TYPE).start()) {
@@ -30,40 +30,46 @@ public final class NodeBuilder {
     this.config = config;
   }
 
-  /** Adds a type for use through {@link ConvergeNode#entities} alone. */
+  /** Adds a type that is available only through {@link ConvergeNode#entities}. */
   public NodeBuilder host(EntityType<?, ?, ?> type) {
     hosted.add(type);
     return this;
   }
 
   /**
-   * Adds a type that HTTP clients and devices may use too, in the JSON of its own records.
+   * Adds a type that is also available to HTTP clients and devices. Its JSON representation is
+   * derived from its records.
    *
-   * @throws IllegalArgumentException if its commands cannot be read; the message says what to
-   *     change
+   * @throws IllegalArgumentException if its commands cannot be mapped from JSON; the message
+   *     explains what to change
    */
   public NodeBuilder serve(EntityType<?, ?, ?> type) {
     return serve(HostedType.of(type));
   }
 
-  /** Adds a type that HTTP clients and devices may use too, in the JSON that it defines. */
+  /**
+   * Adds a type that is also available to HTTP clients and devices, with the JSON representation
+   * that the type defines.
+   */
   public NodeBuilder serve(HostedType<?, ?, ?> type) {
     served.add(type);
     return this;
   }
 
-  /** Adds settings such as {@code pekko.loglevel}. They win over those given before. */
+  /**
+   * Adds settings such as {@code pekko.loglevel}. They override settings that were added earlier.
+   */
   public NodeBuilder settings(Config more) {
     settings = more.withFallback(settings);
     return this;
   }
 
   /**
-   * Replaces the system clock, so that a test can cover weeks in seconds. The clock dates events
-   * and drives the offline horizon, retention and compaction. Timeouts and the expiry of
-   * credentials stay in real time.
+   * Replaces the system clock, so that a test can simulate weeks in seconds. The clock timestamps
+   * events and drives the offline horizon, retention and compaction. Timeouts and credential expiry
+   * still use real time.
    *
-   * @param millis milliseconds since the epoch; thread-safe
+   * @param millis milliseconds since the Unix epoch; must be thread-safe
    */
   public NodeBuilder clock(LongSupplier millis) {
     wallMillis = millis;
@@ -73,16 +79,17 @@ public final class NodeBuilder {
   /**
    * Starts the node.
    *
-   * @throws StartupException if it cannot start; nothing of it is left running then
+   * @throws StartupException if the node cannot start; anything already started is stopped
    */
   public ConvergeNode start() throws StartupException {
     return ConvergeNode.start(setup());
   }
 
   /**
-   * Starts a node that starts again when its {@linkplain ConvergeNode#over incarnation is over}.
+   * Starts a node that restarts automatically when its {@linkplain ConvergeNode#over incarnation
+   * ends}.
    *
-   * @throws StartupException if it cannot start; nothing of it is left running then
+   * @throws StartupException if the node cannot start; anything already started is stopped
    */
   public RestartingNode startRestarting() throws StartupException {
     return RestartingNode.start(setup());

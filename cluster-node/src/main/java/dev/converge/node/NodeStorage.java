@@ -44,7 +44,7 @@ final class NodeStorage {
     try {
       if (UnfinishedRestore.isIn(home.database())) {
         throw new JournalException(
-            "a restore into " + shown(config) + " was cut short; run converge restore-from again",
+            "a restore into " + shown(config) + " was interrupted; run converge restore-from again",
             null);
       }
       return home;

@@ -121,7 +121,7 @@ final class NodeWiring {
     this.parts = parts;
     Exposure.check(config);
     DataFolderLock lock = DataFolderLock.acquire(config.dataDir());
-    parts.add("folder lock", lock::close);
+    parts.add("data directory lock", lock::close);
     config.tls().ifPresent(files -> NodeTls.of(files).configure(!config.peers().isEmpty(), raw));
     telemetry = Telemetry.of(config.name());
     parts.add("traces", telemetry::close);
@@ -130,7 +130,7 @@ final class NodeWiring {
     parts.add("database", home::close);
     database = home.database();
     database.useClock(wallMillis);
-    LOG.info("{} starts as replica {}", config.name(), database.self());
+    LOG.info("{} is starting as replica {}", config.name(), database.self());
 
     system =
         ActorSystem.create(Behaviors.empty(), "node", ActorSettings.ofNode(config, raw, database));
@@ -247,7 +247,7 @@ final class NodeWiring {
             cluster.ended(),
             system
                 .getWhenTerminated()
-                .thenApply(done -> new IllegalStateException("its actor system has ended")))
+                .thenApply(done -> new IllegalStateException("its actor system has terminated")))
         .forEach(stage -> stage.thenAccept(ended::complete));
   }
 
@@ -269,7 +269,7 @@ final class NodeWiring {
             () -> members(replication.replicas()),
             () -> replication.link().status());
     parts.add(
-        "last rows",
+        "replication of pending writes",
         () -> {
           if (isLeaving.getAsBoolean()) {
             lastRows.await();

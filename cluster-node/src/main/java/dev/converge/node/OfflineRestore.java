@@ -24,12 +24,12 @@ public final class OfflineRestore {
   public static void requireEmpty(NodeConfig node) throws StartupException {
     if (!NodeStorage.isEmpty(node)) {
       throw new StartupException(
-          "There is data of "
+          "Data of "
               + node.name()
-              + " in "
+              + " already exists in "
               + NodeStorage.shown(node)
-              + ". A backup goes into an empty folder or database only: move that away, or give"
-              + " another. Nothing is changed.");
+              + ". A backup can only be restored into an empty directory or database: move the"
+              + " existing data away, or configure another location. Nothing was changed.");
     }
   }
 

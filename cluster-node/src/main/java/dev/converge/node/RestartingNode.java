@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node that starts again within its process when its incarnation is over, and so comes back as
- * the next one, or when its database has gone back. Thread-safe.
+ * A node that restarts automatically within its process when its incarnation ends or its database
+ * is rolled back. If necessary, it rejoins as a new incarnation. Thread-safe.
  */
 public final class RestartingNode implements RunningNode, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestartingNode.class);
@@ -33,19 +33,19 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
   }
 
   /**
-   * Starts a node with the ready-made entity types.
+   * Starts a node with the built-in entity types.
    *
-   * @throws StartupException if it cannot start; nothing of it is left running then
+   * @throws StartupException if the node cannot start; anything already started is stopped
    */
   public static RestartingNode start(NodeConfig config, Config raw) throws StartupException {
     return start(config, raw, System::currentTimeMillis);
   }
 
   /**
-   * Starts a node that takes the time from elsewhere, as tests of wrong clocks do.
+   * Starts a node with a custom wall clock, for example to test clock skew.
    *
-   * @param wallMillis milliseconds since the epoch; may jump
-   * @throws StartupException if it cannot start; nothing of it is left running then
+   * @param wallMillis milliseconds since the Unix epoch; need not be monotonic
+   * @throws StartupException if the node cannot start; anything already started is stopped
    */
   public static RestartingNode start(NodeConfig config, Config raw, LongSupplier wallMillis)
       throws StartupException {
@@ -59,7 +59,7 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
     return node;
   }
 
-  /** Returns the node as it runs now. */
+  /** Returns the current node. Each restart creates a new instance. */
   public synchronized ConvergeNode node() {
     return node;
   }
@@ -88,7 +88,7 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
         return;
       }
       LOG.info(
-          "{} starts again: its incarnation is over, or its database lacks what it had",
+          "{} is restarting: its incarnation has ended, or its database has lost data",
           running.name());
       running.stopToRestart();
       if (running.isLeaving()) {
@@ -114,7 +114,7 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
     terminated.complete(null);
   }
 
-  /** Stops the node, as {@link #stop()} does. */
+  /** Stops the node; equivalent to {@link #stop()}. */
   @Override
   public void close() {
     stop();

@@ -47,17 +47,17 @@ final class SecretCheck {
     boolean isRefused = connections.refusesSecret(peer);
     if (isRefused && reported.add(peer)) {
       LOG.error(
-          "{} does not replicate with {}: they have different secrets. Set the same"
-              + " converge.link.secret at both; to rotate it, put the old one in"
+          "{} cannot replicate with {}: they have different secrets. Set the same"
+              + " converge.link.secret on both; to rotate it, put the old one in"
               + " converge.link.previous-secret",
           self,
           peer);
     } else if (secret.isRequired() && responses >= GRACE && reported.add(peer)) {
       LOG.error(
-          "{} does not replicate with {}: it responds over HTTP but has not proved"
-              + " converge.link.secret. Check its secret, and that its converge.link.port is"
-              + " reachable. If its release has no link, set converge.link.previous-secret = none"
-              + " here until it is upgraded",
+          "{} cannot replicate with {}: the peer responds over HTTP but has not"
+              + " authenticated with converge.link.secret. Check its secret, and that its"
+              + " converge.link.port is reachable. If its release does not support the link, set"
+              + " converge.link.previous-secret = none on this node until the peer is upgraded",
           self,
           peer);
     }

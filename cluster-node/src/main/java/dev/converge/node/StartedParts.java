@@ -40,9 +40,9 @@ final class StartedParts {
         part.stop().run();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        LOG.warn("{}: {} was interrupted while it stopped", node, part.name());
+        LOG.warn("{}: interrupted while stopping {}", node, part.name());
       } catch (ExecutionException | TimeoutException | RuntimeException e) {
-        LOG.warn("{}: {} did not stop as it should: {}", node, part.name(), e.toString());
+        LOG.warn("{}: {} did not stop cleanly: {}", node, part.name(), e.toString());
       }
     }
   }

@@ -1,6 +1,5 @@
 /**
- * One Converge node: the store, the entities, their HTTP API, and the cluster they live in, wired
- * together.
+ * The Converge node, which combines the store, the entities, the HTTP API and cluster membership.
  */
 @NullMarked
 package dev.converge.node;

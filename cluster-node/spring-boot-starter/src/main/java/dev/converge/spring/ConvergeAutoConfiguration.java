@@ -28,9 +28,9 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
 /**
- * Starts a node from the properties {@code converge.*}, and stops it after the beans that use it.
- * Beans of {@link EntityType} are hosted; those of {@link HostedType} are served over the node's
- * HTTP API too.
+ * Starts a node from the {@code converge.*} properties, and stops it after the beans that depend on
+ * it. {@link EntityType} beans are hosted by the node; {@link HostedType} beans are also served over
+ * its HTTP API.
  */
 @AutoConfiguration
 @ConditionalOnBooleanProperty(name = "converge.enabled", matchIfMissing = true)

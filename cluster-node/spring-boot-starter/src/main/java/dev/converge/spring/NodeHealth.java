@@ -27,7 +27,8 @@ record NodeHealth(ConvergeNode node) implements HealthIndicator {
     }
     if (node.over().toCompletableFuture().isDone()) {
       return health
-          .withDetail("reason", "retired, or its database went back: restart the application")
+          .withDetail("reason", "the replica was retired, or its database was rolled back; restart the"
+                  + " application")
           .build();
     }
     ClusterView cluster = node.cluster();

@@ -65,7 +65,7 @@ final class NodeMeters implements MeterBinder, AutoCloseable {
     try {
       mirror(metrics.get().toCompletableFuture().join());
     } catch (RuntimeException e) {
-      LOG.warn("the node's metrics cannot be read: {}", e.toString());
+      LOG.warn("cannot collect the node's metrics: {}", e.toString());
       mirror(MetricSnapshots.of()); // Stale values would show a dead node as ready.
     }
   }

@@ -1,4 +1,4 @@
-/** A node in a Spring Boot application. */
+/** Spring Boot auto-configuration for an embedded Converge node. */
 @NullMarked
 package dev.converge.spring;
 

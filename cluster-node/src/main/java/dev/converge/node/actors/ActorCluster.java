@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's part of an ordinary Pekko cluster: one data center, with Pekko's split-brain
- * resolver. Its actor system ends where the node is cut off from the majority, and another one is
- * started in its place, which joins when the others can be reached. The nodes find each other by
- * their names; no seed nodes are configured. Thread-safe.
+ * This node's member of a standard Pekko cluster with one data center and Pekko's split brain
+ * resolver. If a network partition separates the node from the majority, its actor system
+ * terminates and a new one is started, which joins once the other nodes are reachable. Nodes
+ * discover each other by name, so no seed nodes are configured. Thread-safe.
  */
 public final class ActorCluster implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ActorCluster.class);
@@ -67,14 +67,14 @@ public final class ActorCluster implements AutoCloseable {
   }
 
   /**
-   * Starts the first system, and looks for the others.
+   * Starts the first actor system and begins to discover the other nodes.
    *
    * @param node this node's name
-   * @param peers by which the nodes tell each other where their systems are
-   * @param nodes how many nodes there are, this one included
-   * @param settings of the systems, over those of {@code converge-actors.conf}
-   * @param program gets each new system before it joins
-   * @param ended gets the error that ends the thread
+   * @param peers the channel over which nodes exchange the addresses of their actor systems
+   * @param nodes the number of nodes, including this one
+   * @param settings configuration of the actor systems; overrides {@code converge-actors.conf}
+   * @param program called with each new actor system before it joins
+   * @param ended completed with the error that terminates the background thread
    */
   public static ActorCluster start(
       String node,
@@ -102,7 +102,7 @@ public final class ActorCluster implements AutoCloseable {
     return next;
   }
 
-  /** Returns the present system. Do not keep it: another one may take its place. */
+  /** Returns the current actor system. Do not retain it, because it may be replaced. */
   public ActorSystem<Void> system() {
     return system;
   }
@@ -124,7 +124,7 @@ public final class ActorCluster implements AutoCloseable {
 
   private void look() {
     if (system.getWhenTerminated().toCompletableFuture().isDone()) {
-      LOG.info("{}: another actor system takes the place of the one that was cut off", node);
+      LOG.info("{}: the actor system has terminated; starting a new one", node);
       system = begin();
     }
     if (!isMember() && !cluster().isTerminated()) {
@@ -146,14 +146,14 @@ public final class ActorCluster implements AutoCloseable {
       try {
         seats.add(Seat.of(answer.join()));
       } catch (CompletionException | IllegalArgumentException e) {
-        LOG.debug("a node has no actor system to join, or does not say where", e);
+        LOG.debug("cannot get the address of a peer's actor system", e);
       }
     }
     present = seats.stream().map(Seat::node).collect(Collectors.toUnmodifiableSet());
     return seats;
   }
 
-  /** Leaves the cluster, and ends the system. */
+  /** Leaves the cluster and terminates the actor system. */
   @Override
   public void close() {
     thread.shutdown();
@@ -171,7 +171,7 @@ public final class ActorCluster implements AutoCloseable {
           .orTimeout(END_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
           .join();
     } catch (CompletionException e) {
-      LOG.warn("{}: its actor system is slow to end: {}", node, e.getCause());
+      LOG.warn("{}: the actor system did not terminate in time: {}", node, e.getCause());
     }
   }
 }

@@ -30,7 +30,7 @@ record Seat(String node, Address address, boolean isMember, String founder) {
   static Seat of(byte[] bytes) {
     String[] lines = new String(bytes, StandardCharsets.UTF_8).split("\n", -1);
     if (lines.length != 4) {
-      throw new IllegalArgumentException("not a node's word on its actor system");
+      throw new IllegalArgumentException("malformed actor system announcement from a peer");
     }
     return new Seat(
         lines[0], AddressFromURIString.parse(lines[1]), Boolean.parseBoolean(lines[2]), lines[3]);

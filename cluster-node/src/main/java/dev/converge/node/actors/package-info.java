@@ -1,6 +1,6 @@
 /**
- * An ordinary Pekko cluster of the nodes, for a program's own actors. No data of Converge depends
- * on it.
+ * A standard Pekko cluster of the nodes, for an application's own actors. Converge's data does not
+ * depend on it.
  */
 @NullMarked
 package dev.converge.node.actors;

@@ -52,7 +52,7 @@ public record BackupContents(
       return reader;
     } catch (IllegalArgumentException e) {
       throw new BackupException(
-          "it has something that this version cannot read: " + e.getMessage());
+          "the backup contains data that this release cannot read: " + e.getMessage());
     }
   }
 
@@ -85,7 +85,7 @@ public record BackupContents(
         + entities
         + " entities and "
         + keys
-        + " keys, of "
+        + " keys, taken from "
         + header.node()
         + " at "
         + at();

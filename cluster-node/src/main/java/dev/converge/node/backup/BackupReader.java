@@ -61,7 +61,7 @@ public final class BackupReader implements AutoCloseable {
           rows.add(new StoreRow(data.readFixed16(), data.readByte(), data.readBytes32()));
         }
       } catch (DecodingException e) {
-        throw new IOException("rows of the store cannot be read: " + e.getMessage(), e);
+        throw new IOException("cannot decode the store's rows: " + e.getMessage(), e);
       }
       return rows;
     }
@@ -85,8 +85,8 @@ public final class BackupReader implements AutoCloseable {
       String text = new String(line, StandardCharsets.US_ASCII);
       throw new BackupException(
           text.startsWith(NAME)
-              ? "it is of form " + text.substring(NAME.length()).strip() + "; this version reads 1"
-              : "it is no backup of Converge");
+              ? "the backup has format version " + text.substring(NAME.length()).strip() + ", but this release reads only version 1"
+              : "the file is not a Converge backup");
     }
     count(line);
     Block first = read();
@@ -96,7 +96,7 @@ public final class BackupReader implements AutoCloseable {
     try {
       header = BackupHeader.decode(first.body());
     } catch (BadInputException | DateTimeException e) {
-      throw new BackupException("its beginning cannot be read: " + e.getMessage());
+      throw new BackupException("cannot read the backup header: " + e.getMessage());
     }
   }
 
@@ -124,12 +124,12 @@ public final class BackupReader implements AutoCloseable {
 
   private static BackupException damaged(long position) {
     return new BackupException(
-        "it is damaged: the part at byte " + position + " is not as written");
+        "the backup is damaged: the block at byte " + position + " is corrupt");
   }
 
   private BackupException cutOff() {
     return new BackupException(
-        "it is cut off: it ends after " + position + " bytes, in the middle; make it again");
+        "the backup is truncated after " + position + " bytes; take a new backup");
   }
 
   private Block read() throws IOException {
@@ -179,7 +179,7 @@ public final class BackupReader implements AutoCloseable {
     Block block = read();
     if (block.kind() == BackupWriter.FAILED) {
       throw new BackupException(
-          "it is not finished, because the node could not go on: "
+          "the backup is incomplete because the node aborted it: "
               + new String(block.body(), StandardCharsets.UTF_8));
     }
     if (block.kind() != BackupWriter.END) {
@@ -188,10 +188,10 @@ public final class BackupReader implements AutoCloseable {
     JsonNode last = Json.read(block.body());
     String all = HexFormat.of().formatHex(digest.digest());
     if (!last.path("sha256").asText().equals(all)) {
-      throw new BackupException("it is damaged: parts of it are missing, or of another backup");
+      throw new BackupException("the backup is damaged: blocks are missing or belong to another backup");
     }
     if (in.read() >= 0) {
-      throw new BackupException("it is damaged: it goes on behind its end at byte " + start);
+      throw new BackupException("the backup is damaged: unexpected data follows the end block at byte " + start);
     }
     end = BackupEnd.of(last);
     hookProgress =

@@ -208,11 +208,12 @@ record Cut(HybridTimestamp last, VersionVector held) {
       open.forEach(this::over);
       if (missing > 0) {
         throw new BackupException(
-            "it has no longer what "
+            "the backup no longer contains the state of "
                 + missing
-                + " entities were at that moment, such as "
+                + " entities at that time, such as "
                 + example.replace('|', '/')
-                + ": compaction took their older events out. The first moment that it has of all is "
+                + ", because compaction removed their older events. The earliest possible restore"
+                + " point is "
                 + Instant.ofEpochMilli(possible.millis() + 1_000));
       }
     }

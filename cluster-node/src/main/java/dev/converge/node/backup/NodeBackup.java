@@ -75,22 +75,22 @@ public final class NodeBackup {
     BackupWriter writer =
         new BackupWriter(out, new BackupHeader(node, now(), level.getAsInt(), documents));
     if (!isUnderWay.compareAndSet(false, true)) {
-      writer.failed("another backup is under way at " + node);
+      writer.failed("another backup is already in progress on " + node);
       return;
     }
     try {
-      LOG.info("a backup begins");
+      LOG.info("backup started");
       store.get().each(writer::store);
       writer.endStore();
       // Read before the journal, so that it cannot name rows that the backup lacks.
       Optional<byte[]> hookProgress = HookMarks.exact(journal);
       writer.end(journal(writer), hookProgress);
-      LOG.info("the backup is done");
+      LOG.info("backup completed");
     } catch (RuntimeException e) {
-      LOG.warn("the backup ends early", e);
+      LOG.warn("backup failed", e);
       writer.failed(String.valueOf(e.getMessage()));
     } catch (IOException e) {
-      LOG.info("the backup ends early, as nobody takes it any more: {}", e.getMessage());
+      LOG.info("backup aborted because its output cannot be written: {}", e.getMessage());
       throw e;
     } finally {
       isUnderWay.set(false);

@@ -76,11 +76,11 @@ public final class Restoring {
     }
     if (until.isAfter(backup.at())) {
       throw new BackupException(
-          "it was made at "
+          "the backup was taken at "
               + backup.at()
-              + ", before "
+              + ", before the restore point "
               + until
-              + "; without a time all comes back");
+              + "; omit --until to restore all of it");
     }
     Restoring restoring = new Restoring(file, backup, Cut.at(file, backup.end(), until));
     restoring.set.rollBack();
@@ -190,7 +190,7 @@ public final class Restoring {
         store.clear();
       }
     } catch (SQLException e) {
-      throw new JournalException("the store's database: " + e.getMessage(), e);
+      throw new JournalException("store database error: " + e.getMessage(), e);
     }
   }
 
@@ -200,7 +200,7 @@ public final class Restoring {
         store.add(rows);
       }
     } catch (SQLException e) {
-      throw new JournalException("the store's database: " + e.getMessage(), e);
+      throw new JournalException("store database error: " + e.getMessage(), e);
     }
   }
 

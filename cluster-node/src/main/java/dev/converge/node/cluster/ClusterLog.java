@@ -20,14 +20,14 @@ final class ClusterLog {
       return;
     }
     if (!after.clusterId().equals(before.clusterId())) {
-      LOG.info("The cluster goes by the id {} now", after.clusterId());
+      LOG.info("The cluster id changed to {}", after.clusterId());
     }
     for (MemberView now : after.members()) {
       MemberView then = before.member(now.name()).orElse(null);
       if (then == null) {
         LOG.info("{} joined ({})", now.name(), now.address());
       } else if (then.uid() != now.uid()) {
-        LOG.info("{} joined again after a restart ({})", now.name(), now.address());
+        LOG.info("{} rejoined after a restart ({})", now.name(), now.address());
       } else if (then.reachable() != now.reachable()) {
         LOG.info("{} is {}", now.name(), now.reachable() ? "reachable again" : "unreachable");
       }

@@ -212,8 +212,9 @@ public final class ClusterRuntime implements AutoCloseable {
     if (address == null || name.equals(config.name())) {
       throw new IllegalArgumentException(
           name.equals(config.name())
-              ? "A node cannot remove itself; ask another one, or stop it"
-              : name + " is no member of the cluster of " + config.name());
+              ? "A node cannot remove itself; send the request to another node, or stop"
+                      + " this one"
+              : name + " is not a member of the cluster of " + config.name());
     }
     LOG.info("Removing {} from the cluster", name);
     present.down(address);
@@ -278,7 +279,7 @@ public final class ClusterRuntime implements AutoCloseable {
 
   private void tick() {
     safely(
-        "look after the cluster",
+        "run the periodic membership check",
         () -> {
           if (!(topology.phase() instanceof Phase.Merging)) {
             apply(new TopologyInput.MembershipSeen(system.membership()));
@@ -323,7 +324,7 @@ public final class ClusterRuntime implements AutoCloseable {
       members = after;
       ClusterLog.changed(before, after);
       for (ClusterListener listener : listeners) {
-        safely("see the cluster change", () -> listener.viewChanged(after));
+        safely("notify a listener of a membership change", () -> listener.viewChanged(after));
       }
     }
   }
@@ -387,18 +388,18 @@ public final class ClusterRuntime implements AutoCloseable {
 
   private void replace(String reason) {
     long begun = now();
-    LOG.info("Merge begins: {}. The node serves on", reason);
+    LOG.info("Cluster merge started: {}. The node continues to serve requests", reason);
     ClusterSystem old = system;
     handOver(old);
     long handedOver = now();
     if (!old.end()) {
-      LOG.warn("The old cluster system is slow to end; trying for its port all the same");
+      LOG.warn("The old cluster system did not terminate in time; trying to bind its port anyway");
     }
     ClusterSystem fresh = startForSure();
     system = fresh;
     started(fresh);
     LOG.info(
-        "Merge: new cluster system after {} ms ({} ms of them for the hand-over); joining",
+        "Cluster merge: new cluster system started after {} ms (handover: {} ms); joining",
         now() - begun,
         handedOver - begun);
     if (!loop.isShutdown()) {
@@ -410,7 +411,7 @@ public final class ClusterRuntime implements AutoCloseable {
     List<CompletableFuture<?>> stages = new ArrayList<>();
     for (ClusterListener listener : listeners) {
       safely(
-          "hand over",
+          "start the handover",
           () -> stages.add(listener.systemStopping(old.actorSystem()).toCompletableFuture()));
     }
     try {
@@ -419,7 +420,7 @@ public final class ClusterRuntime implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (Exception e) {
-      LOG.error("The hand-over did not complete; going on without it", e);
+      LOG.error("The handover did not complete; continuing without it", e);
     }
   }
 
@@ -435,7 +436,7 @@ public final class ClusterRuntime implements AutoCloseable {
           throw e;
         }
         if (attempt % 20 == 1) {
-          LOG.warn("{} Trying again", e.getMessage());
+          LOG.warn("{} Retrying", e.getMessage());
         }
         CompletableFuture.runAsync(
                 () -> {},

@@ -54,11 +54,11 @@ final class ClusterSystem {
               NAME, settings(config, overrides), ClusterSystem.class.getClassLoader()));
     } catch (RuntimeException e) {
       throw new IllegalStateException(
-          "Cannot listen for the cluster on "
+          "Cannot listen for cluster traffic on "
               + config.remote()
               + ": "
               + rootCause(e)
-              + ". Give the node another remote address, or end the program that uses this one.",
+              + ". Configure another remote address, or stop the process that is using this one.",
           e);
     }
   }

@@ -6,32 +6,32 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster as one node sees it. Immutable.
+ * One node's view of the cluster. Immutable.
  *
- * @param self the node's own name
- * @param clusterId which cluster it is in; null while it is in none
- * @param members its members by name, the node itself always among them, and other configured nodes
- *     that this one talks to
- * @param absent configured nodes that are neither, by name
+ * @param self this node's name
+ * @param clusterId the id of this node's cluster; null while it is not in a cluster
+ * @param members the cluster's members, always including this node, and other configured nodes that
+ *     this node is connected to, sorted by name
+ * @param absent the names of the remaining configured nodes
  */
 public record ClusterView(
     String self, @Nullable UUID clusterId, List<MemberView> members, List<String> absent) {
-  /** The status of a node that is in no cluster. */
+  /** The status of a node that is not in a cluster. */
   public static final String OUT = "Out";
 
   /** The status of a node whose cluster system is being replaced. */
   public static final String MERGING = "Merging";
 
   /**
-   * One member.
+   * A member of the cluster.
    *
    * @param name its configured name
-   * @param address where its remoting listens, {@code host:port}
-   * @param status Pekko's name for its status, such as {@code Up} or {@code WeaklyUp}; {@code
-   *     Joining} also of a node that is no member; of the node itself also {@link #OUT} and {@link
-   *     #MERGING}
-   * @param reachable whether this node and it talk to each other
-   * @param uid the id of its cluster system; 0 of one that is no member
+   * @param address its remoting address, {@code host:port}
+   * @param status its Pekko member status, such as {@code Up} or {@code WeaklyUp}. A connected node
+   *     that is not a member is reported as {@code Joining}. The local node can also be {@link
+   *     #OUT} or {@link #MERGING}
+   * @param reachable whether the local node can communicate with it
+   * @param uid the id of its cluster system; 0 if it is not a member
    */
   public record MemberView(
       String name, String address, String status, boolean reachable, long uid) {}
@@ -42,10 +42,10 @@ public record ClusterView(
   }
 
   /**
-   * Returns the first reachable member by name. It has no power here: each node is the leader of a
-   * Pekko data center of its own, and what needs one node to act finds it by other means.
+   * Returns the first reachable member in name order. The result is informational: each node leads
+   * its own Pekko data center, and Converge does not use this leader to coordinate anything.
    *
-   * @return its name; none while the node is in no cluster
+   * @return the member's name; empty while this node is not in a cluster
    */
   public Optional<String> leader() {
     return clusterId == null
@@ -57,7 +57,7 @@ public record ClusterView(
    * Returns a member by name.
    *
    * @param name a node's configured name
-   * @return the member, if it is one
+   * @return the member; empty if there is no member with this name
    */
   public Optional<MemberView> member(String name) {
     return members.stream().filter(member -> member.name().equals(name)).findFirst();

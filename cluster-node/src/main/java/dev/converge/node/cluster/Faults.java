@@ -11,10 +11,10 @@ import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a node off from peers, for tests and demonstrations. A cut drops all that remoting sends to
- * or receives from the peer, on the control, ordinary and large streams alike, and refuses the
- * peer's probes; it outlives a merge of this node, and ends with its process. One side's cut
- * suffices: nothing passes in either direction. Thread-safe.
+ * Simulates network partitions between this node and its peers, for tests and demonstrations. A
+ * partition drops all remoting traffic to and from the peer, on the control, ordinary and large
+ * streams, and rejects the peer's probes. It survives a cluster merge and ends when the process
+ * exits. Creating it on one side is enough to block both directions. Thread-safe.
  */
 public final class Faults {
   private final boolean enabled;
@@ -33,22 +33,23 @@ public final class Faults {
   }
 
   /**
-   * Cuts this node off from these peers too, both ways, at once.
+   * Immediately partitions this node from the given peers, in both directions. Existing partitions
+   * remain.
    *
    * @param names configured names of peers
-   * @throws IllegalStateException if the configuration does not enable faults
-   * @throws IllegalArgumentException if a name is not a peer's; nothing is cut then
+   * @throws IllegalStateException if fault injection is disabled in the configuration
+   * @throws IllegalArgumentException if a name is not a peer's; nothing is changed in that case
    */
   public synchronized void cut(Set<String> names) {
     requireEnabled();
     for (String name : names) {
       if (!peers.containsKey(name)) {
         throw new IllegalArgumentException(
-            "Cannot cut "
+            "Cannot partition "
                 + self
-                + " off from "
+                + " from "
                 + name
-                + ": its peers are "
+                + ", which is not a peer; its peers are "
                 + String.join(", ", new TreeSet<>(peers.keySet())));
       }
     }
@@ -58,9 +59,10 @@ public final class Faults {
   }
 
   /**
-   * Ends this node's cut against a peer, if there is one. The peer's own stays.
+   * Heals this node's partition from a peer, if there is one. A partition that the peer created
+   * remains.
    *
-   * @throws IllegalStateException if the configuration does not enable faults
+   * @throws IllegalStateException if fault injection is disabled in the configuration
    */
   public synchronized void heal(String name) {
     requireEnabled();
@@ -71,9 +73,9 @@ public final class Faults {
   }
 
   /**
-   * Ends all cuts of this node. Those that peers have made against it stay.
+   * Heals all partitions that this node created. Partitions that peers created remain.
    *
-   * @throws IllegalStateException if the configuration does not enable faults
+   * @throws IllegalStateException if fault injection is disabled in the configuration
    */
   public synchronized void heal() {
     requireEnabled();
@@ -83,17 +85,17 @@ public final class Faults {
   }
 
   /**
-   * Returns whether this node has cut a peer off.
+   * Returns whether this node has partitioned itself from a peer.
    *
    * @param name the peer's name
-   * @return whether it is cut off
+   * @return whether this node blocks traffic to and from the peer
    */
   public boolean isCut(String name) {
     return published.contains(name);
   }
 
   /**
-   * Returns the peers that this node has cut off.
+   * Returns the peers from which this node has partitioned itself.
    *
    * @return their names
    */
@@ -127,7 +129,8 @@ public final class Faults {
   private void requireEnabled() {
     if (!enabled) {
       throw new IllegalStateException(
-          "Faults are off. Set converge.faults.enabled = on, in tests and local clusters only.");
+          "Fault injection is disabled. Set converge.faults.enabled = on, in tests and"
+              + " local clusters only.");
     }
   }
 }

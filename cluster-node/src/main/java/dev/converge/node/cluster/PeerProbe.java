@@ -95,7 +95,7 @@ final class PeerProbe {
         if (name.equals(peer.name())) {
           answers.accept(answer);
         } else {
-          complain("it says that it is " + name + "; check the addresses configured");
+          complain("it identifies itself as " + name + "; check the configured addresses");
         }
       }
     } catch (IllegalArgumentException e) {
@@ -108,7 +108,7 @@ final class PeerProbe {
   private void complain(String complaint) {
     if (!complaint.equals(lastComplaint)) {
       lastComplaint = complaint;
-      LOG.warn("Ignoring what {} answers at {}: {}", peer.name(), peer.http(), complaint);
+      LOG.warn("Ignoring the response of {} at {}: {}", peer.name(), peer.http(), complaint);
     }
   }
 

@@ -24,7 +24,7 @@ public final class PlainHttp {
       trustsNobody.init(null, new TrustManager[0], null);
       return client(connectLimit, trustsNobody);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("This JDK cannot make an SSLContext: " + e, e);
+      throw new IllegalStateException("Cannot create an SSLContext with this JDK: " + e, e);
     }
   }
 

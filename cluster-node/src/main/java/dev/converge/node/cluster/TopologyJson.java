@@ -83,7 +83,7 @@ final class TopologyJson {
               quarantinedBy);
       return new Answer(report, json.path("connections").textValue());
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("Not JSON: " + e.getOriginalMessage(), e);
+      throw new IllegalArgumentException("Invalid JSON: " + e.getOriginalMessage(), e);
     }
   }
 

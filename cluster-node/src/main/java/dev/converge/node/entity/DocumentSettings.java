@@ -120,7 +120,8 @@ public final class DocumentSettings implements AutoCloseable {
         .exceptionally(
             error -> {
               LOG.warn(
-                  "cannot store the first document settings; the next start asks again", error);
+                  "cannot store the initial document settings; they will be requested again"
+                      + " at the next start", error);
               return null;
             });
     if (!known.first().equals(before.first())) {

@@ -48,11 +48,11 @@ public final class JsonMigration<E> implements MigrationAdapter<E> {
     try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
       byte[] plain = in.readNBytes(LONGEST + 1);
       if (plain.length > LONGEST) {
-        throw new BadInputException("longer than " + LONGEST + " bytes");
+        throw new BadInputException("the decompressed event exceeds " + LONGEST + " bytes");
       }
       return plain;
     } catch (IOException e) {
-      throw new BadInputException("not gzip: " + e.getMessage());
+      throw new BadInputException("invalid gzip data: " + e.getMessage());
     }
   }
 }

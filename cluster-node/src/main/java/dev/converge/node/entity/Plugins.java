@@ -45,7 +45,7 @@ public final class Plugins {
         }
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot read the folder of plug-ins " + folder, e);
+      throw new UncheckedIOException("cannot read the plugin directory " + folder, e);
     }
     return jars.isEmpty() ? own : new URLClassLoader(jars.toArray(new URL[0]), own);
   }
@@ -54,12 +54,12 @@ public final class Plugins {
   private static boolean isReadable(Path file) {
     try (JarFile jar = new JarFile(file.toFile())) {
       if (jar.getEntry(SERVICES) == null) {
-        LOG.warn("the plug-in {} names no entity types: it has no {}", file, SERVICES);
+        LOG.warn("plugin {} declares no entity types: it does not contain {}", file, SERVICES);
       }
       return true;
     } catch (IOException e) {
       LOG.error(
-          "the plug-in {} is left out: it is no jar that can be read: {}", file, e.toString());
+          "skipping plugin {}: not a readable JAR file: {}", file, e.toString());
       return false;
     }
   }
@@ -68,7 +68,7 @@ public final class Plugins {
     try {
       return file.toUri().toURL();
     } catch (MalformedURLException e) {
-      throw new IllegalStateException("no URL of " + file, e);
+      throw new IllegalStateException("cannot create a URL for " + file, e);
     }
   }
 }

@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The entity types that a node serves: those that every node has, those that its configuration
- * declares, and those of a user's own, found on the class path or among plug-ins by {@link
- * ServiceLoader} as {@link HostedType}.
+ * The entity types that a node serves: the built-in types, the document types declared in its
+ * configuration, and custom types, which {@link ServiceLoader} discovers as {@link HostedType}
+ * providers on the class path or in plugins.
  */
 public final class ReadyMadeTypes {
   private static final Logger LOG = LoggerFactory.getLogger(ReadyMadeTypes.class);
@@ -22,24 +22,24 @@ public final class ReadyMadeTypes {
   private ReadyMadeTypes() {}
 
   /**
-   * Returns counter, cart, the named document types, and user types from the class path. A user
-   * type that fails to load is skipped and reported.
+   * Returns the built-in types, the given document types, and the custom types on the class path. A
+   * custom type that fails to load is skipped and logged.
    */
   public static List<HostedType<?, ?, ?>> with(Map<String, DocumentTypeConfig> documents) {
     return with(documents, ReadyMadeTypes.class.getClassLoader());
   }
 
   /**
-   * Returns the ready-made types and the user types from {@code plugins}; see {@link Plugins}. One
-   * that fails to load or has a duplicate name is skipped and reported, so that a broken jar does
-   * not stop the node from serving the rest.
+   * Returns the built-in types and the custom types from {@code plugins}; see {@link Plugins}. A
+   * type that fails to load or has a duplicate name is skipped and logged, so that a broken JAR
+   * file does not prevent the node from serving the other types.
    */
   public static List<HostedType<?, ?, ?>> with(
       Map<String, DocumentTypeConfig> documents, ClassLoader plugins) {
     return with(
         documents,
         plugins,
-        problem -> LOG.error("an entity type of your own is left out: {}", problem));
+        problem -> LOG.error("skipping a custom entity type: {}", problem));
   }
 
   static List<HostedType<?, ?, ?>> with(
@@ -76,9 +76,9 @@ public final class ReadyMadeTypes {
     HostedType<?, ?, ?> other = types.putIfAbsent(own.type().name(), own);
     if (other != null) {
       problems.accept(
-          ("there are two entity types by the name '" + own.type().name() + "': ")
-              + (other.getClass().getName() + " is served, " + own.getClass().getName())
-              + " is not; rename one, or take its jar away");
+          ("duplicate entity type name '" + own.type().name() + "': ")
+              + (other.getClass().getName() + " is served and " + own.getClass().getName())
+              + " is not; rename one of them, or remove its JAR file");
     }
   }
 

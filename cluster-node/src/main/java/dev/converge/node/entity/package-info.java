@@ -1,6 +1,5 @@
 /**
- * The entity types that a node serves: the ready-made ones under its configuration, and those of
- * plug-ins.
+ * The entity types that a node serves: the built-in types, as configured, and types from plugins.
  */
 @NullMarked
 package dev.converge.node.entity;

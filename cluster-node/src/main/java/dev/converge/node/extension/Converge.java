@@ -22,12 +22,13 @@ import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionIdProvider;
 
 /**
- * A Converge node in an actor system of your own, which is a member of a Pekko cluster. It reads
- * {@code converge} from the system's settings as a node does from its file, finds the other
- * members' nodes by itself, and stops with the system. What it replicates depends on the nodes
- * alone: it goes on whatever becomes of the cluster.
+ * A Pekko extension that runs a Converge node in an existing actor system that is a member of a
+ * Pekko cluster. The node reads the {@code converge} section of the system's configuration,
+ * discovers the other members' nodes automatically, and stops with the system. Replication runs
+ * directly between the nodes and continues regardless of the state of the Pekko cluster.
  *
- * <p>{@code converge.first-nodes} says how many nodes begin together. Each later one joins them.
+ * <p>{@code converge.first-nodes} is the number of nodes that bootstrap the replica set together.
+ * Nodes that start later join them.
  */
 public final class Converge implements Extension {
   private static final Id ID = new Id();
@@ -65,18 +66,19 @@ public final class Converge implements Extension {
   }
 
   /**
-   * Returns the node of a system. The first call starts it.
+   * Returns the extension of an actor system. The first call starts the node.
    *
-   * @throws IllegalArgumentException if the settings are wrong; the message names all that is
+   * @throws IllegalArgumentException if the configuration is invalid; the message lists all errors
    */
   public static Converge get(ClassicActorSystemProvider system) {
     return ID.get(system);
   }
 
   /**
-   * Returns the node, once the system is in a cluster and the node has met enough others to begin.
+   * Returns a stage that completes with the node once the system has joined a cluster and enough
+   * other nodes have been discovered.
    *
-   * @return fails with a {@link StartupException} if it cannot start
+   * @return a stage that fails with a {@link StartupException} if the node cannot start
    */
   public CompletionStage<ConvergeNode> started() {
     return started.minimalCompletionStage();
@@ -103,7 +105,7 @@ public final class Converge implements Extension {
                   node.stop(); // the system has stopped meanwhile
                 }
               } catch (StartupException | RuntimeException e) {
-                system.log().error(e, "Converge does not start");
+                system.log().error(e, "Converge failed to start");
                 started.completeExceptionally(e);
               }
             });
@@ -111,7 +113,7 @@ public final class Converge implements Extension {
   }
 
   private Done stop() {
-    started.completeExceptionally(new StartupException("the actor system stops"));
+    started.completeExceptionally(new StartupException("the actor system is shutting down"));
     try {
       started.join().stop();
     } catch (CompletionException e) {

@@ -33,7 +33,7 @@ record Member(String name, Endpoint http, Endpoint remote) {
   static Member parse(String text) {
     String[] words = text.split(" ", -1);
     if (words.length != 3) {
-      throw new IllegalArgumentException("not a member's word on its node: '" + text + "'");
+      throw new IllegalArgumentException("malformed node announcement from a cluster member: '" + text + "'");
     }
     return new Member(words[0], endpoint(words[1]), endpoint(words[2]));
   }
@@ -41,7 +41,7 @@ record Member(String name, Endpoint http, Endpoint remote) {
   private static Endpoint endpoint(String address) {
     int colon = address.lastIndexOf(':');
     if (colon < 1) {
-      throw new IllegalArgumentException("not an address as host:port: '" + address + "'");
+      throw new IllegalArgumentException("invalid address, expected host:port: '" + address + "'");
     }
     return new Endpoint(
         address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));

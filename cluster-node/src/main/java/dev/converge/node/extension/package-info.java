@@ -1,4 +1,4 @@
-/** Converge in an actor system of a program's own, which is a member of a Pekko cluster. */
+/** A Pekko extension that runs Converge in an application's own clustered actor system. */
 @NullMarked
 package dev.converge.node.extension;
 

@@ -26,21 +26,21 @@ public record EventDecoder<E>(EntityType<?, E, ?> type, int schemaVersion)
       throw new BadInputException(
           "event "
               + record.dot()
-              + " is of schema version "
+              + " has schema version "
               + record.schemaVersion()
-              + ", this program knows "
+              + ", but this program supports only up to version "
               + schemaVersion
-              + "; use a newer one");
+              + "; use a newer version");
     }
     try {
       ReplicatedEvent<E> event = record.event(decode(record.payload(), record.schemaVersion()));
       if (!event.hasContent(record.payload())) {
         throw new BadInputException(
-            "event " + record.dot() + " does not match its hash: the file was changed");
+            "event " + record.dot() + " does not match its hash: the file was modified");
       }
       return event;
     } catch (WireException | IllegalArgumentException e) {
-      throw new BadInputException("event " + record.dot() + " cannot be read: " + e.getMessage());
+      throw new BadInputException("event " + record.dot() + " cannot be decoded: " + e.getMessage());
     }
   }
 

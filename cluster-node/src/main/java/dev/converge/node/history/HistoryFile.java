@@ -84,25 +84,26 @@ public record HistoryFile(String type, String id, List<EventRecord> events) {
         || !first.path("type").isTextual()
         || !first.path("id").isTextual()) {
       throw new BadInputException(
-          "this is no exported history: GET /v1/entities/{type}/{id}/export makes one");
+          "the file is not an exported history; create one with GET"
+              + " /v1/entities/{type}/{id}/export");
     }
     if (first.path("version").asInt() != VERSION) {
       throw new BadInputException(
-          "the file is of version " + first.path("version") + ", this program reads " + VERSION);
+          "the file has format version " + first.path("version") + ", but this release reads only version " + VERSION);
     }
     List<EventRecord> events = new ArrayList<>();
     for (JsonNode line = reading.next(); line != null; line = reading.next()) {
       if (line.has("events")) {
         if (line.get("events").asLong() != events.size()) {
           throw new BadInputException(
-              "the file lacks events: it has " + events.size() + " of " + line.get("events"));
+              "the file is incomplete: it contains " + events.size() + " events instead of " + line.get("events"));
         }
         return new HistoryFile(first.get("type").textValue(), first.get("id").textValue(), events);
       }
       events.add(reading.event(line));
     }
     throw new BadInputException(
-        "the file was cut after " + events.size() + " events; export it again");
+        "the file is truncated after " + events.size() + " events; export it again");
   }
 
   private static final class Reading {
@@ -125,7 +126,7 @@ public record HistoryFile(String type, String id, List<EventRecord> events) {
       try {
         return Json.read(line.getBytes(StandardCharsets.UTF_8));
       } catch (BadInputException e) {
-        throw new BadInputException("line " + number + " is " + e.getMessage());
+        throw new BadInputException("line " + number + ": " + e.getMessage());
       }
     }
 

@@ -60,7 +60,8 @@ public record Replay(long events, String version, JsonNode state, long decided, 
       replica.load(events);
     } catch (IllegalStateException e) {
       throw new BadInputException(
-          "the history has a hole; where its beginning was compacted away, it is in the archive: "
+          "the history has a gap; if its oldest events were compacted, they are in the"
+              + " archive: "
               + e.getMessage());
     }
     JsonNode state = type.state(replica.state());

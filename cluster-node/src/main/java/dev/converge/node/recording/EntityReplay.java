@@ -101,7 +101,7 @@ final class EntityReplay<C, E, S> {
     rows = journal.stream().filter(row -> !covered.contains(row.record().dot())).toList();
     if (size(covered) + rows.size() != all) {
       throw new BadInputException(
-          "the recording lacks events of " + Json.text(name) + "; record again");
+          "the recording is missing events of " + Json.text(name) + "; record again");
     }
     events = rows.stream().map(row -> decoder.event(row.record())).toList();
     fold = new IndexedFold<>(entity.model(), new FoldOptions(name, false).withChecks(), start);
@@ -152,10 +152,10 @@ final class EntityReplay<C, E, S> {
 
   private Optional<Window> window(RecordedWrite write) {
     if (Decision.is(write.item().command())) {
-      return skip("a person's decision on a conflict");
+      return skip("manual conflict resolution");
     }
     if (Parts.referredTo(write.item().command()) != null) {
-      return skip("its first pieces came before the recording");
+      return skip("its first parts arrived before the recording started");
     }
     HybridTimestamp came = new HybridTimestamp(write.message().at(), 0);
     if (start.time().compareTo(came) >= 0) {
@@ -168,7 +168,7 @@ final class EntityReplay<C, E, S> {
     }
     List<ReplicatedEvent<E>> made = byRequest.get(write.request());
     if (made == null || made.get(0).time().compareTo(came) < 0) {
-      return skip("taken earlier, or by another gateway");
+      return skip("accepted earlier, or by another gateway");
     }
     HybridTimestamp time = made.get(0).time();
     return between(

@@ -52,17 +52,17 @@ public final class Findings {
   public List<String> lines() {
     List<String> lines = new ArrayList<>();
     lines.add("messages  " + messages + ", ended by " + end);
-    lines.add("writes    " + sameWrites + " decided the same");
+    lines.add("writes    " + sameWrites + " replayed with the same outcome");
     skipped.forEach(
-        (why, writes) -> lines.add("          " + writes + " not decided again: " + why));
+        (why, writes) -> lines.add("          " + writes + " skipped: " + why));
     lines.add("entities  " + sameEntities + " end in the same state");
     lines.addAll(differences);
     lines.add(
         isSame()
-            ? "The replay ends the same."
+            ? "The replay matches the recording."
             : different > 0
                 ? "Differences: " + different + "."
-                : "The recording has nothing to compare.");
+                : "The recording contains nothing to compare.");
     // Names and reasons come from the file, and must not steer a terminal.
     lines.replaceAll(line -> line.replaceAll("\\p{Cc}", "?"));
     return lines;

@@ -78,7 +78,7 @@ public final class TrafficReplay {
       }
     }
     throw new BadInputException(
-        "the recording was cut after line " + number + "; record again, and wait until it ends");
+        "the recording is truncated after line " + number + "; record again, and wait until the recording completes");
   }
 
   /** Takes a line, and tells whether it is the last. */
@@ -86,9 +86,9 @@ public final class TrafficReplay {
     if (gateway == null) {
       if (line.path("version").asInt() != Recorder.VERSION) {
         throw new BadInputException(
-            "the recording is of version "
+            "the recording has format version "
                 + line.path("version")
-                + ", this program reads "
+                + ", but this release reads only version "
                 + Recorder.VERSION);
       }
       gateway = ReplicaId.parse(line.required("replica").asText());
@@ -103,7 +103,7 @@ public final class TrafficReplay {
     } else if (line.has("end")) {
       if (!writes.isEmpty()) {
         throw new BadInputException(
-            "the recording lacks " + writes.size() + " of the entities that were written");
+            "the recording is missing " + writes.size() + " of the entities that were written");
       }
       findings.end = line.get("end").asText();
       return true;
@@ -121,7 +121,7 @@ public final class TrafficReplay {
     }
     for (RecordedWrite write : message.settled()) {
       if (write.isRefusedByGateway()) {
-        findings.skip("refused by the gateway (" + write.verdict().rule() + ")", 1);
+        findings.skip("rejected by the gateway (" + write.verdict().rule() + ")", 1);
       } else {
         writes
             .computeIfAbsent(write.key(), key -> new LinkedHashMap<>())
@@ -170,9 +170,9 @@ public final class TrafficReplay {
             .orElseThrow(
                 () ->
                     new BadInputException(
-                        "the entity type "
+                        "unknown entity type "
                             + Json.text(name)
-                            + " is not known here; name the node's configuration by --config FILE"));
+                            + "; pass the node's configuration with --config FILE"));
     new EntityReplay<>(type, line, rows, self, findings).run(own);
   }
 }

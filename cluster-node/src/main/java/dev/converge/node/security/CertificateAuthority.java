@@ -81,7 +81,7 @@ public final class CertificateAuthority {
     try {
       return new CertificateAuthority(folder);
     } catch (GeneralSecurityException e) {
-      throw new IOException("no certificate can be made: " + e.getMessage(), e);
+      throw new IOException("cannot create the certificate: " + e.getMessage(), e);
     }
   }
 
@@ -113,7 +113,7 @@ public final class CertificateAuthority {
   private static String checked(String name) {
     if (!name.matches(NAME) || name.equals("ca")) {
       throw new IllegalArgumentException(
-          "'" + name + "' is no name of a certificate: 1 to 64 of [A-Za-z0-9._-], and not ca");
+          "invalid certificate name '" + name + "': use 1 to 64 characters of [A-Za-z0-9._-]; the name ca is reserved");
     }
     return name;
   }
@@ -126,7 +126,7 @@ public final class CertificateAuthority {
       write(folder.resolve(name + ".key"), "PRIVATE KEY", pair.getPrivate().getEncoded(), true);
       write(folder.resolve(name + ".crt"), "CERTIFICATE", issued.getEncoded(), false);
     } catch (GeneralSecurityException e) {
-      throw new IOException("no certificate can be made: " + e.getMessage(), e);
+      throw new IOException("cannot create the certificate: " + e.getMessage(), e);
     }
   }
 
@@ -197,7 +197,7 @@ public final class CertificateAuthority {
           builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(signing));
       return new JcaX509CertificateConverter().getCertificate(issued);
     } catch (OperatorCreationException e) {
-      throw new GeneralSecurityException("the key of the authority cannot sign", e);
+      throw new GeneralSecurityException("cannot sign with the CA's private key", e);
     }
   }
 

@@ -46,11 +46,11 @@ record KeyFiles(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
     X509Certificate own = chain.get(0);
     if (!isOf(key, own.getPublicKey())) {
       throw new IOException(
-          files.key() + " is not the key of the first certificate in " + files.certificate());
+          files.key() + " does not match the first certificate in " + files.certificate());
     }
     Instant end = own.getNotAfter().toInstant();
     if (end.isBefore(Instant.now())) {
-      throw new IOException(files.certificate() + " ended at " + end + "; put a new one there");
+      throw new IOException(files.certificate() + " expired at " + end + "; replace the certificate");
     }
     return new KeyFiles(chain, key, authorities);
   }
@@ -63,7 +63,7 @@ record KeyFiles(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
   private static void parse(Path file, Use use) throws IOException {
     if (!Files.isReadable(file)) {
       throw new IOException(
-          file + (Files.exists(file) ? " cannot be read by this user" : " is not there"));
+          file + (Files.exists(file) ? " is not readable by this user" : " does not exist"));
     }
     try {
       for (Object part : parts(file)) {
@@ -88,7 +88,7 @@ record KeyFiles(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
   }
 
   private static IOException unreadable(Path file, Exception e) {
-    return new IOException(file + " has a part that cannot be read: " + e.getMessage(), e);
+    return new IOException(file + " contains a PEM block that cannot be parsed: " + e.getMessage(), e);
   }
 
   /** Returns all certificates of a PEM file; at least one. */
@@ -103,7 +103,7 @@ record KeyFiles(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
           }
         });
     if (found.isEmpty()) {
-      throw new IOException(file + " has no certificate in PEM (-----BEGIN CERTIFICATE-----)");
+      throw new IOException(file + " contains no PEM certificate (-----BEGIN CERTIFICATE-----)");
     }
     return List.copyOf(found);
   }
@@ -123,12 +123,12 @@ record KeyFiles(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
               || part instanceof PEMEncryptedKeyPair) {
             throw new IOException(
                 file
-                    + " is encrypted; write it without a passphrase (openssl pkey -in ... -out"
-                    + " ...) and let only the node's user read it");
+                    + " is encrypted; remove the passphrase (openssl pkey -in ... -out ...) and"
+                    + " make the file readable only by the node's user");
           }
         });
     if (found.isEmpty()) {
-      throw new IOException(file + " has no private key in PEM (-----BEGIN PRIVATE KEY-----)");
+      throw new IOException(file + " contains no PEM private key (-----BEGIN PRIVATE KEY-----)");
     }
     return found.get(0);
   }

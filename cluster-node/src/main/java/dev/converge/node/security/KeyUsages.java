@@ -36,8 +36,9 @@ final class KeyUsages {
             file
                 + " lacks the extended key usage "
                 + usage
-                + ", which connections between nodes need. Use a certificate of a private CA"
-                + " (converge certs), and set one of a public CA as http-certificate");
+                + ", which is required for connections between nodes. Use a certificate from a"
+                + " private CA (converge certs), and configure a certificate from a public CA as"
+                + " http-certificate");
       }
     }
   }

@@ -322,7 +322,7 @@ public final class NodeTls implements ConnectionTls {
     private void requireNode(X509Certificate[] chain) throws CertificateException {
       if (onlyNodes && !names.isNode(chain[0])) {
         throw refuse(
-            chain[0], "its certificate is not a node's; see converge.security.tls.nodes", null);
+            chain[0], "its certificate is not a node certificate; see converge.security.tls.nodes", null);
       }
     }
 
@@ -333,7 +333,7 @@ public final class NodeTls implements ConnectionTls {
         return "its certificate is valid only from " + from + " to " + until;
       }
       return KeyUsages.allows(certificate, usage)
-          ? "it is of no authority in " + files.authorities()
+          ? "its certificate is not signed by a CA in " + files.authorities()
           : "its certificate lacks the extended key usage " + usage;
     }
 
@@ -341,9 +341,9 @@ public final class NodeTls implements ConnectionTls {
         X509Certificate who, String why, @Nullable CertificateException cause) {
       String name = who.getSubjectX500Principal().getName();
       if (refused.size() < MAX_REFUSED && refused.add(name + why)) {
-        LOG.warn("{} is refused: {}", name, why);
+        LOG.warn("{} was rejected: {}", name, why);
       }
-      return new CertificateException(name + " is refused: " + why, cause);
+      return new CertificateException(name + " was rejected: " + why, cause);
     }
 
     @Override

@@ -126,12 +126,13 @@ final class WatchedKeys {
       trouble = "";
       onReload.run();
       warnings = WARNINGS.size();
-      LOG.info("{} is in use, until {}", files.certificate(), expires());
+      LOG.info("Reloaded certificate {}, valid until {}", files.certificate(), expires());
     } catch (IOException | GeneralSecurityException e) {
       failures.incrementAndGet();
       if (!trouble.equals(e.getMessage())) {
         trouble = String.valueOf(e.getMessage());
-        LOG.error("The files of converge.security.tls are not taken over yet: {}", trouble);
+        LOG.error("Cannot reload the files of converge.security.tls; the previous ones remain in"
+                + " use: {}", trouble);
       }
     }
   }
@@ -141,7 +142,7 @@ final class WatchedKeys {
     for (int i = 0; i < warnings; i++) {
       if (left.compareTo(WARNINGS.get(i)) < 0) {
         warnings = i;
-        LOG.warn("{} ends at {}; put a new one there", files.certificate(), expires());
+        LOG.warn("Certificate {} expires at {}; replace it", files.certificate(), expires());
       }
     }
   }

@@ -15,25 +15,26 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A quantity under a key that never goes below 0: {@link dev.converge.crdt.BoundedCounter} in a
- * form that can be removed, and whose writers can lose their memory.
+ * A counter in the store that never falls below 0. It is a variant of {@link
+ * dev.converge.crdt.BoundedCounter} that can be deleted and that tolerates writers losing their
+ * state.
  *
- * <p>Each writer has one dot with its {@linkplain RightsRow row}, which says by itself where the
- * rights came from that it has used up. So whatever of the rows is here, and whatever of them a
- * removal has seen, there is no less than nothing: what is here of a writer counts for 0 at least.
+ * <p>Each writer has one dot with a self-contained {@linkplain RightsRow row}, which records the
+ * origin of the rights that the writer has spent. Each writer therefore contributes at least 0 to
+ * the value, regardless of which rows have arrived and which rows a deletion has observed.
  *
- * <p><b>Lives.</b> A node that has started again, and may have forgotten what it did last, uses
- * nothing but what it has added since, until the gap between its lives is closed: in the gap may be
- * decrements. Then it has again the use of all that it had, and of what was given to it. Retired
- * nodes are not waited for. So if a node has lost decrements or transfers (a restart without store
- * durability, a power cut, a lost disk) and every node that had received them is retired, they are
- * undone, even if a majority had acknowledged them, and those rights can be spent again.
+ * <p><b>Restarts.</b> A node that has restarted may have lost its latest decrements. Until it has
+ * recovered the updates of its earlier process runs from its peers, it can spend only what it has
+ * added since the restart. It then regains its earlier rights and those transferred to it. It does
+ * not wait for retired nodes. So if a node has lost decrements or transfers (a restart without
+ * store durability, a power failure, a lost disk) and every node that had received them is retired,
+ * they are undone, even if a majority had acknowledged them, and those rights can be spent again.
  *
- * <p>A removal takes away the rows that it has seen. A change concurrent with it survives with its
- * writer's whole row, as of any counter in the store.
+ * <p>A deletion removes the rows that it has observed. As with any counter in the store, a
+ * concurrent update survives with its writer's entire row.
  *
- * <p>Immutable and thread-safe. Mutators return deltas. With {@code r} rows of which {@code t}
- * pairs have made transfers, all operations cost O(r + t · log t). Exact beyond 64 bits.
+ * <p>Immutable and thread-safe. Mutators return deltas. With {@code r} rows, of which {@code t}
+ * pairs have made transfers, all operations take O(r + t · log t). Values are exact beyond 64 bits.
  */
 public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue> {
   private static final CausalType<BoundedCounterValue> TYPE =
@@ -56,7 +57,7 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
   private static void check(DotFun<?> store) {
     for (Map.Entry<Dot, ?> e : store) {
       if (!(e.getValue() instanceof RightsRow row) || row.births().last() > e.getKey().sequence()) {
-        throw new IllegalArgumentException("at " + e.getKey() + " is no row of a bounded counter");
+        throw new IllegalArgumentException("the value at " + e.getKey() + " is not a bounded counter row");
       }
     }
   }
@@ -86,7 +87,7 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
     return ledger().balances();
   }
 
-  /** Returns the quantity, as far as it is seen here; never below 0. */
+  /** Returns the value according to the updates observed so far; never negative. */
   public BigInteger value() {
     return ledger().value();
   }
@@ -150,7 +151,7 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
 
   private static void requirePositive(BigInteger by) {
     if (by.signum() <= 0) {
-      throw new IllegalArgumentException("a counter changes by a positive number, not by " + by);
+      throw new IllegalArgumentException("the amount must be positive, but was " + by);
     }
   }
 
@@ -163,7 +164,7 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
   }
 
   /**
-   * Returns the delta that adds {@code by}, and gives {@code replica} the rights to it.
+   * Returns the delta that adds {@code by} and gives {@code replica} the rights to that amount.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
@@ -173,10 +174,10 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
   }
 
   /**
-   * Returns the delta that takes {@code by}, on behalf of {@code replica}.
+   * Returns the delta that subtracts {@code by}, using the rights of {@code replica}.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
-   * @throws NoRightsException if {@code replica} has fewer rights
+   * @throws NoRightsException if {@code replica} has insufficient rights
    */
   public BoundedCounterValue decrement(ReplicaId replica, BigInteger by) {
     requireRights(replica, by);
@@ -184,38 +185,38 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
   }
 
   /**
-   * Returns the delta that hands rights from one replica to another. The caller writes as {@code
-   * from}.
+   * Returns the delta that transfers rights from one replica to another. The caller must be writing
+   * as {@code from}.
    *
-   * @throws IllegalArgumentException if {@code by} is not positive, or both are one replica
-   * @throws NoRightsException if {@code from} has fewer rights
+   * @throws IllegalArgumentException if {@code by} is not positive, or the replicas are the same
+   * @throws NoRightsException if {@code from} has insufficient rights
    */
   public BoundedCounterValue transfer(ReplicaId from, ReplicaId to, BigInteger by) {
     if (from.equals(to)) {
-      throw new IllegalArgumentException("rights are transferred to another replica, not to " + to);
+      throw new IllegalArgumentException("rights must be transferred to another replica, but both replicas are " + to);
     }
     requireRights(from, by);
     return write(from, row -> row.giving(to, by));
   }
 
   /**
-   * Returns the operation by which a node takes over all rights of a retired node. Pass it to
-   * {@link DistributedData#update} as it is. It needs an answer from every member, within the
-   * timeout of the consistency level, or 5 s at the level local.
+   * Returns the operation with which a node takes over all rights of a retired node. Pass it to
+   * {@link DistributedData#update} unchanged. Every member must respond within the timeout of the
+   * consistency level, or within 5 s at the level local.
    *
    * <p>The update fails with a {@link NoRightsException} if that node is not retired or has no
-   * rights, or another node is taking them over; and with a {@link QuorumNotReachedException} that
-   * does not {@linkplain QuorumNotReachedException#stands stand} if a member does not answer. It is
-   * safe to repeat.
+   * rights, or if another node is taking them over. If a member does not respond, it fails with a
+   * {@link QuorumNotReachedException} that is not {@linkplain QuorumNotReachedException#stands
+   * committed}. It is safe to retry.
    *
-   * <p><b>Upgrade all members first;</b> this is not checked. A member of a version without
-   * takeovers acknowledges the claim but ignores it, and can spend the same rights.
+   * <p><b>Upgrade all members first;</b> this is not checked. A member whose release does not
+   * support takeovers acknowledges the claim but ignores it, and can spend the same rights.
    *
-   * <p>Otherwise a takeover spends rights twice only if the retired node itself has made decrements
-   * that no member had received at the time of the takeover, and at most by their amount.
+   * <p>Otherwise, rights can be spent twice only if the retired node made decrements that no member
+   * had received at the time of the takeover, and only up to the amount of those decrements.
    *
    * @param retired the name of the retired node
-   * @throws IllegalArgumentException if that is not a valid name
+   * @throws IllegalArgumentException if the name is not valid
    */
   public static Mutation<BoundedCounterValue> takeOver(String retired) {
     return new Takeover<BoundedCounterValue>(ReplicaId.of(retired), step -> step);
@@ -231,7 +232,7 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
     return causal.hashCode();
   }
 
-  /** Returns the value and what each has, {@code 7 {node-1=6, node-2=1}}. */
+  /** Returns the value and each replica's share, such as {@code 7 {node-1=6, node-2=1}}. */
   @Override
   public String toString() {
     return value() + " " + balances();

@@ -3,24 +3,24 @@ package dev.converge.node.store;
 import java.time.Duration;
 
 /**
- * The number of nodes that take part in an operation, including this one, and the time to wait for
- * them.
+ * A consistency level: the number of nodes, including this one, that must take part in an
+ * operation, and how long to wait for them.
  *
- * <p>Levels count against the present set of replicas, as those of entities do, or the configured
- * nodes while there is none: a node that is dead or cut off counts as one that did not answer.
- * {@code majority} means that a majority has the write (committed, where the store is durable), or
- * has given what it has for the read; so a majority read sees every majority write that completed
- * before it began, as long as fewer than a majority of processes have died in between. It is not
- * linearizability: concurrent operations have no order, and a write that failed to reach its quorum
- * stands and spreads.
+ * <p>As for entities, nodes are counted against the current replica set, or against the configured
+ * nodes until a replica set exists. A node that is down or unreachable counts as not responding.
+ * {@code majority} means that a majority has stored the write (committed it, if the store is
+ * durable), or has contributed its state to the read. A majority read therefore observes every
+ * majority write that completed before the read started, provided that fewer than a majority of the
+ * processes have died in between. This is not linearizability: concurrent operations are not
+ * ordered, and a write that fails to reach its quorum is not rolled back and is still replicated.
  *
- * @param level how many nodes
- * @param timeout how long to wait for them; has no meaning for {@link Level#LOCAL}
+ * @param level how many nodes must take part
+ * @param timeout how long to wait for them; ignored for {@link Level#LOCAL}
  */
 public record Consistency(Level level, Duration timeout) {
   /** The number of nodes that take part. */
   public enum Level {
-    /** This node alone. */
+    /** Only this node. */
     LOCAL,
     /** More than half of the nodes. */
     MAJORITY,
@@ -28,17 +28,18 @@ public record Consistency(Level level, Duration timeout) {
     ALL
   }
 
-  /** This node alone; never waits. */
+  /** Involves only this node and never waits for other nodes. */
   public static final Consistency LOCAL = new Consistency(Level.LOCAL, Duration.ZERO);
 
   /**
-   * Checks that a level that waits has a positive timeout.
+   * Checks that the timeout is positive if the level waits for other nodes.
    *
-   * @throws IllegalArgumentException if a level that waits has no time to
+   * @throws IllegalArgumentException if the level is not {@code LOCAL} and the timeout is not
+   *     positive
    */
   public Consistency {
     if (level != Level.LOCAL && (timeout.isNegative() || timeout.isZero())) {
-      throw new IllegalArgumentException("a level that waits needs a time above 0, not " + timeout);
+      throw new IllegalArgumentException("the timeout must be positive for majority and all, but was " + timeout);
     }
   }
 

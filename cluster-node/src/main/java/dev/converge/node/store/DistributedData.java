@@ -10,17 +10,17 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /**
- * A key-value store of CRDTs, in memory on every node.
+ * A key-value store of CRDTs, held in memory on every node.
  *
- * <p>With {@link Consistency#LOCAL} every operation is answered by this node alone, whatever the
- * state of the cluster. Where the store is kept in a database, an update is committed there when
- * its stage completes, and spreads from then on; else it is in this node's memory, and lost if the
- * process dies before another node has it. With {@code majority} or {@code all} the stage completes
- * only when so many nodes have it, committed where they commit.
+ * <p>With {@link Consistency#LOCAL}, this node serves every operation on its own, regardless of the
+ * state of the cluster. If the store is durable, an update is committed to the database before its
+ * stage completes, and is replicated afterwards. Otherwise the update is only in this node's
+ * memory, and is lost if the process dies before another node has received it. With {@code
+ * majority} or {@code all}, the stage completes only when the required number of nodes have stored
+ * the update, and committed it if they are durable.
  *
- * <p>Thread-safe. Stages complete exceptionally with a {@link StoreException} that says what the
- * caller may do now; stages that wait for other nodes complete on a thread that must not be
- * blocked.
+ * <p>Thread-safe. Stages fail with a {@link StoreException} that describes how the caller can
+ * proceed. Stages that wait for other nodes complete on a thread that must not be blocked.
  *
  * <pre>{@code
  * Key<CausalPNCounter> hits = Key.of("hits", StoreType.PNCOUNTER);
@@ -29,71 +29,75 @@ import java.util.function.IntConsumer;
  */
 public interface DistributedData {
   /**
-   * Changes the value of a key, which is created at first use.
+   * Updates the value of a key, creating the key if it does not exist. Takes O(log n) in addition
+   * to the cost of the mutation.
    *
    * @param mutation returns the delta of the change; see {@link Mutation}
-   * @return the value after the change, as this node sees it. Fails with {@link
-   *     KeyTypeMismatchException} or {@link StoreLimitException} if nothing was done, with {@link
-   *     QuorumNotReachedException} if the write stands here but too few nodes have said that they
-   *     have it, and with whatever {@code mutation} throws. Cost: that of the mutation, and O(log
-   *     n).
+   * @return the value on this node after the update. Fails with {@link KeyTypeMismatchException} or
+   *     {@link StoreLimitException} if nothing was changed, with {@link QuorumNotReachedException}
+   *     if the write was applied locally but too few nodes acknowledged it, and with any exception
+   *     that {@code mutation} throws.
    */
   <V extends CausalCrdt<V>> CompletionStage<V> update(
       Key<V> key, Mutation<V> mutation, Consistency consistency);
 
   /**
-   * Returns the value of a key; empty if the key is not there.
+   * Returns the value of a key; empty if the key does not exist.
    *
-   * @return fails with {@link KeyTypeMismatchException} if the key shows a value of another type,
-   *     and with {@link QuorumNotReachedException} if too few nodes have answered
+   * @return a stage that fails with {@link KeyTypeMismatchException} if the key's visible value has
+   *     another type, and with {@link QuorumNotReachedException} if too few nodes respond
    */
   <V extends CausalCrdt<V>> CompletionStage<Optional<V>> get(Key<V> key, Consistency consistency);
 
   /**
-   * Returns the entry under {@code key}, of whatever type; empty if the key is not there. Fails as
-   * {@link #get} does.
+   * Returns the entry for {@code key}, whatever its type; empty if the key does not exist. Fails in
+   * the same way as {@link #get}.
    */
   CompletionStage<Optional<Entry>> find(String key, Consistency consistency);
 
   /**
-   * Returns the entry under {@code key} once this node has all of it that a session has seen
-   * elsewhere: the nodes where that was are asked, if there are any.
+   * Returns the entry for {@code key}, including everything that the session has observed of it on
+   * other nodes. This node first catches up from those nodes, if there are any.
    *
-   * @param timeout how long to wait for them
-   * @return fails with {@link QuorumNotReachedException} if one of them has not answered in time
+   * @param timeout how long to wait for those nodes
+   * @return a stage that fails with {@link QuorumNotReachedException} if one of them does not
+   *     respond in time
    */
   CompletionStage<Optional<Entry>> find(String key, StoreSession session, Duration timeout);
 
   /**
-   * Returns the session of a client that has read or written {@code key} here: to be {@linkplain
-   * StoreSession#merge merged} with what was seen before, and given to {@link #find(String,
-   * StoreSession, Duration)} at whichever node. A {@code find} with a session has all of that:
-   * {@link StoreSession#replacedBy}.
+   * Returns the session of a client that has read or written {@code key} on this node. {@linkplain
+   * StoreSession#merge Merge} it with the client's earlier session, and pass the result to {@link
+   * #find(String, StoreSession, Duration)} on any node. After such a {@code find}, this node has
+   * caught up on the key, so use {@link StoreSession#replacedBy} instead of merging.
    */
   StoreSession seen(String key);
 
   /**
-   * Removes what this node sees under {@code key}, of all types. A concurrent update survives. The
-   * key can be used again at once, with any type; nothing of it stays behind.
+   * Deletes the values of all types that this node has observed under {@code key}. A concurrent
+   * update survives the deletion. The key leaves no tombstone and can be reused immediately, with
+   * any type.
    *
-   * @return whether there was something to remove; fails with {@link QuorumNotReachedException}
+   * @return whether there was anything to delete; fails with {@link QuorumNotReachedException} if
+   *     too few nodes acknowledge the deletion
    */
   CompletionStage<Boolean> delete(String key, Consistency consistency);
 
   /**
-   * Returns the keys that this node sees, sorted by code point. O(log keys + limit).
+   * Returns a page of the entries on this node, sorted by key in code point order. O(log keys +
+   * limit).
    *
-   * @param prefix what they start with; {@code ""} for all
-   * @param after the last key of the page before; {@code ""} for the first page
-   * @param limit how many at most, from 1
+   * @param prefix the key prefix; {@code ""} for all keys
+   * @param after the last key of the previous page; {@code ""} for the first page
+   * @param limit the maximum number of entries; at least 1
    */
   List<Entry> keys(String prefix, String after, int limit);
 
   /**
-   * Tells {@code listener} what {@code key} holds now, and after each change. Changes in quick
-   * succession may arrive as one, never in another order; the last one always arrives.
+   * Calls {@code listener} with the current content of {@code key}, and again after each change.
+   * Rapid changes may be coalesced but are never reordered, and the latest one is always delivered.
    *
-   * @param listener called by one thread at a time; must not block. What it throws is logged.
+   * @param listener called by one thread at a time; must not block. Its exceptions are logged.
    */
   Subscription subscribe(String key, Consumer<Change> listener);
 
@@ -101,33 +105,35 @@ public interface DistributedData {
   Subscription subscribePrefix(String prefix, Consumer<Change> listener);
 
   /**
-   * Subscribes to a prefix and signals when all initially present keys have been reported. For
-   * callers that mirror the keys across subscriptions: a key not reported by then is gone.
+   * Subscribes to a prefix and signals when all keys that existed initially have been reported. A
+   * caller that mirrors the keys across subscriptions can treat any key not reported by then as
+   * deleted.
    *
-   * @param present called once, as {@code listener} is, with how many keys there were
+   * @param present called once with the initial number of keys, under the same threading rules as
+   *     {@code listener}
    */
   default Subscription subscribePrefix(
       String prefix, Consumer<Change> listener, IntConsumer present) {
-    throw new UnsupportedOperationException(getClass() + " does not say when all is told");
+    throw new UnsupportedOperationException(getClass() + " does not support signaling the end of the initial keys");
   }
 
   /**
    * A key's content after a change.
    *
    * @param key the key
-   * @param entry what is there; empty if the key is not there (any more)
+   * @param entry the current entry; empty if the key does not exist or was deleted
    */
   record Change(String key, Optional<Entry> entry) {}
 
-  /** An interest in changes, until closed. */
+  /** A subscription to changes, which is active until it is closed. */
   interface Subscription extends AutoCloseable {
-    /** Ends it; a call that has begun may still be under way. Idempotent. */
+    /** Cancels the subscription. A listener call in progress may still complete. Idempotent. */
     @Override
     void close();
 
     /**
-     * Completes when it is closed, or the node has stopped. Where that starts again within the
-     * process, its new store is to be subscribed to.
+     * Returns a stage that completes when the subscription is closed or the node stops. If the node
+     * restarts within the process, subscribe again to its new store.
      */
     default CompletionStage<Void> ended() {
       return new CompletableFuture<>();

@@ -7,14 +7,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An element of a set: a text or a number. Numbers are equal by value: 1, 1.0 and 1e0 are one
- * element. Immutable.
+ * An element of a set: a string or a number. Numbers are compared by value, so 1, 1.0 and 1e0 are
+ * the same element. Immutable.
  *
- * <p>Ordered: numbers before texts, numbers by value, texts by their UTF-16 code units.
+ * <p>Numbers sort before strings. Numbers are ordered by value, and strings by UTF-16 code units.
  */
 public sealed interface Element extends Comparable<Element> {
   /**
-   * A text.
+   * A string.
    *
    * @param value valid Unicode
    */
@@ -22,11 +22,11 @@ public sealed interface Element extends Comparable<Element> {
     /**
      * Rejects unpaired surrogates.
      *
-     * @throws IllegalArgumentException if it has half a surrogate pair
+     * @throws IllegalArgumentException if the string contains an unpaired surrogate
      */
     public Text {
       if (!Json.isWellFormed(value)) {
-        throw new IllegalArgumentException("a text with half a surrogate pair is no valid Unicode");
+        throw new IllegalArgumentException("the string contains an unpaired surrogate, which is not valid Unicode");
       }
     }
 
@@ -51,10 +51,10 @@ public sealed interface Element extends Comparable<Element> {
   /**
    * A number.
    *
-   * @param value normalised: without trailing zeros
+   * @param value the number, normalized by removing trailing zeros
    */
   record Numeric(BigDecimal value) implements Element {
-    /** Normalises the number. */
+    /** Normalizes the number. */
     public Numeric {
       Objects.requireNonNull(value, "value");
       value = value.stripTrailingZeros();
@@ -66,7 +66,7 @@ public sealed interface Element extends Comparable<Element> {
     }
   }
 
-  /** Returns a text element. */
+  /** Returns a string element. */
   static Element of(String text) {
     return new Text(text);
   }

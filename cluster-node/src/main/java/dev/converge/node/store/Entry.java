@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The content of a key: the value that is shown, and shadowed ones if the key was created with
- * several types at once. Immutable.
+ * The content of a key: its visible value, and any shadowed values if the key was created
+ * concurrently with different types. Immutable.
  *
  * @param key the key
- * @param types the names of the types, the shown one first; never empty
+ * @param types the names of the types, with the visible one first; never empty
  * @param value all values under the key
  */
 public record Entry(String key, List<String> types, Variant value) {
@@ -24,19 +24,19 @@ public record Entry(String key, List<String> types, Variant value) {
   }
 
   /**
-   * Returns the name of the type that all nodes show: of the types in use, that with the smallest
-   * creation dot.
+   * Returns the name of the visible type, which is the same on all nodes: the type in use that has
+   * the smallest creation dot.
    */
   public String type() {
     return types.get(0);
   }
 
-  /** Returns the names of the types that are there and not shown. */
+  /** Returns the names of the types that are present but not visible. */
   public List<String> shadowed() {
     return types.subList(1, types.size());
   }
 
-  /** Returns the value of one type, shown or shadowed; empty if there is none. */
+  /** Returns the value of the given type, visible or shadowed; empty if there is no such value. */
   public <V extends CausalCrdt<V>> Optional<V> get(StoreType<V> type) {
     return value.get(type.causal());
   }

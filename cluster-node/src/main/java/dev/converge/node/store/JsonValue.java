@@ -7,30 +7,30 @@ import dev.converge.node.json.Numbers;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A JSON value that is compared, kept and sent as its text. Immutable.
+ * A JSON value that is compared, stored and replicated in its serialized form. Immutable.
  *
- * @param text JSON, as {@link #of} writes it
+ * @param text the JSON, as serialized by {@link #of}
  */
 public record JsonValue(String text) {
   /**
-   * Returns a value from its tree. O(size).
+   * Creates a value from a JSON tree. O(size).
    *
-   * @throws BadInputException if a text in it is no valid Unicode, or a number is too long to be
-   *     written out
+   * @throws BadInputException if a string is not valid Unicode, or a number is too long to
+   *     serialize
    */
   public static JsonValue of(JsonNode node) {
     if (!Json.isWellFormed(node)) {
       throw new BadInputException(
-          "a text in the value has half a surrogate pair, which is no valid Unicode");
+          "a string in the value contains an unpaired surrogate, which is not valid Unicode");
     }
     Numbers.check(node);
     return new JsonValue(new String(Json.write(node), StandardCharsets.UTF_8));
   }
 
   /**
-   * Returns a value from a text that came from outside. O(size).
+   * Parses a value from untrusted JSON text. O(size).
    *
-   * @throws IllegalArgumentException if it is no JSON
+   * @throws IllegalArgumentException if the text is not valid JSON
    */
   public static JsonValue parse(String text) {
     try {
@@ -38,7 +38,7 @@ public record JsonValue(String text) {
       value.tree();
       return value;
     } catch (BadInputException e) {
-      throw new IllegalArgumentException("a register holds no JSON: " + e.getMessage(), e);
+      throw new IllegalArgumentException("invalid register value: " + e.getMessage(), e);
     }
   }
 

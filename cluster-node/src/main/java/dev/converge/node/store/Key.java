@@ -13,51 +13,52 @@ import java.util.Objects;
  * @param type the type
  */
 public record Key<V extends CausalCrdt<V>>(String name, StoreType<V> type) {
-  /** The longest name, in bytes of UTF-8. */
+  /** The maximum length of a name, in bytes of UTF-8. */
   public static final int MAX_BYTES = 512;
 
   /**
    * Validates the name and requires a type.
    *
-   * @throws StoreLimitException if the name is too short, too long or no valid Unicode
+   * @throws StoreLimitException if the name is empty, too long or not valid Unicode
    */
   public Key {
     Objects.requireNonNull(type, "type");
     check(name);
   }
 
-  /** Returns the key {@code name} of this type. */
+  /** Returns a key with the given name and type. */
   public static <V extends CausalCrdt<V>> Key<V> of(String name, StoreType<V> type) {
     return new Key<>(name, type);
   }
 
   /**
-   * Checks the name of a key that may be there.
+   * Validates the name of a key that may already exist.
    *
-   * @throws StoreLimitException if the name is too short, too long or no valid Unicode
+   * @throws StoreLimitException if the name is empty, too long or not valid Unicode
    */
   public static void check(String name) {
     int bytes = name.getBytes(StandardCharsets.UTF_8).length;
     if (bytes < 1 || bytes > MAX_BYTES) {
       throw StoreLimitException.badKey(
-          "a key has 1 to " + MAX_BYTES + " bytes of UTF-8, not " + bytes);
+          "a key must have 1 to " + MAX_BYTES + " bytes of UTF-8, but has " + bytes);
     }
     if (name.indexOf('\0') >= 0 || !Json.isWellFormed(name)) {
-      throw StoreLimitException.badKey("a key is valid Unicode without the character U+0000");
+      throw StoreLimitException.badKey("a key must be valid Unicode and must not contain U+0000");
     }
   }
 
   /**
-   * Checks the name of a key that is to come into being. No URL can name {@code .} and {@code ..},
-   * and U+FFFD is what a decoder leaves of broken text.
+   * Validates the name of a key that is about to be created. This also rejects {@code .} and {@code
+   * ..}, which cannot be addressed in a URL, and names that contain U+FFFD, which decoders
+   * substitute for malformed input.
    *
-   * @throws StoreLimitException as {@link #check} does, and for these
+   * @throws StoreLimitException if {@link #check} fails, or for one of these names
    */
   public static void checkNew(String name) {
     check(name);
     if (!isForNew(name)) {
       throw StoreLimitException.badKey(
-          "a new key is neither '.' nor '..', and is valid UTF-8, without U+FFFD");
+          "a new key must not be '.' or '..', and must be valid UTF-8 without U+FFFD");
     }
   }
 

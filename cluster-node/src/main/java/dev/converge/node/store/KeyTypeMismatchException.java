@@ -1,7 +1,8 @@
 package dev.converge.node.store;
 
 /**
- * The key shows a value of another type. Nothing was done; delete the key first, or use its type.
+ * The key's visible value has another type. Nothing was changed. Use the existing type, or delete
+ * the key first.
  */
 public final class KeyTypeMismatchException extends StoreException {
   private static final long serialVersionUID = 1L;
@@ -22,12 +23,12 @@ public final class KeyTypeMismatchException extends StoreException {
     this.asked = asked;
   }
 
-  /** Returns the name of the type that is there. */
+  /** Returns the name of the existing type. */
   public String present() {
     return present;
   }
 
-  /** Returns the name of the type that was asked for. */
+  /** Returns the name of the requested type. */
   public String asked() {
     return asked;
   }

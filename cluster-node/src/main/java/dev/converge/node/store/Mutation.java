@@ -1,8 +1,8 @@
 package dev.converge.node.store;
 
 /**
- * One operation on a value, as a pure function: it may run under a lock, so it must be quick and
- * must not call the store.
+ * An operation on a value, expressed as a pure function. It may run under a lock, so it must be
+ * fast and must not call the store.
  *
  * @param <V> the type of the value
  */
@@ -11,8 +11,8 @@ public interface Mutation<V> {
   /**
    * Returns the delta of the operation, not the new value.
    *
-   * @param value the present value; the type's empty one if there is none
-   * @param writer in whose name, and when
+   * @param value the current value; the type's empty value if the key does not exist
+   * @param writer the replica id and clock to write with
    */
   V apply(V value, Writer writer);
 }

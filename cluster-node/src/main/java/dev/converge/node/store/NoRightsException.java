@@ -4,8 +4,8 @@ import dev.converge.crdt.clock.ReplicaId;
 import java.math.BigInteger;
 
 /**
- * A node wanted to take or hand on more of a bounded counter than it has rights to. Nothing was
- * done. The caller may take less, or ask for a transfer from a node that has rights.
+ * A node tried to decrement or transfer more of a bounded counter than it has rights to. Nothing
+ * was changed. Use a smaller amount, or request a transfer from a node that has rights.
  */
 public final class NoRightsException extends StoreException {
   private static final long serialVersionUID = 1L;
@@ -20,16 +20,16 @@ public final class NoRightsException extends StoreException {
             + replica
             + " has rights to "
             + rights
-            + ", not to "
+            + ", but needs "
             + wanted
-            + ", of the "
+            + " (the counter's value is "
             + value
-            + " that there are; take less, or have rights transferred to it at a node that has them,"
-            + " or take over those of a retired node"
+            + "); use a smaller amount, transfer rights from a node that has them, or take over"
+            + " the rights of a retired node"
             + (isAll
                 ? ""
-                : "; rights from before its last start, and those given to it, can be used once it"
-                    + " has met all other nodes"));
+                : "; rights from before its last start, and rights transferred to it,"
+                        + " become usable once it has synchronized with all other nodes"));
     this.wanted = wanted;
     this.rights = rights;
   }

@@ -7,12 +7,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Too few nodes answered in time. A write stands on this node all the same and will spread: {@link
- * #again} waits on for it, without writing again. A read may be repeated, or made at {@link
- * Consistency#LOCAL}.
+ * Too few nodes responded within the timeout. A write is still committed on this node and will be
+ * replicated; {@link #again} resumes waiting for it without repeating it. A read can be retried,
+ * or made with {@link Consistency#LOCAL}.
  *
- * <p>At any level, a write is {@linkplain #isPending pending} instead if this node's own database
- * failed before it was saved.
+ * <p>At any consistency level, a write is {@linkplain #isPending pending} instead of committed if
+ * this node's database failed before the write was saved.
  */
 public final class QuorumNotReachedException extends StoreException {
   private static final long serialVersionUID = 1L;
@@ -40,8 +40,8 @@ public final class QuorumNotReachedException extends StoreException {
   static QuorumNotReachedException ofWrite(
       int reached, int required, Duration waited, Standing write) {
     return new QuorumNotReachedException(
-        counted("confirmed the write", reached, required, waited)
-            + "; the write stands locally and will spread",
+        counted("acknowledged the write", reached, required, waited)
+            + "; the write is committed locally and will be replicated",
         reached,
         required,
         write);
@@ -58,8 +58,8 @@ public final class QuorumNotReachedException extends StoreException {
 
   static QuorumNotReachedException ofRead(int reached, int required, Duration waited) {
     return new QuorumNotReachedException(
-        counted("answered the read", reached, required, waited)
-            + "; ask again, or read with consistency local",
+        counted("responded to the read", reached, required, waited)
+            + "; retry, or read with consistency local",
         reached,
         required,
         null);
@@ -67,11 +67,11 @@ public final class QuorumNotReachedException extends StoreException {
 
   static QuorumNotReachedException ofTakeover(int reached, int required) {
     return new QuorumNotReachedException(
-        "a takeover of rights needs all "
+        "a takeover of rights requires all "
             + required
-            + " members, and "
+            + " members, but only "
             + reached
-            + " answered in time; nothing was taken over, retry when all are up",
+            + " responded in time; nothing was taken over, so retry when all members are up",
         reached,
         required,
         null);
@@ -81,28 +81,28 @@ public final class QuorumNotReachedException extends StoreException {
     return reached
         + " of the "
         + required
-        + " nodes needed have "
+        + " required nodes "
         + did
         + " within "
         + waited.toMillis()
         + " ms";
   }
 
-  /** Returns whether it was a write, which is done on this node and will spread. */
+  /** Returns whether the operation was a write that is committed locally and will be replicated. */
   public boolean stands() {
     return write != null && reached > 0;
   }
 
   /**
-   * Returns whether it was a write that is only in this node's memory. It is saved and replicated
-   * if the database recovers before the node stops, and is lost otherwise. Call {@link #again}
-   * instead of repeating it.
+   * Returns whether the operation was a write that exists only in this node's memory. It is saved
+   * and replicated if the database recovers before the node stops, and is lost otherwise. Call
+   * {@link #again} instead of repeating it.
    */
   public boolean isPending() {
     return write != null && reached == 0;
   }
 
-  /** Returns how many nodes took part, this one included. */
+  /** Returns the number of nodes that took part, including this one. */
   public int reached() {
     return reached;
   }
@@ -121,15 +121,15 @@ public final class QuorumNotReachedException extends StoreException {
   }
 
   /**
-   * Waits until as many nodes have the write as were needed, without writing again.
+   * Waits again for the required number of nodes to acknowledge the write, without repeating it.
    *
-   * @param timeout how long, above 0
-   * @return fails as the write did if they still have not answered
-   * @throws IllegalStateException if it was a read
+   * @param timeout how long to wait; must be positive
+   * @return a stage that fails in the same way as the write if too few nodes respond in time
+   * @throws IllegalStateException if the operation was a read
    */
   public CompletionStage<Void> again(Duration timeout) {
     if (write == null) {
-      throw new IllegalStateException("a read is made again, not waited for");
+      throw new IllegalStateException("only a write can be awaited again; retry this operation instead");
     }
     return write.again().apply(timeout);
   }

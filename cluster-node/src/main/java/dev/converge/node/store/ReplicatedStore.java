@@ -45,14 +45,15 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@link DistributedData} on this node, kept the same as on the others by an {@link StoreSync}.
+ * The implementation of {@link DistributedData} on this node, which a {@link StoreSync}
+ * synchronizes with the other nodes.
  *
- * <p>The data belongs to this object and lives as long as the process, whoever it talks to. So one
- * writer serves for the whole life of the process: its memory, and with it the dots it has used, is
- * never lost while the process lives.
+ * <p>This object owns the data, which is unaffected by changes of connections or cluster systems.
+ * One writer therefore serves the entire process run, and never loses track of the dots that it has
+ * used.
  *
- * <p>With a {@link StoreDatabase}, writes are complete when they are saved, other nodes hear of
- * them then, and a new process finds all there.
+ * <p>With a {@link StoreDatabase}, a write completes and is replicated only after it has been
+ * saved, and the data survives a restart.
  */
 public final class ReplicatedStore implements DistributedData, AutoCloseable {
   private static final int MAX_PREFIX_KEYS = Integer.MAX_VALUE;
@@ -73,16 +74,16 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   private @Nullable ActorRef actor;
 
   /**
-   * Creates a store in memory.
+   * Creates an in-memory store.
    *
    * @param name the node's configured name
-   * @param incarnations gives a number that no earlier process of this name has used, larger than
-   *     theirs, and with room between two for the writes of a life; asked once
+   * @param incarnations called once; returns a number that exceeds those of all earlier process
+   *     runs of this node by enough to leave room for the writes of a run
    * @param clock the node's clock
-   * @param nodes how many nodes are configured, this one included: what majority and all are
-   *     counted against
-   * @param limits how large values may grow
-   * @param listeners runs listeners to changes
+   * @param nodes the number of configured nodes, including this one, against which the levels
+   *     majority and all are counted
+   * @param limits the size limits of values
+   * @param listeners the executor that runs change listeners
    */
   public ReplicatedStore(
       String name,
@@ -95,10 +96,10 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   }
 
   /**
-   * Creates a store with what {@code database} has of it. Reads all of it: O(bytes).
+   * Creates a store and loads its entire content from {@code database}. O(bytes).
    *
-   * @param database where it is kept, which is closed with the store; null for memory alone
-   * @throws StoreDatabaseException if it cannot be read
+   * @param database the database, which is closed with the store; null for an in-memory store
+   * @throws StoreDatabaseException if the database cannot be read
    */
   public ReplicatedStore(
       String name,
@@ -114,8 +115,8 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   /**
    * Creates a store in which idle keys expire.
    *
-   * @param expiry which
-   * @throws StoreDatabaseException as above
+   * @param expiry the expiry rules
+   * @throws StoreDatabaseException if the database cannot be read
    */
   public ReplicatedStore(
       String name,
@@ -127,7 +128,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
       @Nullable StoreDatabase database,
       StoreExpiry expiry) {
     if (nodes < 1) {
-      throw new IllegalArgumentException("a cluster has at least one node, not " + nodes);
+      throw new IllegalArgumentException("nodes must be at least 1, but was " + nodes);
     }
     long process = incarnations.getAsLong();
     this.nodes = nodes;
@@ -157,15 +158,16 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   }
 
   /**
-   * Completes when nothing is saved any more, or no key expires, with the reason: an {@link Error}
-   * in a thread, or a {@link dev.converge.pekko.journal.FencedException} if another process has
-   * opened the database since. The node is to end.
+   * Returns a stage that completes with the cause when saving or key expiry has stopped permanently:
+   * an {@link Error} in a background thread, or a {@link
+   * dev.converge.pekko.journal.FencedException} if another process has opened the database. The
+   * node must then stop.
    */
   public CompletionStage<Throwable> ended() {
     return ended;
   }
 
-  /** Returns whether the store can take writes, for the node's health. */
+  /** Returns whether the store can accept writes, for the node's health check. */
   public StoreCondition condition() {
     return condition;
   }
@@ -181,12 +183,12 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   }
 
   /**
-   * Exchanges with other nodes by these connections, for as long as the store is open.
+   * Replicates with other nodes over the given connections until the store is closed.
    *
-   * @param connections must say where they stand
-   * @param members the names of the present set of replicas, this node's among them, of which
-   *     majority and all are counted; none as long as this node belongs to no set: then those count
-   *     that are configured
+   * @param connections the transport, which must report the state of its connections
+   * @param members the names in the current replica set, including this node, against which the
+   *     levels majority and all are counted. While this node is not in a replica set, the result is
+   *     empty and the configured nodes are counted instead
    */
   public void connect(PeerTransport connections, Supplier<Set<String>> members) {
     replicas = members;
@@ -194,8 +196,8 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   }
 
   /**
-   * Names the nodes that are gone for good. Sessions, expiry and restarts do not wait for them, and
-   * their rights to bounded counters can be taken over.
+   * Sets the predicate that identifies retired nodes. Sessions, expiry and restarts do not wait for
+   * these nodes, and their rights to bounded counters can be taken over.
    */
   public void retiredWhere(Predicate<String> isRetired) {
     this.isRetired = isRetired;
@@ -203,14 +205,15 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   }
 
   /**
-   * Exchanges through {@code system} too, with nodes to which no connection stands. Its settings
-   * include {@code converge-store.conf}. It need not be a member of a cluster yet.
+   * Also replicates through {@code system}, with nodes to which there is no direct connection. The
+   * system's configuration must include {@code converge-store.conf}. It need not be a cluster
+   * member yet.
    *
-   * @throws IllegalStateException if the store is attached
+   * @throws IllegalStateException if the store is already attached
    */
   public synchronized void attach(ClassicActorSystemProvider system) {
     if (actor != null) {
-      throw new IllegalStateException("the store is attached already; detach it first");
+      throw new IllegalStateException("the store is already attached; detach it first");
     }
     actor =
         ((ExtendedActorSystem) system.classicSystem())
@@ -219,9 +222,9 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   }
 
   /**
-   * Stops to use that system; call it before the ActorSystem ends. Idempotent.
+   * Stops using the attached actor system. Call this before the system terminates. Idempotent.
    *
-   * @return completes at once: all that matters is here already
+   * @return a completed stage, because the actor system holds no state that must be handed over
    */
   public synchronized CompletionStage<Void> detach() {
     ActorRef ending = actor;
@@ -233,7 +236,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** Attaches the store to each cluster system in turn. */
+  /** Returns a listener that attaches the store to each new cluster system. */
   public ClusterListener listener() {
     return new ClusterListener() {
       @Override
@@ -249,8 +252,8 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   }
 
   /**
-   * Detaches, saves what is not saved yet, closes the database, and ends all subscriptions. What
-   * waits for other nodes fails when its time is up.
+   * Detaches the store, saves unsaved changes, closes the database and ends all subscriptions.
+   * Operations that are waiting for other nodes fail when their timeout expires.
    */
   @Override
   public void close() {
@@ -297,7 +300,8 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   }
 
   /**
-   * Returns the size of the present set of replicas; while there is none, of the configured one.
+   * Returns the size of the current replica set, or the number of configured nodes until a replica
+   * set exists.
    */
   public int nodes() {
     int size = replicas.get().size();
@@ -479,20 +483,20 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   @Override
   public List<Entry> keys(String prefix, String after, int limit) {
     if (limit < 1) {
-      throw new IllegalArgumentException("a page has at least one key, not " + limit);
+      throw new IllegalArgumentException("limit must be at least 1, but was " + limit);
     }
     return local.keys(prefix, after, limit);
   }
 
   /**
-   * Returns whether the store has got, since its start, what the others had that it could reach.
-   * Before, it may lack keys that they show.
+   * Returns whether the store has caught up with all reachable peers since it started. Until then,
+   * it may be missing keys that they have.
    */
   public boolean hasMetPeers() {
     return loop.hasMetPeers();
   }
 
-  /** Returns the number of keys that this node sees. O(1). */
+  /** Returns the number of keys on this node. O(1). */
   public int size() {
     return local.size();
   }

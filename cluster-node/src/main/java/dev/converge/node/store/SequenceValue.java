@@ -20,29 +20,29 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list or a text under a key: deltas of {@link dev.converge.crdt.sequence.RGA} or {@link
- * dev.converge.crdt.sequence.Text}, each at a dot, whose join is the value.
+ * A list or text in the store. It consists of deltas of {@link dev.converge.crdt.sequence.RGA} or
+ * {@link dev.converge.crdt.sequence.Text}, each stored at a dot; the value is their join.
  *
- * <p><b>Parts.</b> An edit is a part. Its writer rewrites its own last parts into one as they
- * become as heavy as what is added, as a log-structured merge-tree does, up to some 32 KiB: so of
- * {@code e} edits in {@code n} bytes there are O(log e + n / 32 KiB) parts a writer, and an edit is
- * written O(log e) times.
+ * <p><b>Parts.</b> Each edit creates a part. As in a log-structured merge-tree, a writer merges its
+ * most recent parts into the new one when they are no larger than it, up to about 32 KiB. For
+ * {@code e} edits totaling {@code n} bytes, each writer therefore has O(log e + n / 32 KiB) parts,
+ * and each edit is written O(log e) times.
  *
- * <p><b>Generations.</b> The first edit makes a root, and every part names the root of what it
- * edits. Removing the key removes the root. So a removal wins over edits of what it has seen, made
- * by others meanwhile: without a root they do not show, and whoever meets them sweeps them away.
- * What is written after the removal has a root of its own, and so have two sequences that were
- * begun under one key at the same time: they stand one after the other, in the order of their
+ * <p><b>Generations.</b> The first edit creates a root, and every part refers to the root of the
+ * sequence that it edits. Deleting the key removes the root, so a deletion wins over concurrent
+ * edits of the sequence that it observed: parts without a root are invisible and are garbage
+ * collected. A write after the deletion creates a new root. Two sequences that are created
+ * concurrently under one key also have separate roots, and are concatenated in the order of their
  * roots.
  *
- * <p><b>Ids of elements</b> are of the writer's name and its life, so a node that has lost its
- * memory uses none twice.
+ * <p><b>Element ids</b> include the writer's name and process run, so a node that has lost its
+ * state never reuses an id.
  *
- * <p>Immutable and thread-safe. Mutators return deltas. What parts came to is remembered in their
- * root and goes on with the states that follow, so an edit or a read costs O(parts + new parts ·
- * log n), and O(n) to have all of the content.
+ * <p>Immutable and thread-safe. Mutators return deltas. The join of the parts is cached in their
+ * root and reused by later states, so an edit or a read takes O(parts + new parts · log n), and
+ * reading the entire content takes O(n).
  *
- * @param <S> the CRDT that a generation is
+ * @param <S> the CRDT of a generation
  * @param <C> the content: a {@code String}, or a {@code List} of JSON values
  */
 public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<SequenceValue<S, C>> {
@@ -77,7 +77,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   private static void check(SequenceKind<?, ?> kind, DotFun<?> store) {
     for (Map.Entry<Dot, ?> e : store) {
       if (!(e.getValue() instanceof SequencePart<?> part) || part.kind() != kind) {
-        throw new IllegalArgumentException("at " + e.getKey() + " is no part of a " + kind.name);
+        throw new IllegalArgumentException("the value at " + e.getKey() + " is not a part of a " + kind.name);
       }
     }
   }
@@ -96,8 +96,8 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   }
 
   /**
-   * Returns whether this is a delta that only deletes. It takes some bytes, and what was deleted
-   * keeps its own, until the key is removed.
+   * Returns whether this is a delta that only deletes. Such a delta still adds a few bytes, and the
+   * deleted content occupies space until the key is deleted.
    */
   public boolean isDeletion() {
     return isDeletion;
@@ -158,7 +158,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
     return value;
   }
 
-  /** Returns the whole text or list. O(n). */
+  /** Returns the entire text or list. O(n). */
   public C content() {
     List<S> values = new ArrayList<>(1);
     generations().forEach(generation -> values.add(generation.value()));
@@ -194,11 +194,11 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   // Editing
 
   /**
-   * Returns the delta that inserts {@code content} before the element, or code point, at {@code
+   * Returns the delta that inserts {@code content} before the element or code point at {@code
    * index}.
    *
-   * @throws IndexOutOfBoundsException if {@code index} is not within 0 and {@link #size}
-   * @throws IllegalArgumentException if a text has half a surrogate pair
+   * @throws IndexOutOfBoundsException if {@code index} is negative or greater than {@link #size}
+   * @throws IllegalArgumentException if a string contains an unpaired surrogate
    */
   public SequenceValue<S, C> insert(Writer writer, int index, C content) {
     List<Generation<S>> generations = generations();
@@ -213,7 +213,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
     }
     if (!generations.isEmpty() || index != 0) {
       throw new IndexOutOfBoundsException(
-          "index " + index + " is not in 0.." + before + ", the length");
+          "index " + index + " is out of bounds for length " + before);
     }
     S delta = kind.insert(kind.empty, writer.elements(), 0, content);
     return delta(
@@ -221,14 +221,14 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   }
 
   /**
-   * Returns the delta that deletes {@code count} elements, or code points, from {@code index} on:
-   * those that stand there now, and no others that come between.
+   * Returns the delta that deletes {@code count} elements or code points, starting at {@code
+   * index}. Elements that are concurrently inserted into that range are not deleted.
    *
-   * @throws IndexOutOfBoundsException if there are not so many
+   * @throws IndexOutOfBoundsException if the range is out of bounds
    */
   public SequenceValue<S, C> delete(Writer writer, int index, int count) {
     if (index < 0 || count < 0) {
-      throw new IndexOutOfBoundsException("an index and a count are not negative");
+      throw new IndexOutOfBoundsException("index and count must not be negative");
     }
     List<Generation<S>> deltas = new ArrayList<>(1);
     int before = 0;
@@ -246,7 +246,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
     }
     if (left > 0 || index > before) {
       throw new IndexOutOfBoundsException(
-          count + " from index " + index + " on are not in 0.." + before + ", the length");
+          "count " + count + " at index " + index + " is out of bounds for length " + before);
     }
     return delta(writer, deltas, Edit.DELETE);
   }
@@ -312,7 +312,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
 
   // What removals leave
 
-  /** Returns the parts of generations that were removed. */
+  /** Returns the dots of the parts whose generation was deleted. */
   public static List<Dot> garbage(DotFun<?> store, CausalContext context) {
     List<Dot> garbage = new ArrayList<>(0);
     for (Map.Entry<Dot, ?> e : store) {
@@ -324,7 +324,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
     return garbage;
   }
 
-  /** Returns the roots that have not come, of parts that have. */
+  /** Returns the roots that received parts refer to but that have not arrived yet. */
   public static List<Dot> missingRoots(DotFun<?> store, CausalContext context) {
     List<Dot> missing = new ArrayList<>(0);
     for (Map.Entry<Dot, ?> e : store) {

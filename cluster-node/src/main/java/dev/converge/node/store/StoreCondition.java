@@ -47,7 +47,8 @@ public final class StoreCondition {
       throw failure.isDiskFull() || suspension != null
           ? StoreLimitException.diskFull("the disk is full")
           : new StoreDatabaseException(
-              "the store's database does not commit; nothing was changed. Retry at another node");
+              "the store's database cannot commit; nothing was changed. Retry on another"
+                  + " node");
     }
   }
 }

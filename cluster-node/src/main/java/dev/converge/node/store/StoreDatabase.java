@@ -154,7 +154,7 @@ public final class StoreDatabase implements AutoCloseable {
       }
       return database;
     } catch (SQLException | JournalException e) {
-      throw new StoreDatabaseException("the store's database: " + e.getMessage(), e);
+      throw new StoreDatabaseException("store database error: " + e.getMessage(), e);
     }
   }
 
@@ -195,7 +195,7 @@ public final class StoreDatabase implements AutoCloseable {
         loadIdle(store, known, reader.changedLately());
       }
     } catch (SQLException | CompletionException e) {
-      throw new StoreDatabaseException("the store's database cannot be read: " + e.getMessage(), e);
+      throw new StoreDatabaseException("cannot read the store's database: " + e.getMessage(), e);
     }
   }
 
@@ -319,7 +319,7 @@ public final class StoreDatabase implements AutoCloseable {
     BitSet buckets = new BitSet();
     for (Change change : changes) {
       if (buckets.get(change.taken().bucket())) {
-        throw new IllegalArgumentException("bucket " + change.taken().bucket() + " comes twice");
+        throw new IllegalArgumentException("bucket " + change.taken().bucket() + " occurs twice");
       }
       buckets.set(change.taken().bucket());
     }

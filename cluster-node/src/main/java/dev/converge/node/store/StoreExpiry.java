@@ -7,33 +7,34 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The rules for removing keys that are no longer written. Immutable.
+ * The rules for deleting keys that are no longer written. Immutable.
  *
- * <p>A key is removed when no node has changed it for as long as its rule says. That time is
- * counted by each node on its own steady clock, from when it last saw the key change, by whomever;
- * and only while this node runs and hears from all configured nodes that are not retired: from one
- * that is away the key may have been written all the time. So a key lives at least as long as its
- * rule says, and longer if a node is away; no wall clock is compared with another.
+ * <p>A key expires when no node has changed it for the duration of its rule. Each node measures this
+ * time on its own monotonic clock, from the last change that it observed from any node. Time counts
+ * only while the node is running and in contact with all configured nodes that are not retired,
+ * because an unreachable node may still be writing the key. A key therefore lives at least as long
+ * as its rule specifies, and longer if a node is unreachable. Wall clocks are never compared.
  *
- * <p>The removal is one of what the node sees: a write that is concurrent with it survives.
+ * <p>Expiry deletes only what the node has observed, so a concurrent write survives.
  *
- * @param rules the longest prefix that fits a key counts; keys that none fits stay
+ * @param rules the rule with the longest matching prefix applies; keys that match no rule never
+ *     expire
  * @param peers the names of the other nodes
  */
 public record StoreExpiry(List<Rule> rules, Set<String> peers) {
-  /** Nothing is removed. */
+  /** No key expires. */
   public static final StoreExpiry NONE = new StoreExpiry(List.of(), Set.of());
 
-  /** The most rules. */
+  /** The maximum number of rules. */
   public static final int MAX_RULES = 100;
 
   /**
-   * Keys that start with {@code prefix} are removed when they were not written for {@code after}.
+   * Deletes keys that start with {@code prefix} once they have not been written for {@code after}.
    *
    * @param after at least 100 ms
    */
   public record Rule(String prefix, Duration after) {
-    /** The shortest time. */
+    /** The minimum expiry time. */
     public static final Duration LEAST = Duration.ofMillis(100);
 
     /**
@@ -43,26 +44,26 @@ public record StoreExpiry(List<Rule> rules, Set<String> peers) {
      */
     public Rule {
       if (after.compareTo(LEAST) < 0) {
-        throw new IllegalArgumentException("keys expire after at least 100 ms, not " + after);
+        throw new IllegalArgumentException("the expiry time must be at least 100 ms, but was " + after);
       }
     }
   }
 
   /**
-   * Sorts the rules, those with the longest prefix first.
+   * Sorts the rules by descending prefix length.
    *
-   * @throws IllegalArgumentException if two have one prefix, or there are too many
+   * @throws IllegalArgumentException if two rules have the same prefix, or there are too many rules
    */
   public StoreExpiry {
     Set<String> prefixes = new HashSet<>();
     for (Rule rule : rules) {
       if (!prefixes.add(rule.prefix())) {
-        throw new IllegalArgumentException("two rules for the prefix '" + rule.prefix() + "'");
+        throw new IllegalArgumentException("duplicate expiry rule for the prefix '" + rule.prefix() + "'");
       }
     }
     if (rules.size() > MAX_RULES) {
       throw new IllegalArgumentException(
-          rules.size() + " rules are more than the " + MAX_RULES + " that are possible");
+          rules.size() + " expiry rules exceed the maximum of " + MAX_RULES);
     }
     rules =
         rules.stream()

@@ -1,18 +1,16 @@
 package dev.converge.node.store;
 
-/**
- * A rejection of data that is too large to replicate, or of an invalid key. Nothing was changed.
- */
+/** The key is invalid, or the write exceeds a limit of the store. Nothing was changed. */
 public final class StoreLimitException extends StoreException {
   private static final long serialVersionUID = 1L;
 
   /** The kind of limit. */
   public enum Limit {
-    /** The key has a wrong length or is no valid Unicode. */
+    /** The key has an invalid length or is not valid Unicode. */
     KEY,
-    /** The value would become too large; split it over several keys. */
+    /** The value or write would be too large; split it across several keys or writes. */
     VALUE,
-    /** The store has as many keys as it may, or as much as fits into memory or on the disk. */
+    /** The store has reached its maximum number of keys, or is out of memory or disk space. */
     STORE
   }
 
@@ -32,41 +30,41 @@ public final class StoreLimitException extends StoreException {
         Limit.VALUE,
         "the value of '"
             + key
-            + "' would take "
+            + "' would grow to "
             + bytes
-            + " bytes; at most "
+            + " bytes, but the limit is "
             + most
-            + " are possible (converge.store.max-value), so split it over several keys");
+            + " (converge.store.max-value); split it across several keys");
   }
 
   public static StoreLimitException write(String key, long bytes, long most) {
     return new StoreLimitException(
         Limit.VALUE,
-        "one write to '"
+        "the write to '"
             + key
-            + "' would take "
+            + "' has "
             + bytes
-            + " bytes; at most "
+            + " bytes, but the limit for a single write is "
             + most
-            + " can travel at once, so make it in several parts");
+            + "; split it into several writes");
   }
 
   public static StoreLimitException full(String key, long most) {
     return new StoreLimitException(
         Limit.STORE,
-        "'"
+        "cannot create key '"
             + key
-            + "' would be one key too many: the store holds "
+            + "': the store has reached its limit of "
             + most
-            + "; delete keys that are not needed");
+            + " keys; delete unused keys");
   }
 
   public static StoreLimitException noRoom(String key) {
     return new StoreLimitException(
         Limit.STORE,
-        "there is no memory for more in '"
+        "not enough memory to write to '"
             + key
-            + "': delete what is not needed, or start the node with a larger heap (-Xmx)");
+            + "'; delete unused data, or start the node with a larger heap (-Xmx)");
   }
 
   static StoreLimitException diskFull(String reason) {

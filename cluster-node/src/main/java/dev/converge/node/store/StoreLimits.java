@@ -3,41 +3,43 @@ package dev.converge.node.store;
 /**
  * The size limits of writes and values, in estimated encoded bytes.
  *
- * <p>A value of many parts (a set, a map, a text) travels in pieces, so only what one write brings
- * has to fit into a message.
+ * <p>A value with many parts (a set, a map, a text) is replicated in chunks, so only the delta of a
+ * single write has to fit into a message.
  *
- * @param valueBytes the largest value of one key. One that is larger already, by an earlier limit
- *     or by writes of several nodes at once, can be read and removed, and parts of it too
- * @param writeBytes the largest single write; well below {@code
+ * @param valueBytes the maximum size of one key's value. A value that already exceeds it, because
+ *     the limit was lowered or nodes wrote concurrently, can still be read and deleted, entirely
+ *     or in part
+ * @param writeBytes the maximum size of a single write; must be well below {@code
  *     pekko.remote.artery.advanced.maximum-frame-size}
- * @param keys how many keys; what other nodes have comes beyond that
+ * @param keys the maximum number of keys; keys replicated from other nodes are accepted beyond it
  */
 public record StoreLimits(int valueBytes, int writeBytes, int keys) {
   /**
-   * 32 MiB a value, which a heap of 512 MB carries; 512 KiB a write (for frames of 2 MiB); 10
-   * million keys.
+   * The defaults: 32 MiB per value, which fits a 512 MB heap; 512 KiB per write, for 2 MiB frames;
+   * and 10 million keys.
    */
   public static final StoreLimits DEFAULT = new StoreLimits(32 << 20, 512 << 10, 10_000_000);
 
   /**
-   * Checks that the limits are positive and that a value holds at least one write.
+   * Checks that the limits are positive and that a value can hold at least one write.
    *
-   * @throws IllegalArgumentException if a limit is below 1 or a write may be larger than a value
+   * @throws IllegalArgumentException if a limit is below 1, or {@code writeBytes} exceeds {@code
+   *     valueBytes}
    */
   public StoreLimits {
     if (writeBytes < 1 || valueBytes < writeBytes || keys < 1) {
       throw new IllegalArgumentException(
-          "limits are positive and a value holds at least one write, not "
+          "limits must be positive and valueBytes must be at least writeBytes, but"
+              + " valueBytes was "
               + valueBytes
-              + " and "
+              + ", writeBytes "
               + writeBytes
-              + " bytes, and "
-              + keys
-              + " keys");
+              + " and keys "
+              + keys);
     }
   }
 
-  /** Returns a copy with values of up to {@code bytes}. */
+  /** Returns a copy whose maximum value size is {@code bytes}. */
   public StoreLimits withValues(int bytes) {
     return new StoreLimits(bytes, writeBytes, keys);
   }

@@ -18,15 +18,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record of the nodes at which a client has read or written which keys. It tells a node which
- * peers to catch up from before answering that client (the session guarantees of Terry et al.,
- * 1994). A node that has caught up replaces those peers in the record.
+ * A session token for the store, which records the nodes on which a client has read or written each
+ * key. It determines which peers a node must catch up from before it responds to that client (the
+ * session guarantees of Terry et al., 1994). A node that has caught up replaces those peers in the
+ * token.
  *
- * <p>Kept by bucket, and for at most {@value #MAX_BUCKETS} of these; of the others together, where
- * any of them was touched. As text it is opaque, some bytes a bucket. Immutable.
+ * <p>Nodes are tracked per bucket for up to {@value #MAX_BUCKETS} buckets, and in one shared set
+ * for all other buckets. The encoded token is opaque and takes a few bytes per bucket. Immutable.
  */
 public final class StoreSession {
-  /** Nothing seen. */
+  /** A session that has observed nothing. */
   public static final StoreSession EMPTY =
       new StoreSession(Collections.emptyNavigableMap(), Collections.emptyNavigableSet());
 
@@ -52,7 +53,7 @@ public final class StoreSession {
     return new StoreSession(one, Collections.emptyNavigableSet());
   }
 
-  /** Returns whether nothing was seen. */
+  /** Returns whether the session has observed nothing. */
   public boolean isEmpty() {
     return buckets.isEmpty() && elsewhere.isEmpty();
   }
@@ -67,7 +68,7 @@ public final class StoreSession {
     return nodes == null ? elsewhere : nodes;
   }
 
-  /** Returns all that either has seen. */
+  /** Returns a session that covers everything that either session has observed. */
   public StoreSession merge(StoreSession other) {
     TreeMap<Integer, NavigableSet<String>> all = new TreeMap<>();
     for (Map<Integer, NavigableSet<String>> each : List.of(buckets, other.buckets)) {
@@ -101,7 +102,7 @@ public final class StoreSession {
     return all;
   }
 
-  /** Returns the text, for {@link #parse}; of ASCII letters, digits and {@code . - _}. */
+  /** Encodes the session for {@link #parse}, using ASCII letters, digits and {@code . - _}. */
   public String text() {
     NavigableSet<String> names = new TreeSet<>(elsewhere);
     buckets.values().forEach(names::addAll);
@@ -129,9 +130,9 @@ public final class StoreSession {
   }
 
   /**
-   * Reads what {@link #text} gave.
+   * Parses a token that {@link #text} produced.
    *
-   * @throws IllegalArgumentException if it is anything else
+   * @throws IllegalArgumentException if the token is malformed
    */
   public static StoreSession parse(String text) {
     if (!text.startsWith(MARK)) {
@@ -186,7 +187,7 @@ public final class StoreSession {
 
   private static IllegalArgumentException bad(@Nullable Exception cause) {
     return new IllegalArgumentException(
-        "not a session token of the store; give back what an answer carried", cause);
+        "invalid store session token; pass a token from an earlier response unchanged", cause);
   }
 
   @Override

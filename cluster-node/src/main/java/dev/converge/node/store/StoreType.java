@@ -52,41 +52,41 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A type that the store holds: its CRDT, its operations as they come in JSON, and the JSON form of
- * its value. The table of them all is here, an entry a type. Immutable and thread-safe.
+ * A value type of the store: its CRDT, its JSON operations, and the JSON representation of its
+ * values. This class has a constant for each type. Immutable and thread-safe.
  *
  * @param <V> the CRDT
  */
 public final class StoreType<V extends CausalCrdt<V>> {
   private static final Map<String, StoreType<?>> ALL = new LinkedHashMap<>();
 
-  /** A counter that grows. */
+  /** A grow-only counter. */
   public static final StoreType<CausalGCounter> GCOUNTER =
       of(CausalGCounter.type(), v -> JsonForms.integer(v.value()), Schemas::integer)
           .holding(BigInteger.class)
           .with("increment", f -> by(f, (v, w, by) -> v.increment(w.replica(), by)));
 
-  /** A counter that grows and shrinks. */
+  /** A counter that can be incremented and decremented. */
   public static final StoreType<CausalPNCounter> PNCOUNTER =
       of(CausalPNCounter.type(), v -> JsonForms.integer(v.value()), Schemas::integer)
           .holding(BigInteger.class)
           .with("increment", f -> by(f, (v, w, by) -> v.increment(w.replica(), by)))
           .with("decrement", f -> by(f, (v, w, by) -> v.decrement(w.replica(), by)));
 
-  /** A set that grows. */
+  /** A grow-only set. */
   public static final StoreType<CausalGSet<Element>> GSET =
       of(CausalGSet.<Element>type(), v -> JsonForms.sorted(v.elements()), JsonForms::elements)
           .keyedBy(Element.class)
           .with("add", f -> element(f, (v, w, e) -> v.add(w.replica(), e)));
 
-  /** A set with removal, in which an add wins over a concurrent removal. */
+  /** An observed-remove set, in which an add wins over a concurrent removal. */
   public static final StoreType<ORSet<Element>> ORSET =
       of(ORSet.<Element>type(), v -> JsonForms.sorted(v.elements()), JsonForms::elements)
           .keyedBy(Element.class)
           .with("add", f -> element(f, (v, w, e) -> v.add(w.replica(), e)))
           .with("remove", f -> element(f, (v, w, e) -> v.remove(e)));
 
-  /** A set with removal, in which a removal wins over a concurrent add. */
+  /** A remove-wins set, in which a removal wins over a concurrent add. */
   public static final StoreType<RWSet<Element>> RWSET =
       of(
               RWSet.<Element>type(),
@@ -97,7 +97,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
           .with("add", f -> element(f, (v, w, e) -> v.add(w.replica(), e)))
           .with("remove", f -> element(f, (v, w, e) -> v.remove(w.replica(), e)));
 
-  /** A set with removal, in which the last of concurrent writes about an element wins. */
+  /** A set in which the last writer wins among concurrent adds and removals of an element. */
   public static final StoreType<LWWElementSet<Element>> LWWSET =
       of(
               LWWElementSet.<Element>type(),
@@ -108,13 +108,13 @@ public final class StoreType<V extends CausalCrdt<V>> {
           .with("add", f -> element(f, (v, w, e) -> v.add(w.replica(), after(v, e, w), e)))
           .with("remove", f -> element(f, (v, w, e) -> v.remove(w.replica(), after(v, e, w), e)));
 
-  /** A register that shows what was written last. */
+  /** A last-writer-wins register. */
   public static final StoreType<CausalLWWRegister<JsonValue>> LWWREGISTER =
       of(CausalLWWRegister.<JsonValue>type(), StoreType::shown, Schemas::any)
           .holding(JsonValue.class)
           .with("set", f -> value(f, (v, w, json) -> v.set(w.replica(), after(v.time(), w), json)));
 
-  /** A register that shows all that was written concurrently. */
+  /** A multi-value register, which keeps all concurrently written values. */
   public static final StoreType<MVRegister<JsonValue>> MVREGISTER =
       of(
               MVRegister.<JsonValue>type(),
@@ -123,20 +123,20 @@ public final class StoreType<V extends CausalCrdt<V>> {
           .holding(JsonValue.class)
           .with("set", f -> value(f, (v, w, json) -> v.set(w.replica(), json)));
 
-  /** A flag that is on if it was switched on and off concurrently. */
+  /** A flag in which enabling wins over concurrent disabling. */
   public static final StoreType<EnableWinsFlag> EWFLAG =
       of(EnableWinsFlag.type(), v -> JsonForms.flag(v.isEnabled()), Schemas::flag)
           .with("enable", f -> (v, w) -> v.enable(w.replica()))
           .with("disable", f -> (v, w) -> v.disable());
 
-  /** A flag that is off if it was switched on and off concurrently. */
+  /** A flag in which disabling wins over concurrent enabling. */
   public static final StoreType<DisableWinsFlag> DWFLAG =
       of(DisableWinsFlag.type(), v -> JsonForms.flag(v.isEnabled()), Schemas::flag)
           .holding(Boolean.class)
           .with("enable", f -> (v, w) -> v.enable(w.replica()))
           .with("disable", f -> (v, w) -> v.disable(w.replica()));
 
-  /** A map of plain values, of each of which the last write shows. */
+  /** A map of JSON values, in which the last writer wins for each entry. */
   public static final StoreType<LWWMap<String, JsonValue>> LWWMAP =
       of(LWWMap.<String, JsonValue>type(), JsonForms::object, () -> Schemas.map(Schemas.any()))
           .keyedBy(String.class)
@@ -144,7 +144,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
           .with("put", StoreType::put)
           .with("remove", f -> field(f, (v, w, name) -> v.remove(name)));
 
-  /** A map of values of any of these types. */
+  /** An observed-remove map whose values can have any {@linkplain #isNestable nestable} type. */
   public static final StoreType<ORMap<String, Variant>> ORMAP =
       of(
               ORMap.<String, Variant>type(Variant.type()),
@@ -154,7 +154,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
           .with("update", NestedValues::update)
           .with("remove", f -> field(f, (v, w, name) -> v.remove(name)));
 
-  /** A counter that never goes below 0: each node takes what it has rights to. */
+  /** A counter that never falls below 0, because each node can only spend its own rights. */
   public static final StoreType<BoundedCounterValue> BOUNDEDCOUNTER =
       of(BoundedCounterValue.type(), v -> JsonForms.integer(v.value()), Schemas::integer)
           .holding(RightsRow.class)
@@ -163,7 +163,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
           .with("transfer", StoreType::transfer)
           .with("take-over", f -> BoundedCounterValue.takeOver(nodeName(f, "from")));
 
-  /** A list, in which elements are put at any place and deleted. */
+  /** A list that supports inserting and deleting elements at any index. */
   public static final StoreType<SequenceValue<RGA<JsonValue>, List<JsonValue>>> RGA =
       of(
               SequenceValue.type(SequenceKind.LIST),
@@ -179,7 +179,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
               })
           .with("delete", StoreType::delete);
 
-  /** A text, in which code points are put at any place and deleted. */
+  /** A text that supports inserting and deleting code points at any index. */
   public static final StoreType<SequenceValue<Text, String>> TEXT =
       of(
               SequenceValue.type(SequenceKind.TEXT),
@@ -193,7 +193,8 @@ public final class StoreType<V extends CausalCrdt<V>> {
                 String text = f.text("text");
                 if (!Json.isWellFormed(text)) {
                   throw new BadInputException(
-                      "field 'text' has half a surrogate pair, which is no valid Unicode", "text");
+                      "field 'text' contains an unpaired surrogate, which is not valid"
+                          + " Unicode", "text");
                 }
                 TextUnits units = TextUnits.of(f);
                 return at(f, (v, w, index) -> v.insert(w, units.position(v::content, index), text));
@@ -267,7 +268,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
     String name = fields.text(field);
     if (!ReplicaId.isValidName(name)) {
       throw new BadInputException(
-          "field '" + field + "' is the name of a node, not '" + name + "'", field);
+          "field '" + field + "' must be a valid node name, but was '" + name + "'", field);
     }
     return name;
   }
@@ -279,7 +280,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
         (value, writer, by) -> {
           if (writer.replica().name().equals(to)) {
             throw new BadInputException(
-                "field 'to' is this node itself; rights are transferred to another", "to");
+                "field 'to' names this node; rights must be transferred to another node", "to");
           }
           return value.transfer(writer.replica(), ReplicaId.of(to), by);
         });
@@ -292,7 +293,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
       try {
         return step.apply(value, writer, index);
       } catch (IndexOutOfBoundsException e) {
-        throw new BadInputException("out of range here and now: " + e.getMessage(), "index");
+        throw new BadInputException("out of range for this node's current value: " + e.getMessage(), "index");
       }
     };
   }
@@ -366,37 +367,37 @@ public final class StoreType<V extends CausalCrdt<V>> {
         .orElseGet(() -> LazyJson.of(JsonNodeFactory.instance.nullNode()));
   }
 
-  /** Returns the names of all types, in the order of the table. */
+  /** Returns the names of all types, in a fixed order. */
   public static Set<String> names() {
     return Collections.unmodifiableSet(ALL.keySet());
   }
 
-  /** Returns the type of this name; empty if this node does not know it. */
+  /** Returns the type with this name; empty if the type is unknown to this node. */
   public static Optional<StoreType<?>> find(String name) {
     return Optional.ofNullable(ALL.get(name));
   }
 
   /**
-   * Returns the type of this name.
+   * Returns the type with this name.
    *
-   * @throws BadInputException if there is none; names those that there are
+   * @throws BadInputException if the type is unknown; the message lists the valid names
    */
   public static StoreType<?> named(String name) {
     return find(name)
         .orElseThrow(
             () ->
                 new BadInputException(
-                    "no type '" + name + "'; the types are " + ALL.keySet(), "type"));
+                    "unknown type '" + name + "'; valid types are " + ALL.keySet(), "type"));
   }
 
-  /** Returns the name, as in HTTP and on the wire. */
+  /** Returns the name that the HTTP API and the wire format use. */
   public String name() {
     return causal.name();
   }
 
   /**
-   * Returns whether it can stand in a map; sequences cannot, as a map that removes them knows
-   * nothing of their generations.
+   * Returns whether values of this type can be nested in a map. Sequences cannot, because removal
+   * from a map does not account for their generations.
    */
   public boolean isNestable() {
     return isNestable;
@@ -407,14 +408,14 @@ public final class StoreType<V extends CausalCrdt<V>> {
     return causal;
   }
 
-  /** Returns the JSON form of a value. O(n log n). */
+  /** Returns the JSON representation of a value. O(n log n). */
   public JsonNode json(V value) {
     return lazyJson(value).tree();
   }
 
   /**
-   * Returns the JSON form of the current value, generated lazily as it is read. O(1); for a
-   * sequence O(parts).
+   * Returns the JSON representation of a value, generated lazily as it is read. O(1), or O(parts)
+   * for a sequence.
    */
   public LazyJson lazyJson(V value) {
     return json.apply(value);
@@ -425,10 +426,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
     return schema.get();
   }
 
-  /**
-   * Returns the operations by name, in the order of the table, with what each takes beside its
-   * name.
-   */
+  /** Returns the operations by name, in declaration order, each with the fields that it accepts. */
   public Map<String, Form> operations() {
     Map<String, Form> forms = new LinkedHashMap<>();
     operations.forEach((name, reader) -> forms.put(name, Form.of(reader::read)));
@@ -436,17 +434,16 @@ public final class StoreType<V extends CausalCrdt<V>> {
   }
 
   /**
-   * Reads an operation.
+   * Parses an operation.
    *
-   * @param fields what describes it; every field not taken is an error
-   * @throws BadInputException if the type has no such operation, or the fields are not the
-   *     operation's
+   * @param fields the operation's arguments; unknown fields are rejected
+   * @throws BadInputException if the type has no such operation, or the fields are invalid
    */
   public Mutation<V> operation(String name, Fields fields) {
     Reader<V> reader = operations.get(name);
     if (reader == null) {
       throw new BadInputException(
-          "a " + name() + " has no operation '" + name + "'; it has " + operations.keySet(), "op");
+          "type " + name() + " has no operation '" + name + "'; valid operations are " + operations.keySet(), "op");
     }
     Mutation<V> mutation = reader.read(fields);
     fields.end();
@@ -454,10 +451,11 @@ public final class StoreType<V extends CausalCrdt<V>> {
   }
 
   /**
-   * Checks the values under the names of the types that were chosen for a key or a field. Values of
-   * types that this node does not know pass: a newer node made them, and they only travel through.
+   * Validates the values of a key or map field against their type names. Values of unknown types
+   * are accepted, because a newer node created them and this node only replicates them.
    *
-   * @throws IllegalArgumentException if one of them cannot be of its type; says why
+   * @throws IllegalArgumentException if a value is invalid for its type; the message gives the
+   *     reason
    */
   public static void checkChosen(DotMap<?, ?> variant) {
     for (Map.Entry<?, ? extends DotStore> value : variant) {
@@ -482,7 +480,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
     if (store instanceof DotMap<?, ?> map) {
       for (Map.Entry<?, ? extends DotStore> e : map) {
         if (keys == null || !keys.isInstance(e.getKey())) {
-          throw new IllegalArgumentException("'" + e.getKey() + "' is no key in a " + name());
+          throw new IllegalArgumentException("'" + e.getKey() + "' is not a valid key in type " + name());
         }
         checkContents(e.getValue());
       }
@@ -500,9 +498,8 @@ public final class StoreType<V extends CausalCrdt<V>> {
           throw new IllegalArgumentException(
               "a "
                   + content.getClass().getSimpleName()
-                  + " is nothing that a "
-                  + name()
-                  + " holds");
+                  + " is not a valid value in type "
+                  + name());
         }
       }
     }

@@ -16,7 +16,8 @@ public record Takeover<V>(ReplicaId from, Function<Mutation<BoundedCounterValue>
   @Override
   public V apply(V value, Writer writer) {
     throw new IllegalStateException(
-        "a takeover has several steps; pass it to DistributedData.update as it is");
+        "a takeover has several steps and cannot be applied directly; pass it to"
+            + " DistributedData.update unchanged");
   }
 
   /** Returns the same takeover for a counter inside an enclosing value. */

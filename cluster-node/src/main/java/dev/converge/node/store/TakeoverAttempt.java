@@ -47,7 +47,7 @@ final class TakeoverAttempt {
   <V extends CausalCrdt<V>> CompletionStage<V> run(
       DistributedData store, Key<V> key, Takeover<V> takeover, Consistency consistency) {
     if (!isRetired.test(from.name())) {
-      throw refused("it is not retired; transfer its rights at that node, or retire it first");
+      throw refused("it is not retired; transfer its rights on that node, or retire it first");
     }
     Consistency all =
         Consistency.all(
@@ -90,10 +90,10 @@ final class TakeoverAttempt {
     RightsLedger ledger = counter.ledger();
     BigInteger before = ledger.claim(self, from);
     if (ledger.balance(from).signum() <= 0 && !before.testBit(0)) {
-      throw refused("it has none");
+      throw refused("it has no rights");
     }
     if (!counter.knowsItself(self)) {
-      throw refused("node " + self + " has not met all other nodes since its start; retry");
+      throw refused("node " + self + " has not synchronized with all other nodes since it started; retry");
     }
     BigInteger steps = before.testBit(0) ? BigInteger.TWO : BigInteger.ONE;
     claim = before.add(steps);
@@ -106,7 +106,7 @@ final class TakeoverAttempt {
     for (ReplicaId other : ledger.claimants(from)) {
       if (!other.equals(writer.replica()) && !isRetired.test(other.name())) {
         refusal =
-            refused("node " + other + " is taking them over; retry, at that node if this persists");
+            refused("node " + other + " is already taking them over; retry, on that node if the error persists");
         return withdraw(counter, writer);
       }
     }

@@ -9,11 +9,11 @@ import dev.converge.pekko.NodeClock;
  *
  * @param replica the node's name
  * @param clock the node's clock
- * @param life all dots of this life of the node's memory are above this number, all of earlier
- *     lives below; 0 if there was no earlier one
+ * @param life a boundary between process runs: the sequence numbers of this run's dots are greater,
+ *     and those of earlier runs are smaller; 0 if there was no earlier run
  */
 public record Writer(ReplicaId replica, NodeClock clock, long life) {
-  /** Creates a writer in its first life. */
+  /** Creates a writer for a node's first process run. */
   public Writer(ReplicaId replica, NodeClock clock) {
     this(replica, clock, 0);
   }
@@ -25,13 +25,14 @@ public record Writer(ReplicaId replica, NodeClock clock, long life) {
     return life == 0 ? replica : new ReplicaId(replica.name(), life);
   }
 
-  /** Returns a time later than every one given or observed on this node. */
+  /** Returns a timestamp later than any that this node has issued or observed. */
   public HybridTimestamp now() {
     return clock.now();
   }
 
   /**
-   * Returns a time later than {@code seen} too: a write at it wins over one made at {@code seen}.
+   * Returns a timestamp that is also later than {@code seen}, so that a write with it wins over a
+   * write made at {@code seen}.
    */
   public HybridTimestamp nowAfter(HybridTimestamp seen) {
     clock.observe(seen);

@@ -172,30 +172,30 @@ final class Admission {
     Attempt attempt() {
       if (!writer.role().includes(Role.WRITE)) {
         return refused(
-            Frame.Problem.NOT_ALLOWED, "the token has the role read; writing takes write");
+            Frame.Problem.NOT_ALLOWED, "the token has the role read, but writing requires the role write");
       }
       if (!writer.scopes().hasEntity(item.type(), item.id())) {
         return refused(Frame.Problem.NOT_ALLOWED, Scoped.refusal(item.type(), item.id()).detail());
       }
       if (lacking != null && !parts.isTooLarge(sender(open), lacking)) {
-        return decided(Verdict.again(item.name(), Parts.MISSING, "its parts are not here", 0));
+        return decided(Verdict.again(item.name(), Parts.MISSING, "the gateway does not have the command's parts", 0));
       }
       HostedType<?, ?, ?> type = types.find(item.type());
       if (type == null) {
-        return afterUpgrade("this node has no entity type '" + item.type() + "'");
+        return afterUpgrade("unknown entity type '" + item.type() + "' on this node");
       }
       int present = types.version(type);
       if (item.schema() > present) {
         return afterUpgrade(
-            "this node knows version " + present + " of '" + item.type() + "', and no newer");
+            "this node supports only up to version " + present + " of '" + item.type() + "'");
       }
       if (lacking != null || size > limits.item()) {
         return refused(
-            Frame.Problem.TOO_LARGE, "a command has at most " + limits.item() + " bytes");
+            Frame.Problem.TOO_LARGE, "the command exceeds the limit of " + limits.item() + " bytes");
       }
       return isIntact
           ? parsed(type)
-          : refused(Frame.Problem.BAD_CHECKSUM, "the command is not the one that was given");
+          : refused(Frame.Problem.BAD_CHECKSUM, "the command does not match its checksum");
     }
 
     private Attempt parsed(HostedType<?, ?, ?> type) {
@@ -207,13 +207,13 @@ final class Admission {
         if (histories.isLost(open, seen.positions())) {
           return refused(
               Verdict.STALE_CONTEXT,
-              "the write was made from a state that the cluster has lost; send it again from the"
-                  + " present state");
+              "the write is based on a state that the cluster has lost; submit it again"
+                  + " based on the current state");
         }
         EntityCommands.Command command = commands.parse(type, item);
         return own ->
             own.size() > WriteChain.MOST_RUNS
-                ? refused(Frame.Problem.TOO_LARGE, "'own' names too many runs").apply(own)
+                ? refused(Frame.Problem.TOO_LARGE, "'own' contains too many runs").apply(own)
                 : command.run(options.withSeen(seen, own));
       } catch (BadInputException
           | StoreLimitException

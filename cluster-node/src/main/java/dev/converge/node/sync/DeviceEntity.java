@@ -42,7 +42,8 @@ final class DeviceEntity
     return mayEnrol(state, command)
         ? Effect.persist(new Change(enrolled.with(false, state.revocations()), command.replaces()))
         : Effect.refuse(
-            "a device of this name is enrolled or revoked already; an operator can enrol it again");
+            "a device with this name is already enrolled or was revoked; an operator can"
+                + " enroll it again");
   }
 
   @Override

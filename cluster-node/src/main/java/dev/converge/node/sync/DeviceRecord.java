@@ -76,12 +76,13 @@ record DeviceRecord(
     if (revoked) {
       return Frame.Problem.of(
           Frame.Problem.REVOKED,
-          "This device was revoked. What you wrote is kept, and is sent once an operator enrols it again.");
+          "This device has been revoked. Your changes are kept and will be sent after an"
+              + " operator enrolls the device again.");
     }
     return isEnrolled() && !who.equals(principal(device))
         ? Frame.Problem.of(
             Frame.Problem.NOT_ALLOWED,
-            "the device '" + device + "' is enrolled, and syncs with its own token only")
+            "the device '" + device + "' is enrolled and must authenticate with its own token")
         : null;
   }
 }

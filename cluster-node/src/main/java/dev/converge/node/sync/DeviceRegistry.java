@@ -105,8 +105,9 @@ public final class DeviceRegistry implements Credentials {
             entry -> {
               if (device.equals(READER) && entry.isEnrolled() && !entry.revoked()) {
                 LOG.warn(
-                    "The device '{}' has the name of readers of live states, so its token cannot be"
-                        + " renewed; enrol it under another name and revoke this one",
+                    "The device name '{}' is reserved for readers of live states, so this"
+                        + " device's token cannot be renewed; enroll the device under another"
+                        + " name and revoke this one",
                     device);
               }
               return entry;
@@ -183,12 +184,14 @@ public final class DeviceRegistry implements Credentials {
                   Token.hash(token), HexFormat.of().parseHex(entry.hash()))) {
                 return CompletableFuture.failedFuture(
                     new RefusedException(
-                        "the device's token is unknown here or was replaced; POST /v1/devices makes one"));
+                        "the device token is unknown to this node or was replaced; create"
+                            + " one with POST /v1/devices"));
               }
               return who.hasEnded(Instant.now())
                   ? CompletableFuture.failedFuture(
                       RefusedException.expired(
-                          "the device's token has expired; POST /v1/devices makes a new one"))
+                          "the device token has expired; create a new one with POST"
+                              + " /v1/devices"))
                   : completedFuture(Optional.of(who));
             });
   }

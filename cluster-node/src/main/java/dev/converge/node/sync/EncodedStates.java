@@ -193,13 +193,13 @@ final class EncodedStates {
   }
 
   static Encoded unavailable(String key, Throwable cause) {
-    LOG.warn("{} is not sent to devices: {}", key, cause.getMessage());
+    LOG.warn("cannot send {} to devices: {}", key, cause.getMessage());
     return Encoded.failed(
         key, Frame.Problem.of(Frame.Problem.UNAVAILABLE, String.valueOf(cause.getMessage())));
   }
 
   static Frame.Problem unknownType(String type) {
-    return Frame.Problem.of(Frame.Problem.UNKNOWN_TYPE, "there is no entity type '" + type + "'");
+    return Frame.Problem.of(Frame.Problem.UNKNOWN_TYPE, "unknown entity type '" + type + "'");
   }
 
   /** Reads an entity at a level, past the cache. */
@@ -261,10 +261,10 @@ final class EncodedStates {
   /** Refuses a state that would make devices refuse the whole message. */
   private static void requireReadable(JsonNode value, int depth) {
     if (value.isContainerNode() && depth > MAX_DEPTH) {
-      throw new IllegalStateException("its state is nested more than " + MAX_DEPTH + " deep");
+      throw new IllegalStateException("its state is nested more than " + MAX_DEPTH + " levels deep");
     }
     if ((value.isBigDecimal() || value.isBigInteger()) && value.asText().length() > MAX_DIGITS) {
-      throw new IllegalStateException("its state has a number of over " + MAX_DIGITS + " digits");
+      throw new IllegalStateException("its state contains a number with more than " + MAX_DIGITS + " digits");
     }
     value.forEach(inner -> requireReadable(inner, depth + 1));
   }

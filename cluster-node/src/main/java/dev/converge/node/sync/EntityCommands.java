@@ -158,7 +158,7 @@ final class EntityCommands {
         .exceptionally(
             error -> {
               // The write may be stored, so it must not be refused.
-              throw new EntityUnavailableException("its journal cannot be read now", error);
+              throw new EntityUnavailableException("the entity's journal is temporarily unreadable", error);
             });
   }
 
@@ -182,7 +182,7 @@ final class EntityCommands {
               Verdict.Is.NONE,
               null,
               Verdict.NO_EFFECT,
-              "the command changes nothing in the entity as this gateway has it",
+              "the command has no effect on the entity's state at this gateway",
               null,
               0));
     }
@@ -203,7 +203,8 @@ final class EntityCommands {
                                 item.name(),
                                 place,
                                 conflicts.name(type.name(), item.id(), one.escalation().id()),
-                                "somebody else has written meanwhile; a person decides"))
+                                "the write conflicts with a concurrent write and needs"
+                                    + " manual resolution"))
                     .orElse(applied))
         .exceptionally(
             error -> {
@@ -211,7 +212,7 @@ final class EntityCommands {
                 throw erased;
               }
               // The write is stored, so it must not be refused as a failure of the type's code.
-              throw new EntityUnavailableException("its conflicts cannot be read now", error);
+              throw new EntityUnavailableException("the entity's conflicts are temporarily unreadable", error);
             });
   }
 

@@ -44,7 +44,7 @@ public final class Gateway implements AutoCloseable {
   /** The last word to a device when the node stops. */
   public static final Frame.Problem STOPS =
       Frame.Problem.passing(
-          Frame.Problem.NODE_STOPS, "this node is about to stop; go to another", SOON);
+          Frame.Problem.NODE_STOPS, "this node is shutting down; connect to another node", SOON);
 
   /** Bounds the work that one message can cause. */
   static final int MOST_FRAMES = 32;
@@ -210,7 +210,7 @@ public final class Gateway implements AutoCloseable {
     if (message.size() > MOST_FRAMES) {
       throw new FrameProblem(
           Frame.Problem.TOO_LARGE,
-          "a message has at most " + MOST_FRAMES + " frames, not " + message.size(),
+          "a message may contain at most " + MOST_FRAMES + " frames, but this one has " + message.size(),
           null);
     }
     long prefixes =
@@ -225,7 +225,7 @@ public final class Gateway implements AutoCloseable {
     if (prefixes > MOST_PREFIXES) {
       throw new FrameProblem(
           Frame.Problem.TOO_LARGE,
-          "a message has at most " + MOST_PREFIXES + " prefixes, not " + prefixes,
+          "a message may contain at most " + MOST_PREFIXES + " prefixes, but this one has " + prefixes,
           null);
     }
     return message;
@@ -281,7 +281,7 @@ public final class Gateway implements AutoCloseable {
       return say(
           Frame.Problem.of(
               Frame.Problem.TOO_LARGE,
-              "the answer has reached " + limits.message() + " bytes; send fewer frames at once"));
+              "the response has reached the limit of " + limits.message() + " bytes; send fewer frames per message"));
     }
     if (frame instanceof Frame.Hello hello) {
       return handshakes.answer(exchange, hello).thenApply(List::of);

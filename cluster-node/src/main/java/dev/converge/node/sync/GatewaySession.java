@@ -75,10 +75,10 @@ final class GatewaySession {
     return new Frame.Problem(
         Frame.Problem.UPGRADE_REQUIRED,
         hello.highest() < Frame.PROTOCOL
-            ? "This program is too old for its servers. Install the newest version; what you wrote"
-                + " is kept."
-            : "The servers are older than this program. What you wrote is kept until they are"
-                + " upgraded.",
+            ? "This application is too old for its servers. Install the latest version;"
+                    + " your changes are kept."
+            : "The servers are older than this application. Your changes are kept until"
+                    + " the servers are upgraded.",
         null,
         0,
         Frame.PROTOCOL);
@@ -92,7 +92,7 @@ final class GatewaySession {
             wanted ->
                 new Frame.Problem(
                     Frame.Problem.UPGRADE_REQUIRED,
-                    "Install " + wanted + " or newer; what you wrote is kept.",
+                    "Install " + wanted + " or newer; your changes are kept.",
                     "client",
                     0,
                     Frame.PROTOCOL))
@@ -176,10 +176,10 @@ final class GatewaySession {
     if (frame instanceof Frame.Unknown unknown) {
       return new Work.Say(
           Frame.Problem.of(
-              Frame.Problem.UNKNOWN_FRAME, "this gateway does not know '" + unknown.name() + "'"));
+              Frame.Problem.UNKNOWN_FRAME, "this gateway does not support the frame '" + unknown.name() + "'"));
     }
     return new Work.Say(
-        Frame.Problem.of(Frame.Problem.BAD_FRAME, "only gateways say that; a device does not"));
+        Frame.Problem.of(Frame.Problem.BAD_FRAME, "this frame type is sent by gateways, not by devices"));
   }
 
   /** Takes note of what stands here. */

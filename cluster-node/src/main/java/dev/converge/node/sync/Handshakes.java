@@ -59,7 +59,7 @@ final class Handshakes {
       return completedFuture(
           Frame.Problem.of(
               Frame.Problem.NOT_ALLOWED,
-              "this link is for the device '" + exchange.onlyDevice + "'"));
+              "this connection is restricted to the device '" + exchange.onlyDevice + "'"));
     }
     exchange.device = hello.device();
     return node.device(hello.device())

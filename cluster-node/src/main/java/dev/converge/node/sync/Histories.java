@@ -30,15 +30,15 @@ final class Histories {
   private static final Frame.Problem RESTORED =
       Frame.Problem.of(
           Frame.Problem.REVOKED,
-          "The servers were restored from a backup that is older than what this device has. What you"
-              + " wrote here is kept, but has to be taken over by hand; then remove this program's"
-              + " data, and it begins anew.");
+          "The servers were restored from a backup that is older than this device's data."
+              + " Your changes are kept on this device, but must be copied manually; then clear"
+              + " this application's data to start again.");
 
   private static final Frame.Problem STALE_TOKEN =
       Frame.Problem.of(
           Verdict.STALE_CONTEXT,
-          "the token in 'after' names events that the cluster lost when it was restored from a"
-              + " backup; read without it");
+          "the token in 'after' refers to events that were lost when the cluster was"
+              + " restored from a backup; repeat the read without it");
 
   /** Covers the difference between the clocks of nodes, for tokens that come without a time. */
   private static final long CLOCK_MARGIN = 10_000;
@@ -99,7 +99,7 @@ final class Histories {
     SyncLog.reset(
         device,
         isRemoved
-            ? "it holds events that restore-from --until has removed"
+            ? "it has events that were removed by restore-from --until"
             : "it holds events that the cluster has lost");
     Stamp pending = new Stamp(check.cut(check.pending().rows()), check.pending().time());
     return new Frame.Reset(

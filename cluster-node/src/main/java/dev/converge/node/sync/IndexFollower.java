@@ -125,7 +125,8 @@ final class IndexFollower implements AutoCloseable {
     if (!trouble.equals(e.toString())) {
       trouble = e.toString();
       LOG.warn(
-          "Devices catch up slowly, as the scope index fails: {}. If that lasts, stop the node and delete scope-index.db* in {}",
+          "The scope index failed, so devices will catch up slowly: {}. If this persists,"
+              + " stop the node and delete scope-index.db* in {}",
           trouble,
           folder);
     }

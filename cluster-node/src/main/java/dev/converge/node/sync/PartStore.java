@@ -56,7 +56,7 @@ final class PartStore {
       content = new Content(piece.size());
       if (!makeRoom(sender, cost(content))) {
         return Frame.Problem.passing(
-            Frame.Problem.OVERLOADED, "too many large commands are arriving", 5_000);
+            Frame.Problem.OVERLOADED, "too many large commands are being uploaded", 5_000);
       }
       contents.put(address, content);
     }
@@ -69,7 +69,7 @@ final class PartStore {
       append(content, piece);
     } catch (IllegalArgumentException e) {
       contents.remove(address);
-      return Frame.Problem.of(Frame.Problem.BAD_FRAME, "a part is wrong: " + e.getMessage());
+      return Frame.Problem.of(Frame.Problem.BAD_FRAME, "invalid part: " + e.getMessage());
     }
     return new Frame.Have(piece.ask(), content.bytes.size(), content.size);
   }
@@ -83,7 +83,7 @@ final class PartStore {
       content.bytes.writeBytes(bytes);
       if (content.bytes.size() == content.size
           && !Parts.sum(content.bytes.toByteArray()).equals(piece.sum())) {
-        throw new IllegalArgumentException("the whole has another SHA-256");
+        throw new IllegalArgumentException("the assembled command does not match its SHA-256");
       }
     }
   }

@@ -38,9 +38,9 @@ final class Refusals {
         ? Verdict.refused(item.name(), rule, why)
         : Verdict.waits(
             item.name(),
-            "another gateway may have taken it; this node says no ("
+            "this node would reject the write ("
                 + why
-                + "), and has to hear from all others first",
+                + "), but another gateway may have accepted it; waiting for all other nodes",
             SOON);
   }
 }

@@ -18,7 +18,7 @@ final class SessionFrames {
   private static final Frame.Problem NO_MEMORY =
       Frame.Problem.passing(
           Frame.Problem.OVERLOADED,
-          "the messages that wait for states fill their share of converge.memory.budget",
+          "messages waiting for states have exhausted their share of converge.memory.budget",
           1_000);
 
   private final Upstream upstream;

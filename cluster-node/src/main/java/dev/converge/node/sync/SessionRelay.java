@@ -98,7 +98,7 @@ final class SessionRelay {
         List.of(
             Frame.Problem.passing(
                 Frame.Problem.OVERLOADED,
-                "the session's gateway " + node + " does not respond; begin a new session",
+                "the session's gateway " + node + " is not responding; start a new session",
                 1_000)));
   }
 
@@ -106,7 +106,7 @@ final class SessionRelay {
     RelayedMessage request = RelayedMessage.decode(encoded);
     ByteLimit.Reservation reservation = bytes.reservation();
     if (!reservation.growTo(encoded.length)) {
-      throw new IllegalStateException("there is no memory for a forwarded sync request");
+      throw new IllegalStateException("not enough memory for a forwarded sync request");
     }
     long id = request.id();
     String entry = request.node();

@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Sessions {
   static final Frame.Problem UNKNOWN =
-      Frame.Problem.of(Frame.Problem.HELLO_FIRST, "this gateway does not know the session");
+      Frame.Problem.of(Frame.Problem.HELLO_FIRST, "session not found on this gateway");
 
   /** The problem of a session that may be alive at a gateway which this one cannot forward to. */
   static final Frame.Problem ELSEWHERE =
       new Frame.Problem(
           Frame.Problem.HELLO_FIRST,
-          "this gateway does not have the session, and cannot reach the one that has",
+          "the session belongs to another gateway, which this gateway cannot reach",
           "session",
           0,
           0);
@@ -37,8 +37,8 @@ final class Sessions {
   static final Frame.Problem FULL =
       Frame.Problem.passing(
           Frame.Problem.OVERLOADED,
-          "the sessions at this gateway fill their share of converge.memory.budget; use another"
-              + " gateway, or raise the heap",
+          "sessions on this gateway have exhausted their share of converge.memory.budget;"
+              + " use another gateway, or increase the heap",
           5_000);
 
   private static final int ENDED_BYTES = 600;

@@ -72,7 +72,7 @@ final class SyncLog {
   }
 
   static void failed(@Nullable OpenSession open, Throwable cause) {
-    LOG.warn("{} got no answer", open == null ? "a device" : open, cause);
+    LOG.warn("failed to respond to {}", open == null ? "a device" : open, cause);
   }
 
   private static LoggingEventBuilder of(OpenSession open, LoggingEventBuilder line) {

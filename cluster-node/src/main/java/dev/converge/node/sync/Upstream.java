@@ -114,7 +114,7 @@ final class Upstream {
         putOff(
             items.subList(grant.items(), items.size()),
             isRepeat ? Verdict.UNDECIDED : Frame.Problem.TOO_MANY,
-            "the device is over its quota (converge.edge.quotas)",
+            "the device has exceeded its quota (converge.edge.quotas)",
             Math.max(SHORTEST_PAUSE, grant.after()));
     Frame.Write granted =
         new Frame.Write(write.batch(), write.until(), items.subList(0, grant.items()));

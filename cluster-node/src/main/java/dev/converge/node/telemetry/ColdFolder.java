@@ -130,7 +130,7 @@ final class ColdFolder {
     for (Manifest.ColdFile file : old) {
       Files.deleteIfExists(folder.resolve(file.name()));
       LOG.info(
-          "forgot {} readings in {}, SHA-256 {}",
+          "deleted {} expired readings in {}, SHA-256 {}",
           file.readings(),
           folder.resolve(file.name()),
           file.sha256());

@@ -144,7 +144,8 @@ public final class TelemetryService implements AutoCloseable {
       }
     } catch (IOException | RuntimeException e) {
       LOG.warn(
-          "the cold telemetry of {} cannot be updated, so its segments stay in the journal: {}",
+          "cannot update the cold telemetry of {}, so its segments remain in the journal:"
+              + " {}",
           device,
           e.toString());
       return false;
@@ -177,7 +178,7 @@ public final class TelemetryService implements AutoCloseable {
     worker.shutdownNow();
     try {
       if (!worker.awaitTermination(10, TimeUnit.SECONDS)) {
-        LOG.warn("the archiving of telemetry has not ended in time");
+        LOG.warn("telemetry archiving did not stop in time");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

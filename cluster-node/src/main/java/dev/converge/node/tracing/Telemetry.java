@@ -77,11 +77,11 @@ public final class Telemetry implements AutoCloseable {
                 + variables.differingFrom(BUILT_IN)
                 + ": "
                 + variables.reason(e)
-                + ". Traces are sent.");
+                + ". Tracing remains enabled.");
         return reduced;
       }
     } catch (RuntimeException | LinkageError e) {
-      warnings.accept("No traces are sent: " + variables.explain(e));
+      warnings.accept("Tracing is disabled: " + variables.explain(e));
       return new Telemetry(OpenTelemetry.noop(), null);
     }
   }
@@ -99,7 +99,7 @@ public final class Telemetry implements AutoCloseable {
                         .build())
             .build()
             .getOpenTelemetrySdk();
-    LOG.info("traces of requests are sent as the OTEL_ variables say");
+    LOG.info("exporting request traces as configured by the OTEL_ environment variables");
     return new Telemetry(sdk, sdk);
   }
 

@@ -36,7 +36,7 @@ public record PeerReport(
     seats = List.copyOf(seats);
     quarantinedBy = Set.copyOf(quarantinedBy);
     if (phase == Phase.Name.IN && (clusterId == null || claim == null)) {
-      throw new IllegalArgumentException(name + " says it is in a cluster, but not in which");
+      throw new IllegalArgumentException(name + " reports that it is in a cluster, but does not identify the cluster");
     }
   }
 

@@ -15,13 +15,13 @@ record Trouble(Kind kind, long since) {
 
     String text(String peer) {
       return switch (this) {
-        case APART -> peer + " is in another cluster, which stays";
-        case KEPT_OUT -> peer + " is in a cluster that does not let this node in";
+        case APART -> peer + " is in another cluster, which takes precedence";
+        case KEPT_OUT -> peer + " is in a cluster that does not admit this node";
         case QUARANTINED -> peer + " has quarantined this node";
         case DROPPED ->
             "this node and "
                 + peer
-                + " do not agree that they are in one cluster, and this one gives way";
+                + " disagree on whether they are in the same cluster, so this node rejoins";
       };
     }
 

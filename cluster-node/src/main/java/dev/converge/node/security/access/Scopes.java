@@ -43,7 +43,7 @@ public record Scopes(List<String> keys, List<String> types) {
         .filter(each -> each.endsWith("*") || each.matches("\\s.*|.*\\s|[^:]*(\\s:|:\\s).*"))
         .map(
             each ->
-                "the scope '%s' is a literal prefix, including its '*' or space; remove that"
+                "the scope '%s' is matched as a literal prefix; remove the '*' or space"
                     .formatted(each))
         .toList();
   }

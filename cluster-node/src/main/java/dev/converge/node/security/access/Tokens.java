@@ -52,7 +52,7 @@ final class Tokens {
     Principal principal = token.principal();
     if (byName.putIfAbsent(principal.name(), principal) != null) {
       throw new IllegalArgumentException(
-          "there is a token '" + principal.name() + "' above; each has a name of its own");
+          "duplicate token name '" + principal.name() + "'; names must be unique");
     }
     if (token.hash().isEmpty()) {
       certificates.add(principal.name());
@@ -65,7 +65,7 @@ final class Tokens {
               Known same = byHash.putIfAbsent(head(hash), new Known(hash, principal));
               if (same != null) {
                 throw new IllegalArgumentException(
-                    "'" + same.principal().name() + "' has the same token; make one for each");
+                    "'" + same.principal().name() + "' has the same token; create a separate token for each name");
               }
             });
   }

@@ -53,10 +53,10 @@ public final class TokensFile implements Credentials {
 
   private String why(Exception e) {
     if (e instanceof NoSuchFileException) {
-      return "there is no file " + file + "; ./converge token create makes it";
+      return "file " + file + " not found; create it with ./converge token create";
     }
     if (e instanceof CharacterCodingException) {
-      return file + " is not UTF-8";
+      return file + " is not valid UTF-8";
     }
     return e instanceof IllegalArgumentException
         ? file + ", " + e.getMessage()
@@ -91,11 +91,11 @@ public final class TokensFile implements Credentials {
       tokens = read();
       stamp = now; // taken before: what comes while it is read is read again
       trouble = "";
-      LOG.info("{} has changed, and names {} who may ask", file, tokens.size());
+      LOG.info("Reloaded {}; entries: {}", file, tokens.size());
     } catch (IOException | IllegalArgumentException e) {
       if (!trouble.equals(why(e))) {
         trouble = why(e);
-        LOG.error("The tokens before are still in use: {}", trouble);
+        LOG.error("Cannot reload the tokens file; the previous tokens remain in use: {}", trouble);
       }
     }
   }
@@ -119,9 +119,9 @@ public final class TokensFile implements Credentials {
     if (found.isPresent() && found.get().hasEnded(Instant.now())) {
       return CompletableFuture.failedFuture(
           RefusedException.expired(
-              "the time of '"
+              "the credentials of '"
                   + found.get().name()
-                  + "' ended with "
+                  + "' have expired; they were valid until "
                   + found.get().until().map(Token::shown).orElse("")));
     }
     return CompletableFuture.completedFuture(found);

@@ -65,7 +65,8 @@ final class Claims {
       if ((claims.get("_claim_names") instanceof Map<?, ?> moved && moved.containsKey(claim))
           || (claim.equals("groups") && claims.containsKey("hasgroups"))) {
         throw new RefusedException(
-            "the issuer has left the claim %s out of the token of '%s' because it is too long; use app roles, or fewer groups"
+            ("the issuer omitted the claim %s from the token of '%s' because it is too long;"
+                + " use app roles, or fewer groups")
                 .formatted(claim, name));
       }
     }
@@ -104,7 +105,7 @@ final class Claims {
         return Principal.shortened(name, LONGEST_NAME);
       }
     }
-    throw new RefusedException("the token names nobody in its claim sub");
+    throw new RefusedException("the token does not identify the caller: the claim sub is missing or blank");
   }
 
   /**
@@ -129,7 +130,7 @@ final class Claims {
     List<String> texts = new ArrayList<>();
     for (Object each : value instanceof List<?> list ? list : List.of(value)) {
       if (!(each instanceof String text)) {
-        throw new RefusedException("the token's claim " + path + " is no list of texts");
+        throw new RefusedException("the token's claim " + path + " must be a list of strings");
       }
       texts.add(text);
     }

@@ -49,16 +49,16 @@ final class IssuerKeys implements JWKSetSource<SecurityContext> {
       JWKSet keys = JWKSet.parse(web.retrieveResource(address.toURL()).getContent());
       if (isAway) {
         isAway = false;
-        LOG.info("The keys of {} can be fetched again", config.issuer());
+        LOG.info("Fetching the signing keys of {} works again", config.issuer());
       }
       return keys;
     } catch (IOException | ParseException | IllegalArgumentException | BadInputException e) {
       if (!isAway) {
         isAway = true;
-        LOG.warn("The keys of {} cannot be fetched: {}", config.issuer(), e.toString());
+        LOG.warn("Cannot fetch the signing keys of {}: {}", config.issuer(), e.toString());
       }
       throw new JWKSetUnavailableException(
-          "the keys of " + config.issuer() + " cannot be fetched: " + e.getMessage(), e);
+          "cannot fetch the signing keys of " + config.issuer() + ": " + e.getMessage(), e);
     }
   }
 
@@ -68,11 +68,11 @@ final class IssuerKeys implements JWKSetSource<SecurityContext> {
     JsonNode said = Json.read(web.retrieveResource(document.toURL()).getContent().getBytes(UTF_8));
     if (!said.path("issuer").asText().equals(issuer)) {
       throw new IOException(
-          document + " is of the issuer " + said.path("issuer") + "; name it as it does");
+          document + " declares the issuer " + said.path("issuer") + "; configure exactly that issuer");
     }
     URI keys = URI.create(said.path("jwks_uri").asText());
     if (!config.issuer().getScheme().equals(keys.getScheme())) {
-      throw new IOException(document + " names no jwks_uri that begins as the issuer does");
+      throw new IOException(document + " has no jwks_uri with the same URL scheme as the issuer");
     }
     return keys;
   }

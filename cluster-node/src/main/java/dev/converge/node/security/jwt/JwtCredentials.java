@@ -153,7 +153,8 @@ public final class JwtCredentials implements Credentials {
         new DefaultJWTClaimsVerifier<>(
             isInAud ? config.audience() : null, exact.build(), Set.of("exp")));
     if (config.issuer().getScheme().equals("http")) {
-      LOG.warn("{} is asked without TLS: whoever is between can let in anybody", config.issuer());
+      LOG.warn("Signing keys of {} are fetched without TLS; an on-path attacker could forge"
+              + " tokens", config.issuer());
     }
   }
 
@@ -187,7 +188,7 @@ public final class JwtCredentials implements Credentials {
           });
     } catch (RejectedExecutionException e) {
       found.completeExceptionally(
-          new UnavailableException("too many tokens wait to be checked; try again"));
+          new UnavailableException("too many tokens are waiting for verification; retry later"));
     }
     return found;
   }
@@ -197,18 +198,19 @@ public final class JwtCredentials implements Credentials {
       JWTClaimsSet said = processor.process(SignedJWT.parse(token), null);
       return claims.principal(said.getClaims(), said.getExpirationTime().toInstant().plus(SKEW));
     } catch (ParseException e) {
-      throw new RefusedException("the token is no signed JWT");
+      throw new RefusedException("the token is not a signed JWT");
     } catch (ExpiredJWTException e) {
       // The library checks the signature before the claims.
       throw RefusedException.expired("the token has expired; get a new one from its issuer");
     } catch (BadJOSEException e) {
-      throw new RefusedException("the token is not taken: " + e.getMessage());
+      throw new RefusedException("the token was rejected: " + e.getMessage());
     } catch (JOSEException e) {
       if (issuer.isAway()) {
-        throw new UnavailableException("the token cannot be checked: its issuer does not answer");
+        throw new UnavailableException("the token cannot be verified: its issuer's signing keys cannot be fetched;"
+                + " retry later");
       }
       // The limit of fetching: the key is none of those that came a moment ago.
-      throw new RefusedException("the token is signed with a key that its issuer does not have");
+      throw new RefusedException("the token is signed with a key that its issuer does not publish");
     }
   }
 

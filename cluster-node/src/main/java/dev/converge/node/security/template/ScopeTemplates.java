@@ -28,10 +28,10 @@ public final class ScopeTemplates {
     for (String one : templates) {
       if (one.isBlank() || !one.matches("[^{}]*(\\{sub}/[^{}]*)?")) {
         return Optional.of(
-            "has '" + one + "'; a scope is not blank, and may contain {sub} once, followed by /");
+            "contains '" + one + "'; a scope must not be blank, and may contain {sub} once, followed by /");
       }
       if (areTypes && one.contains(SUB) && !one.matches("[^{:]+:.*")) {
-        return Optional.of("has '" + one + "'; name the type before {sub}, as in note:{sub}/");
+        return Optional.of("contains '" + one + "'; specify the type before {sub}, as in note:{sub}/");
       }
     }
     List<String> personal = templates.stream().filter(one -> one.contains(SUB)).toList();
@@ -39,7 +39,8 @@ public final class ScopeTemplates {
       for (String inner : personal) {
         if (encloses(outer, inner, areTypes)) {
           return Optional.of(
-              "has '%s', by which one user could get the '%s' of others; give each its own prefix"
+              ("contains '%s', which could give one user access to the '%s' of other users;"
+                  + " use a distinct prefix for each")
                   .formatted(outer, inner));
         }
       }

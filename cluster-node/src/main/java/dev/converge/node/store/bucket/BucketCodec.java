@@ -87,7 +87,7 @@ public final class BucketCodec {
         | IllegalArgumentException
         | ArithmeticException
         | StoreLimitException e) {
-      throw new WireFormatException("not a bucket: " + e.getMessage(), e);
+      throw new WireFormatException("malformed bucket: " + e.getMessage(), e);
     }
   }
 
@@ -122,7 +122,7 @@ public final class BucketCodec {
       var first = table.read(in);
       long more = in.readNatural();
       if (first.sequence() > 1 && more > MAX_RUN) {
-        throw new WireFormatException("a run of " + more + " dots from " + first);
+        throw new WireFormatException("run too long: " + more + " dots from " + first);
       }
       context =
           more == 0

@@ -287,13 +287,13 @@ public final class DotRuns {
         own[i] = Math.addExact(before, step);
         own[i + 1] = Math.addExact(own[i], in.readNatural());
         if (step < 1 || (i > 0 && step < 2)) {
-          throw new WireFormatException("runs of dots that touch");
+          throw new WireFormatException("dot runs overlap or are adjacent");
         }
         before = own[i + 1];
       }
       if (own.length == 0 || runs.put(replica, own) != null) {
         throw new WireFormatException(
-            "runs of dots that name " + replica + " twice or for nothing");
+            "the dot runs of " + replica + " are duplicated or empty");
       }
     }
     return runs.isEmpty() ? EMPTY : new DotRuns(runs);

@@ -208,7 +208,7 @@ public final class LocalStore {
       change(index, action);
     } catch (DotConflictException e) {
       LOG.error(
-          "Bucket {} cannot be merged with another node's: {}. This node keeps what it has.",
+          "Cannot merge bucket {} with a peer's copy: {}. The local state is unchanged.",
           index,
           e.getMessage());
     }

@@ -177,7 +177,7 @@ public final class Subscriptions {
           call(() -> listener.accept(new DistributedData.Change(key, read.apply(key))), key);
         }
         if (then != null) {
-          call(then, "the first round");
+          call(then, "the end of the initial keys");
         }
       }
     }
@@ -188,7 +188,7 @@ public final class Subscriptions {
         try {
           listening.run();
         } catch (Throwable e) {
-          LOG.error("A listener to changes failed at '{}'.", to, e);
+          LOG.error("A change listener failed at '{}'.", to, e);
         }
       }
     }

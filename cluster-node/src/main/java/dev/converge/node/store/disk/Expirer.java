@@ -121,7 +121,7 @@ public final class Expirer implements AutoCloseable {
       database.idle().write(counted, knownTo, changed, oldest);
     } catch (SQLException e) {
       idle.notStored(changed);
-      LOG.warn("when keys were last written cannot be stored: {}", e.getMessage());
+      LOG.warn("cannot store the last-write times of expiring keys: {}", e.getMessage());
     }
   }
 
@@ -143,7 +143,7 @@ public final class Expirer implements AutoCloseable {
     timer.shutdown();
     try {
       if (!timer.awaitTermination(10, TimeUnit.SECONDS)) {
-        LOG.warn("the expiry of keys does not end in time");
+        LOG.warn("the key expiry thread did not stop in time");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

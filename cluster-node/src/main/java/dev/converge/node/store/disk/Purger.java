@@ -66,7 +66,7 @@ final class Purger {
     try {
       return database.isPurged();
     } catch (SQLException | RuntimeException e) {
-      LOG.debug("The purge mark cannot be read, so a round begins", e);
+      LOG.debug("Cannot read the purge mark; starting a purge", e);
       return false;
     }
   }
@@ -80,7 +80,7 @@ final class Purger {
     try {
       database.markPurged();
     } catch (SQLException | RuntimeException e) {
-      LOG.debug("The purge mark cannot be written, so the next start purges again", e);
+      LOG.debug("Cannot write the purge mark; the purge will be repeated at the next start", e);
     }
   }
 
@@ -108,7 +108,8 @@ final class Purger {
       } catch (FencedException e) {
         throw e;
       } catch (SQLException | RuntimeException e) {
-        LOG.debug("Deleted keys are purged later", e); // the next write reports the failure
+        // the next write reports the failure
+        LOG.debug("Purging deleted keys failed and will be retried", e);
         nextStepAt = millis.getAsLong() + BETWEEN_ROUNDS_MILLIS;
         return;
       }

@@ -151,7 +151,7 @@ public final class Saver implements AutoCloseable {
   private boolean look(boolean isIdle) {
     try {
       if (database.takeLost(isIdle)) {
-        LOG.error("The store's database lacks what was saved in it; all of it is saved again");
+        LOG.error("The store's database has lost committed data; saving the entire store again");
         store.saveAgain();
       }
       if (isIdle) {
@@ -167,7 +167,7 @@ public final class Saver implements AutoCloseable {
   private void failed(Exception error) {
     CommitFailure now = CommitFailure.of(error);
     if (!now.repeats(failure)) {
-      LOG.error("The store cannot be saved, and refuses writes until it can: {}", now.message());
+      LOG.error("Cannot save the store; writes are rejected until the database recovers: {}", now.message());
     }
     failure = now;
     waiters.fail();
@@ -176,7 +176,7 @@ public final class Saver implements AutoCloseable {
   private void recovered() {
     if (failure != null) {
       failure = null;
-      LOG.info("The store's database takes writes again");
+      LOG.info("The store's database accepts writes again");
     }
   }
 

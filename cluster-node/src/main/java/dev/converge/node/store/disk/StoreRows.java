@@ -64,11 +64,11 @@ public final class StoreRows {
         int needed = row.getBytes(1)[1];
         if (needed > FORM) {
           throw new StoreDatabaseException(
-              "the store's database is for readers of form "
+              "the store's database requires format version "
                   + needed
-                  + "; this node reads "
+                  + ", but this node supports version "
                   + FORM
-                  + ", upgrade it");
+                  + "; upgrade this node");
         }
         return false;
       }

@@ -162,7 +162,7 @@ public final class StoreLoop implements AutoCloseable {
     try {
       return Optional.of((StoreMessage) SERIALIZER.fromBinary(message, StoreSerializer.MANIFEST));
     } catch (WireFormatException e) {
-      LOG.error("a message of another store cannot be read: {}", e.getMessage());
+      LOG.error("cannot decode a store message from a peer: {}", e.getMessage());
       return Optional.empty();
     }
   }
@@ -184,7 +184,7 @@ public final class StoreLoop implements AutoCloseable {
             try {
               step(new StoreSync.Received(peer, new StoreMessage(from, message.body())));
             } catch (WireFormatException e) {
-              LOG.error("{} sent what cannot be read: {}", peer, e.getMessage());
+              LOG.error("cannot decode a store message from {}: {}", peer, e.getMessage());
             }
             flush();
           }
@@ -195,7 +195,7 @@ public final class StoreLoop implements AutoCloseable {
     try {
       thread.execute(task);
     } catch (RejectedExecutionException e) {
-      LOG.debug("the store is closed; a task is dropped");
+      LOG.debug("dropping a task because the store is closed");
     }
   }
 

@@ -68,7 +68,7 @@ public final class StoreSerializer extends SerializerWithStringManifest {
     if (o instanceof StoreMessage) {
       return MANIFEST;
     }
-    throw new WireFormatException("cannot serialise a " + o.getClass().getName());
+    throw new WireFormatException("cannot serialize a " + o.getClass().getName());
   }
 
   @Override
@@ -158,7 +158,7 @@ public final class StoreSerializer extends SerializerWithStringManifest {
   public Object fromBinary(byte[] bytes, String manifest) {
     if (!manifest.equals(MANIFEST)) {
       throw new WireFormatException(
-          "bytes marked '" + manifest + "', which this node does not know; upgrade it");
+          "unknown serializer manifest '" + manifest + "'; upgrade this node");
     }
     try {
       return StoreForm.read(
@@ -168,7 +168,7 @@ public final class StoreSerializer extends SerializerWithStringManifest {
               new StoreMessage(
                   new Sender(in.readString(), in.readNatural(), in.readLong()), body(in)));
     } catch (DecodingException | IllegalArgumentException | ArithmeticException e) {
-      throw new WireFormatException("not a message of the store: " + e.getMessage(), e);
+      throw new WireFormatException("malformed store message: " + e.getMessage(), e);
     }
   }
 
@@ -191,7 +191,7 @@ public final class StoreSerializer extends SerializerWithStringManifest {
       }
       case CLOSE -> new Close(readAll(in, 2, StoreSerializer::wanted));
       case CLOSED -> new Closed(readAll(in, 1, StoreSerializer::bucket));
-      default -> throw new WireFormatException("a message of kind " + kind + "; upgrade this node");
+      default -> throw new WireFormatException("unknown message kind " + kind + "; upgrade this node");
     };
   }
 

@@ -70,7 +70,7 @@ public final class JsonForms {
       return Element.of(node.decimalValue());
     }
     throw new BadInputException(
-        "field '" + field + "' must be a string or a number, not " + node.getNodeType());
+        "field '" + field + "' must be a string or a number, but was " + node.getNodeType());
   }
 
   private static LazyJson of(Element element) {

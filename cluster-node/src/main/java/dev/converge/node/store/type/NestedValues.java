@@ -36,11 +36,11 @@ public final class NestedValues {
     int bytes = name.getBytes(StandardCharsets.UTF_8).length;
     if (bytes > MAX_NAME_BYTES) {
       throw new BadInputException(
-          "field 'field' has " + bytes + " bytes; a name has at most " + MAX_NAME_BYTES, "field");
+          "field 'field' has " + bytes + " bytes, but the maximum for a field name is " + MAX_NAME_BYTES, "field");
     }
     if (!Json.isWellFormed(name)) {
       throw new BadInputException(
-          "field 'field' has half a surrogate pair, which is no valid Unicode", "field");
+          "field 'field' contains an unpaired surrogate, which is not valid Unicode", "field");
     }
     return name;
   }
@@ -57,14 +57,14 @@ public final class NestedValues {
     int depth = 1;
     for (JsonNode inner = update; inner.has("update"); inner = inner.get("update")) {
       if (++depth > MAX_DEPTH) {
-        throw new BadInputException("maps in maps go at most " + MAX_DEPTH + " deep", "update");
+        throw new BadInputException("maps can be nested at most " + MAX_DEPTH + " levels deep", "update");
       }
     }
     Fields nested = Fields.of("field 'update'", update);
     StoreType<?> type = StoreType.named(nested.text("type"));
     if (!type.isNestable()) {
       throw new BadInputException(
-          "field 'update': a " + type.name() + " cannot stand in a map; give it a key of its own",
+          "field 'update': a " + type.name() + " cannot be nested in a map; store it under a separate key",
           "update");
     }
     return update(name, type, nested);
@@ -110,7 +110,7 @@ public final class NestedValues {
   public static void check(DotMap<?, ?> map) {
     for (Map.Entry<?, ? extends DotStore> field : map) {
       if (!(field.getKey() instanceof String)) {
-        throw new IllegalArgumentException("'" + field.getKey() + "' is no name of a field");
+        throw new IllegalArgumentException("'" + field.getKey() + "' is not a valid field name");
       }
       StoreType.checkChosen((DotMap<?, ?>) field.getValue());
     }

@@ -63,10 +63,10 @@ public record RightsRow(
     SortedSet<Long> own = births;
     boolean isOwn = given.keySet().stream().allMatch(side -> own.contains(side.birth()));
     if (births.isEmpty() || births.first() < 1 || !isPositive || !isOwn) {
-      throw new IllegalArgumentException("no row of a bounded counter");
+      throw new IllegalArgumentException("invalid bounded counter row");
     }
     if (sum(given.values()).add(taken).compareTo(sum(received.values()).add(added)) > 0) {
-      throw new IllegalArgumentException("more was given away or taken than there ever was");
+      throw new IllegalArgumentException("the amounts transferred and decremented exceed the amounts added and received");
     }
   }
 

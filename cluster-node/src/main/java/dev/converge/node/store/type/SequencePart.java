@@ -126,7 +126,7 @@ public final class SequencePart<S extends Crdt<S>> {
     Dot root = new Dot(new ReplicaId(in.readString(), in.readNatural()), in.readNatural());
     long weight = in.readInt(Integer.MAX_VALUE);
     if (weight == 0) {
-      throw in.malformed("a part without edits");
+      throw in.malformed("a sequence part contains no edits");
     }
     byte[] bytes = in.readBytes();
     kind.decode(bytes);

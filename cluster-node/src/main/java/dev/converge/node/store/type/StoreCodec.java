@@ -128,7 +128,7 @@ public final class StoreCodec {
           case FUN -> readFun(in, table);
           case MAP -> readMap(in, table);
           default ->
-              throw new WireFormatException("a store of shape " + shape + "; upgrade this node");
+              throw new WireFormatException("unknown dot store shape " + shape + "; upgrade this node");
         };
     in.leave();
     return store;
@@ -155,7 +155,7 @@ public final class StoreCodec {
     for (int i = 0; i < count; i++) {
       Dot dot = table.read(in);
       if (contents.put(dot, Contents.read(in)) != null) {
-        throw new WireFormatException("dot " + dot + " stands twice in a store");
+        throw new WireFormatException("dot " + dot + " occurs twice in a dot store");
       }
     }
     return DotFun.of(contents);
@@ -178,7 +178,7 @@ public final class StoreCodec {
       case 0 -> Contents.shared(in.readString());
       case 1 -> Element.of(in.readString());
       case 2 -> readNumber(in);
-      default -> throw new WireFormatException("a key of kind " + kind + "; upgrade this node");
+      default -> throw new WireFormatException("unknown key kind " + kind + "; upgrade this node");
     };
   }
 
@@ -186,7 +186,7 @@ public final class StoreCodec {
     var unscaled = in.readBigInteger();
     long scale = in.readZigZag();
     if (Math.abs(scale) > MAX_SCALE) {
-      throw new WireFormatException("a number with the scale " + scale);
+      throw new WireFormatException("number scale out of range: " + scale);
     }
     return Element.of(new BigDecimal(unscaled, (int) scale));
   }
@@ -218,7 +218,7 @@ public final class StoreCodec {
           out.writeString(((JsonValue) write.value()).text());
         }
       } else {
-        throw new IllegalStateException("nobody writes a " + content.getClass().getName());
+        throw new IllegalStateException("no encoding is defined for " + content.getClass().getName());
       }
     }
 
@@ -237,7 +237,7 @@ public final class StoreCodec {
         case 7 -> SequencePart.read(SequenceKind.TEXT, in);
         case 8 -> SequencePart.read(SequenceKind.LIST, in);
         default ->
-            throw new WireFormatException("contents of kind " + kind + "; upgrade this node");
+            throw new WireFormatException("unknown content kind " + kind + "; upgrade this node");
       };
     }
 

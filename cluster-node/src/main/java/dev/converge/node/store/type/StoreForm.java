@@ -33,11 +33,11 @@ public final class StoreForm {
     if (form < WRITTEN || needed > WRITTEN) {
       throw new WireFormatException(
           what
-              + " for readers of form "
+              + " requires format version "
               + needed
-              + "; this node reads "
+              + ", but this node supports version "
               + WRITTEN
-              + ", upgrade it");
+              + "; upgrade this node");
     }
     T value = rest.apply(in);
     if (form == WRITTEN) {

@@ -161,7 +161,7 @@ public final class MqttGateway implements AutoCloseable {
     public void connected() {
       lastWarning = "";
       context.mqtt().connected(!isLost);
-      LOG.info("{} serves devices over {}", context.node(), broker);
+      LOG.info("{} is serving devices through {}", context.node(), broker);
     }
 
     @Override
@@ -172,7 +172,7 @@ public final class MqttGateway implements AutoCloseable {
     @Override
     public void refused(Packet packet, String why) {
       context.mqtt().dropped("refused");
-      warn("it refuses answers to devices: " + why);
+      warn("the broker rejected a response to a device: " + why);
     }
 
     @Override
@@ -184,7 +184,7 @@ public final class MqttGateway implements AutoCloseable {
     public void lost(String why) {
       context.mqtt().connected(false);
       isLost = true;
-      warn("no connection, trying again each second: " + why);
+      warn("not connected, retrying every second: " + why);
     }
   }
 }

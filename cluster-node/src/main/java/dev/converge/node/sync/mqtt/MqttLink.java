@@ -105,7 +105,7 @@ final class MqttLink {
                   if (who.equals(first.who())) {
                     then.accept(first.link());
                   } else {
-                    refuse(Frame.Problem.HELLO_FIRST, "the rights of the token have changed");
+                    refuse(Frame.Problem.HELLO_FIRST, "the token's permissions have changed");
                   }
                 }));
   }
@@ -125,7 +125,7 @@ final class MqttLink {
       byte[] message = incoming.add(packet);
       incomingBytes = incoming.size();
       if (message != null && !enqueue(message)) {
-        refuse(Frame.Problem.TOO_MANY, "too many messages are without an answer");
+        refuse(Frame.Problem.TOO_MANY, "too many messages are awaiting a response");
       }
     } catch (FrameProblem e) {
       refuse(e.problem().code(), e.problem().detail());
@@ -162,7 +162,7 @@ final class MqttLink {
     if (!reserve()) {
       refuse(
           Frame.Problem.OVERLOADED,
-          "the messages in flight fill their share of converge.memory.budget");
+          "messages in flight have exhausted their share of converge.memory.budget");
     }
     if (message != null) {
       ifStillAllowed(
@@ -222,7 +222,7 @@ final class MqttLink {
 
   void expire(long nanos) {
     if (nanos - lastHeard > SILENCE) {
-      refuse(Frame.Problem.HELLO_FIRST, "the link was silent for five minutes");
+      refuse(Frame.Problem.HELLO_FIRST, "the connection was idle for five minutes");
     }
   }
 

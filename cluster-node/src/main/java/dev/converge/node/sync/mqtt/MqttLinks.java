@@ -58,7 +58,8 @@ final class MqttLinks {
       link.refuse(
           Frame.Problem.TOO_MANY,
           context.maxLinks()
-              + " devices are connected to this node already; raise converge.edge.max-connections");
+              + " devices are already connected to this node; increase"
+              + " converge.edge.max-connections");
     } else {
       link.start();
     }

@@ -13,7 +13,8 @@ import java.util.function.Function;
 record TokenCheck(
     Function<Optional<String>, CompletionStage<Principal>> authenticate, boolean anonymous) {
   private static final String TOKEN_NEEDED =
-      "over MQTT a device needs a token that the node knows (POST /v1/devices makes one), unless converge.edge.mqtt.anonymous is on";
+      "MQTT devices require a valid token (create one with POST /v1/devices), unless"
+          + " converge.edge.mqtt.anonymous is on";
 
   /** Finds the holder of a token, which may be empty. Fails with a reason for the device. */
   CompletionStage<Principal> admit(String token) {
