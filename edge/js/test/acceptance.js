@@ -253,7 +253,7 @@ for (const transport of TRANSPORTS) {
     check('a type that the node lacks is named in the status and by sync', async (at, open) => {
       const client = await open({ documents: ['profile', 'profiles'] });
       for (const type of ['profiles', 'profile']) await client.document(type, at).patch({ n: 1 });
-      assert.match(String((await client.sync()).error), /no entity type 'profiles'/);
+      assert.match(String((await client.sync()).error), /unknown entity type 'profiles'/);
       assert.deepEqual(
         client.status.setAside.map(({ type, code }) => [type, code]),
         [['profiles', 'unknown-type']],

@@ -489,7 +489,7 @@ class AccessOverHttpTest {
             () -> {
               assertThat(ask("operator", "GET", "/v1/cluster", "").statusCode()).isEqualTo(200);
               return List.copyOf(LOG.list).stream()
-                  .anyMatch(it -> it.getFormattedMessage().startsWith("The tokens before are"));
+                  .anyMatch(it -> it.getFormattedMessage().startsWith("Cannot reload the tokens file"));
             });
     assertThat(ask("operator", "GET", "/v1/data/" + MINE, "").statusCode()).isEqualTo(200);
   }

@@ -122,7 +122,7 @@ class LinkSecretTest {
     start(2, NEW);
     write(1, "first");
     write(2, "second");
-    String refusal = "node-1 does not replicate with node-2: they have different secrets";
+    String refusal = "node-1 cannot replicate with node-2: they have different secrets";
     await().atMost(LIMIT).until(() -> !log.containing(refusal).isEmpty());
     await()
         .during(Duration.ofSeconds(5))

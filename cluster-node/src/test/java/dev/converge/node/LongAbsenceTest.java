@@ -135,7 +135,7 @@ class LongAbsenceTest {
         awaitConfirmed(phone, "new", EVENTS);
         assertThat(LiveRecording.replay(recording.text(), List.of(COUNTER)))
             .as("a replay from the checkpoint")
-            .contains("1 decided the same", "The replay ends the same.");
+            .contains("1 replayed with the same outcome", "The replay matches the recording.");
         reader.connect(at);
         assertThat(reader.changes(at, checkpoint, 0).items())
             .extracting(EntityState::id)

@@ -65,7 +65,7 @@ class NodeFailureTest {
             BodyHandlers.discarding());
     assertThatThrownBy(
             () -> node.terminated().toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join())
-        .hasMessageContaining("node-1 cannot go on")
+        .hasMessageContaining("node-1 cannot continue")
         .hasMessageContaining("planted");
     assertThatThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), port).close())
         .isInstanceOf(ConnectException.class);

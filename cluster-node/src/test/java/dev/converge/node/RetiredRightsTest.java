@@ -63,7 +63,7 @@ class RetiredRightsTest {
         stock(cluster, 0, key, "'op':'decrement'").expect(422);
         eventually(200, () -> stock(cluster, 0, key, TAKE_OVER));
         assertThat(stock(cluster, 1, key, TAKE_OVER).expect(422).body().toString())
-            .contains("it has none");
+            .contains("it has no rights");
         stock(cluster, 0, key, "'op':'decrement','by':10").expect(200);
         stock(cluster, 0, key, "'op':'decrement'").expect(422);
       }

@@ -189,7 +189,7 @@ class SyncOverThreeNodesTest {
     }
     phone.write(at(1), phone.item("cart", "m", add("honey"), "", milk));
     assertThat(LiveRecording.replay(recording.text(), List.of(new CartType())))
-        .contains("4 decided the same", "The replay ends the same.");
+        .contains("4 replayed with the same outcome", "The replay matches the recording.");
   }
 
   @Test
@@ -217,7 +217,7 @@ class SyncOverThreeNodesTest {
     WriteItem again = Phone.tried(copy.item("cart", "r", add("milk"), after), until);
     Verdict unsure = copy.write(at(1), again).get(0);
     assertThat(unsure.is()).isEqualTo(Is.WAIT);
-    assertThat(unsure.why()).contains("another gateway may have taken it");
+    assertThat(unsure.why()).contains("another gateway may have accepted it");
     NODES.get(0).faults().heal();
     await(() -> copy.write(at(1), again).get(0).is() != Is.WAIT);
     assertThat(copy.write(at(1), again).get(0).place())

@@ -73,7 +73,7 @@ class TokensInLogsTest {
               .path("token")
               .asText();
       secrets.addAll(List.of(signature(jwt), signature(expired), enrolled.substring(0, 40)));
-      await().atMost(LIMIT).until(() -> !log.containing("serves devices over").isEmpty());
+      await().atMost(LIMIT).until(() -> !log.containing("is serving devices through").isEmpty());
       for (String token :
           List.of(
               OPERATOR,

@@ -97,7 +97,7 @@ class ConvergeAutoConfigurationTest {
                           context.getBean(ApplicationAvailabilityBean.class).getLivenessState()
                               == LivenessState.BROKEN);
               assertThat(health.health().getStatus()).isEqualTo(Status.DOWN);
-              assertThat(health.health().getDetails().toString()).contains("cannot go on");
+              assertThat(health.health().getDetails().toString()).contains("cannot continue");
             });
   }
 

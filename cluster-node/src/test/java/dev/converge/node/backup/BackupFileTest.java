@@ -116,7 +116,7 @@ class BackupFileTest {
   private static void hasAll(BackupContents contents) {
     assertThat(contents.shown())
         .isEqualTo(
-            "240 events of 7 entities and 50 keys, of node-1 at "
+            "240 events of 7 entities and 50 keys, taken from node-1 at "
                 + Instant.ofEpochMilli(1_000_000));
     assertThat(contents.header().level()).isEqualTo(2);
     assertThat(contents.end().held().get(C)).isEqualTo(ROWS);
@@ -155,12 +155,12 @@ class BackupFileTest {
       assertThatThrownBy(() -> check(Arrays.copyOf(backup, length)))
           .as("%s of %s bytes, seed %s", length, backup.length, SEED)
           .isInstanceOf(BackupException.class)
-          .hasMessageContaining("cut off: it ends after " + length + " bytes");
+          .hasMessageContaining("is truncated after " + length + " bytes");
     }
     assertThatThrownBy(() -> check("PK, a zip".getBytes(java.nio.charset.StandardCharsets.UTF_8)))
-        .hasMessage("it is no backup of Converge");
+        .hasMessage("the file is not a Converge backup");
     assertThatThrownBy(() -> check(Arrays.copyOf(backup, backup.length + 1)))
-        .hasMessageContaining("behind its end");
+        .hasMessageContaining("data follows the end block");
   }
 
   @Test
@@ -178,7 +178,7 @@ class BackupFileTest {
           .write(bytes);
     }
     assertThatThrownBy(() -> check(bytes.toByteArray()))
-        .hasMessageContaining("could not go on: row 17 is damaged; repair it");
+        .hasMessageContaining("node aborted it: row 17 is damaged; repair it");
   }
 
   private DatabaseAddress address(Dialect dialect, EmbeddedPostgres server, String name) {

@@ -195,8 +195,8 @@ class CutTest {
     BackupEnd end = BackupContents.check(file).end();
     assertThatThrownBy(() -> Cut.at(file, end, Instant.ofEpochMilli(59_500)))
         .isInstanceOf(BackupException.class)
-        .hasMessageContaining("1 entities were at that moment, such as note/x")
-        .hasMessageContaining("The first moment that it has of all is 1970-01-01T00:01:01Z");
+        .hasMessageContaining("state of 1 entities at that time, such as note/x")
+        .hasMessageContaining("The earliest possible restore point is 1970-01-01T00:01:01Z");
     assertThat(Cut.at(file, end, Instant.ofEpochMilli(61_000)).held().get(origin)).isEqualTo(61);
   }
 

@@ -148,7 +148,7 @@ class HealthTest {
     assertThat(node.post("/v1/data/k", INCREMENT).statusCode()).isEqualTo(507);
     assertThat(warnings())
         .noneMatch(line -> line.contains("rollback"))
-        .filteredOn(line -> line.contains("The store cannot be saved"))
+        .filteredOn(line -> line.contains("Cannot save the store"))
         .singleElement()
         .asString()
         .contains("disk is full");
@@ -190,7 +190,7 @@ class HealthTest {
 
     server.close();
     node.awaitNotReady("database-unavailable");
-    await().atMost(LIMIT).until(() -> warnings().toString().contains("store cannot be saved"));
+    await().atMost(LIMIT).until(() -> warnings().toString().contains("Cannot save the store"));
     assertThat(node.update()).isEqualTo(503);
     assertThat(node.command()).isEqualTo(503);
 

@@ -40,7 +40,7 @@ class ReplayCommandTest {
   @Test
   void theFirstFormEndsTheSame() throws IOException {
     assertThat(replay(text -> text, "field-merge")).as("%s", out).isZero();
-    assertThat(out.toString()).contains("5 decided the same", "4 end in the same state");
+    assertThat(out.toString()).contains("5 replayed with the same outcome", "4 end in the same state");
   }
 
   @Test
@@ -57,11 +57,11 @@ class ReplayCommandTest {
       "c":\\{"command":"replace" | "c":{"command":"patch" | differs   the write ~van-1.
       "is":"applied","place":"[^"]*" | "is":"refused","rule":"command" | recorded  refused
       "is":"refused" | "is":"applied","place":"AQA" | not in the journal
-      \\{"end".* | '' | was cut after line
-      \\{"lsn".* | '' | lacks events of "cart/tour"
+      \\{"end".* | '' | is truncated after line
+      \\{"lsn".* | '' | is missing events of "cart/tour"
       "event":".... | "event":" | ': line '
-      "version":1 | "version":2 | of version 2, this program reads 1
-      "type":"cart","id" | "type":"boat","id" | "boat" is not known here
+      "version":1 | "version":2 | version 2, but this release reads only version 1
+      "type":"cart","id" | "type":"boat","id" | unknown entity type "boat"
       (?s)\\{"device".*(?=\\{"end") | '' | nothing to compare
       """)
   void aChangedOrDamagedRecordingIsExitCodeOneWithTheReason(

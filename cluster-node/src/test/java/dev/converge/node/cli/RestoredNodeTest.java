@@ -205,7 +205,7 @@ class RestoredNodeTest {
     Map<String, Long> expected = fold(folder.resolve("first"), moment);
 
     assertThat(run("backup", "--check", file)).as(err.toString()).isZero();
-    assertThat(out.toString()).contains("Backup is intact: ", " of 8 entities and 1 keys, of node-1 at ");
+    assertThat(out.toString()).contains("Backup is intact: ", " of 8 entities and 1 keys, taken from node-1 at ");
     Path h2 = config("node-1", "second", 0, "database.kind = h2, peers = [" + peer(2) + "]");
     assertThat(run("restore-from", file, "--config", h2.toString(), "--until", moment.toString()))
         .as(err.toString())
@@ -259,10 +259,10 @@ class RestoredNodeTest {
 
     String[] restore = {"restore-from", file.toString(), "--config", config.toString()};
     assertThat(run(restore)).isEqualTo(1);
-    assertThat(err.toString()).contains("There is data of node-1", "Nothing is changed");
+    assertThat(err.toString()).contains("Data of node-1 already exists", "Nothing was changed");
     stop(node);
     assertThat(run(restore)).isEqualTo(1);
-    assertThat(err.toString()).contains("There is data of node-1", "Nothing is changed");
+    assertThat(err.toString()).contains("Data of node-1 already exists", "Nothing was changed");
     start(config);
     assertThat(count(0, "c1")).isEqualTo("1");
 

@@ -69,7 +69,7 @@ class TokenCommandTest {
     assertThat(shop.scopes().hasKey("stock/1")).isFalse();
 
     assertThat(run("create", "shop", "--role", "read", at)).isEqualTo(1);
-    assertThat(err.toString()).contains("there is a token 'shop' above");
+    assertThat(err.toString()).contains("duplicate token name 'shop'");
   }
 
   @Test
@@ -101,18 +101,18 @@ class TokenCommandTest {
   @Test
   void what_is_wrong_is_said_in_words() throws Exception {
     assertThat(run("create", "a b", "--role", "read")).isEqualTo(2);
-    assertThat(err.toString()).contains("'name' has 1 to 64 characters");
+    assertThat(err.toString()).contains("'name' must have 1 to 64 characters");
     assertThat(run("create", "a")).isEqualTo(2);
     assertThat(err.toString()).contains("--role");
     assertThat(run("create", "a", "--role", "admin")).isEqualTo(2);
-    assertThat(err.toString()).contains("'role' is read, write or operate, not 'admin'");
+    assertThat(err.toString()).contains("'role' must be read, write or operate, but was 'admin'");
     assertThat(run("create", "a", "--role", "read", "--until", "soon")).isEqualTo(2);
-    assertThat(err.toString()).contains("'until' is a day such as 2027-12-31");
+    assertThat(err.toString()).contains("'until' must be a date such as 2027-12-31");
     assertThat(run()).isEqualTo(2);
     assertThat(run("create", "a", "--role", "read", "--print")).isZero();
     assertThat(out.toString().lines()).hasSize(2);
     Files.writeString(file, "\n{ name = a, rolle = read }\n");
     assertThat(run("list", "--file=" + file)).isEqualTo(1);
-    assertThat(err.toString()).contains("line 2: 'rolle' is not a known key");
+    assertThat(err.toString()).contains("line 2: unknown key 'rolle'");
   }
 }

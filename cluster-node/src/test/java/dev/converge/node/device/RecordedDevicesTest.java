@@ -67,7 +67,7 @@ class RecordedDevicesTest {
           .contains("\"hello\"", "\"refused\"")
           .doesNotContain(token, "cvg_", "\"device\":\"office\"");
       assertThat(replay(recording))
-          .contains("5 decided the same", "4 end in the same state", "The replay ends the same.");
+          .contains("5 replayed with the same outcome", "4 end in the same state", "The replay matches the recording.");
     }
   }
 
@@ -80,6 +80,6 @@ class RecordedDevicesTest {
     }
     String recording = live.text();
     assertThat(recording.contains("~parts")).isTrue();
-    assertThat(replay(recording)).contains("1 decided the same", "The replay ends the same.");
+    assertThat(replay(recording)).contains("1 replayed with the same outcome", "The replay matches the recording.");
   }
 }

@@ -55,7 +55,7 @@ class RunbookTest {
     try (EdgeClient till = EdgeClient.open(old)) {
       await(() -> till.stopped().isPresent());
       assertThat(till.stopped().orElseThrow().detail())
-          .isEqualTo("Install till 2.4 or newer; what you wrote is kept.");
+          .isEqualTo("Install till 2.4 or newer; your changes are kept.");
       till.entity("counter", "sales").write(INCREMENT);
       till.resume();
       await(() -> till.stopped().isPresent());

@@ -166,7 +166,7 @@ class SyncOverMqttTest {
 
   @Test
   void eachRefusalSaysWhoRefusedAndWhy() throws Exception {
-    assertRefused(cluster.device("ann").credential(""), "needs a token");
+    assertRefused(cluster.device("ann").credential(""), "require a valid token");
     assertRefused(cluster.device("ann").credential("wrong"), "unknown token");
     assertRefused(cluster.device("ann").credential("long".repeat(500)), "too small for the topic");
     assertRefused(cluster.device("ann").gateway(cluster.url("nobody")), "NOT_AUTHORIZED");

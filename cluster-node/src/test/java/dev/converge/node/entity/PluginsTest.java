@@ -136,7 +136,7 @@ class PluginsTest {
                     new DocumentTypeConfig(
                         Resolver.MANUAL, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE)),
                 Plugins.in(folder.resolve("plugins")),
-                problem -> assertThat(problem).contains("two entity types by the name 'seats'")))
+                problem -> assertThat(problem).contains("duplicate entity type name 'seats'")))
         .extracting(type -> type.getClass().getSimpleName())
         .containsExactly("CounterType", "CartType", "DocumentType");
   }

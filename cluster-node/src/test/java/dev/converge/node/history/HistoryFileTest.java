@@ -97,17 +97,17 @@ class HistoryFileTest {
     List<String> lines = whole.lines().toList();
     assertThatThrownBy(() -> read(""))
         .isInstanceOf(BadInputException.class)
-        .hasMessageContaining("no exported history");
-    assertThatThrownBy(() -> read("{}")).hasMessageContaining("no exported history");
+        .hasMessageContaining("not an exported history");
+    assertThatThrownBy(() -> read("{}")).hasMessageContaining("not an exported history");
     assertThatThrownBy(() -> read(lines.get(0) + "\n" + lines.get(1)))
-        .hasMessageContaining("was cut after 1 events");
+        .hasMessageContaining("is truncated after 1 events");
     assertThatThrownBy(() -> read(String.join("\n", lines.get(0), lines.get(1), lines.get(3))))
-        .hasMessageContaining("it has 1 of 2");
+        .hasMessageContaining("it contains 1 events instead of 2");
     assertThatThrownBy(() -> read(lines.get(0) + "\n{\"event\":\"AA==\"}"))
         .hasMessageContaining("line 2 is damaged");
-    assertThatThrownBy(() -> read(lines.get(0) + "\nx")).hasMessageContaining("line 2 is not JSON");
+    assertThatThrownBy(() -> read(lines.get(0) + "\nx")).hasMessageContaining("line 2: invalid JSON");
     assertThatThrownBy(() -> read(whole.replace("\"version\":1", "\"version\":2")))
-        .hasMessageContaining("version 2, this program reads 1");
+        .hasMessageContaining("version 2, but this release reads only version 1");
   }
 
   @Test
@@ -124,13 +124,13 @@ class HistoryFileTest {
   void aHoleAForeignHashAndANewerSchemaAreRefused() {
     assertThatThrownBy(() -> replay(MILK))
         .isInstanceOf(BadInputException.class)
-        .hasMessageContaining("hole");
+        .hasMessageContaining("has a gap");
     EventRecord changed =
         new EventRecord(
             TEA.dot(), TEA.time(), TEA.context(), 1, "other", TEA.hash(), TEA.payload());
     assertThatThrownBy(() -> replay(changed)).hasMessageContaining("does not match its hash");
     EventRecord newer = record(A, 1, 10, CausalContext.empty(), 9, add("tea"));
     assertThatThrownBy(() -> replay(newer))
-        .hasMessageContaining("schema version 9, this program knows 1");
+        .hasMessageContaining("schema version 9, but this program supports only up to version 1");
   }
 }

@@ -29,7 +29,7 @@ class LateWritesTest {
         assertThat(late.status()).isEqualTo(503);
         assertThat(late.text())
             .contains("\"type\":\"/problems/level-not-reached\"", "\"stands\":true")
-            .contains("the write stands locally and will spread");
+            .contains("the write is committed locally and will be replicated");
         assertThat(late.headers()).containsKey("Converge-Context").doesNotContainKey("Retry-After");
         Answer deletion = call(requests, "DELETE", "/v1/data/gone" + SOON, "", "two");
         assertThat(deletion.text()).contains("\"stands\":true");

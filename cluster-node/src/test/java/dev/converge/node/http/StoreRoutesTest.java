@@ -248,7 +248,7 @@ class StoreRoutesTest {
         .satisfies(
             a -> {
               assertThat(a.status()).isEqualTo(400);
-              assertThat(a.detail()).contains("index 3", "0..2");
+              assertThat(a.detail()).contains("index 3", "for length 2");
             });
     post("l", "{'type':'rga','op':'insert','index':0,'value':{'a':[null]}}");
     post("l", "{'type':'rga','op':'insert','index':0,'value':1}");
@@ -269,7 +269,7 @@ class StoreRoutesTest {
         .satisfies(
             a -> {
               assertThat(a.status()).isEqualTo(422);
-              assertThat(a.detail()).contains("rights to 3, not to 4");
+              assertThat(a.detail()).contains("rights to 3, but needs 4");
             });
     assertThat(post("q", "{'type':'boundedcounter','op':'transfer','to':'n9','by':3}").text())
         .contains("\"value\":3");
@@ -292,7 +292,7 @@ class StoreRoutesTest {
             "/v1/data/k?write=majority&timeout=50ms",
             "{'type':'gcounter','op':'increment'}");
     assertThat(write.status()).isEqualTo(503);
-    assertThat(write.detail()).contains("the write stands locally and will spread");
+    assertThat(write.detail()).contains("the write is committed locally and will be replicated");
     assertThat(call("GET", "/v1/data/k?read=all&timeout=50ms", "").status()).isEqualTo(503);
     assertThat(call("GET", "/v1/data/k", "").text()).contains("\"value\":1");
     assertThat(call("DELETE", "/v1/data/k?write=all&timeout=50ms", "").status()).isEqualTo(503);

@@ -79,19 +79,19 @@ class KeyFilesTest {
 
   @Test
   void aCertificateAndTheKeyOfAnotherDoNotPass() {
-    refuses("node-1.crt", "node-2.key", "node-2.key is not the key", "node-1.crt");
+    refuses("node-1.crt", "node-2.key", "node-2.key does not match the first certificate", "node-1.crt");
   }
 
   @Test
   void anErrorSaysWhatToDo() throws Exception {
-    refuses("none.crt", "node-1.key", "none.crt is not there");
-    refuses("node-1.key", "node-1.key", "node-1.key has no certificate in PEM");
-    refuses("node-1.crt", "node-1.crt", "node-1.crt has no private key in PEM");
+    refuses("none.crt", "node-1.key", "none.crt does not exist");
+    refuses("node-1.key", "node-1.key", "node-1.key contains no PEM certificate");
+    refuses("node-1.crt", "node-1.crt", "node-1.crt contains no PEM private key");
     KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
     generator.initialize(2_048);
     KeyPair pair = generator.generateKeyPair();
     Files.writeString(folder.resolve("secret.key"), pem(pair.getPrivate(), "a passphrase"));
-    refuses("node-1.crt", "secret.key", "secret.key is encrypted", "without a passphrase");
+    refuses("node-1.crt", "secret.key", "secret.key is encrypted", "remove the passphrase");
     Files.writeString(folder.resolve("half.crt"), "-----BEGIN CERTIFICATE-----\nAAAA\n");
     refuses("half.crt", "node-1.key", "half.crt");
   }

@@ -77,7 +77,7 @@ class BoundedCounterValueTest {
     decrement(there, B, 3);
     assertThatThrownBy(() -> decrement(there, B, 2))
         .isInstanceOf(NoRightsException.class)
-        .hasMessageContaining("node b has rights to 1, not to 2, of the 7 that there are");
+        .hasMessageContaining("node b has rights to 1, but needs 2 (the counter's value is 7)");
     exchange();
     assertThat(value(here)).isEqualTo(7).isEqualTo(value(there));
     assertThat(rights(here, A)).isEqualTo(6);
@@ -135,7 +135,7 @@ class BoundedCounterValueTest {
     assertThatThrownBy(() -> decrement(again, later, 3))
         .isInstanceOf(NoRightsException.class)
         .hasMessageContaining("rights to 2")
-        .hasMessageContaining("once it has met all other nodes");
+        .hasMessageContaining("once it has synchronized with all other nodes");
     decrement(again, later, 2);
     send(third.state(), again);
     assertThat(value(again)).isZero();

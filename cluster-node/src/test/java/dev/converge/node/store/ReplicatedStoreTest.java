@@ -209,8 +209,8 @@ class ReplicatedStoreTest {
     Consistency soon = Consistency.majority(Duration.ofMillis(300));
     assertThatThrownBy(() -> increment(one, "k", 1, soon))
         .hasCauseInstanceOf(QuorumNotReachedException.class)
-        .hasMessageContaining("1 of the 2 nodes needed")
-        .hasMessageContaining("stands locally and will spread");
+        .hasMessageContaining("1 of the 2 required nodes")
+        .hasMessageContaining("is committed locally and will be replicated");
     assertThatThrownBy(() -> count(one, "k", soon))
         .hasCauseInstanceOf(QuorumNotReachedException.class);
     assertThat(count(one, "k", Consistency.LOCAL)).contains(BigInteger.ONE);

@@ -146,8 +146,8 @@ class StoreDatabaseTest {
     }
     assertThatThrownBy(() -> open(folder, Dialect.SQLITE))
         .isInstanceOf(StoreDatabaseException.class)
-        .hasMessageContaining("for readers of form 9")
-        .hasMessageContaining("upgrade it");
+        .hasMessageContaining("requires format version 9")
+        .hasMessageContaining("upgrade this node");
   }
 
   @Test

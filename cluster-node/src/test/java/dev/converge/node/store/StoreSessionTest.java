@@ -46,7 +46,7 @@ class StoreSessionTest {
       assertThatThrownBy(() -> StoreSession.parse(bad))
           .as(bad)
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("give back what an answer carried");
+          .hasMessageContaining("pass a token from an earlier response");
     }
   }
 }

@@ -48,7 +48,7 @@ class GatewaySessionTest {
     Frame.Problem old = Objects.requireNonNull(GatewaySession.refusal(hello(0, 0)));
     assertThat(old.code()).isEqualTo("upgrade-required");
     assertThat(old.lowest()).isEqualTo(1);
-    assertThat(old.detail()).contains("program is too old");
+    assertThat(old.detail()).contains("application is too old");
     Frame.Problem young = Objects.requireNonNull(GatewaySession.refusal(hello(2, 3)));
     assertThat(young.detail()).contains("servers are older");
   }

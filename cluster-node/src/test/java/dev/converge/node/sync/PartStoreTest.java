@@ -37,7 +37,7 @@ class PartStoreTest {
   @Test
   void wrong_contents_are_refused() {
     assertThat(store.take("a", new Frame.Piece(1, SUM, 3, 0, "YWJj")).toString())
-        .contains("another SHA-256");
+        .contains("does not match its SHA-256");
     assertThat(store.take("a", new Frame.Piece(1, SUM, 2, 0, "YWJj")).toString())
         .contains("does not fit");
     assertThat(store.take("a", new Frame.Piece(1, SUM, 20_001, 0, "")))

@@ -34,16 +34,16 @@ class TokenTest {
   @Test
   void what_is_wrong_with_a_file_is_said_with_its_line(@TempDir Path folder) throws Exception {
     Path file = folder.resolve("tokens.conf");
-    assertThatThrownBy(() -> new TokensFile(file)).hasMessageContaining("there is no file");
+    assertThatThrownBy(() -> new TokensFile(file)).hasMessageContaining("file " + file + " not found");
     String[][] wrong = {
-      {"{ name = a }", "line 1: 'role' is read, write or operate, not ''"},
-      {"# x\n\n{ name = a, role = root }", "line 3: 'role' is read, write or operate, not 'root'"},
-      {"{ role = read }", "'name' has 1 to 64 characters"},
-      {"{ name = a, role = read, hash = 123 }", "'hash' is sha256: and 64 hexadecimal digits"},
-      {"{ name = a, role = read, keys = 1 }", "'keys' is a list of texts"},
-      {"{ name = a, role = read, until = 2027 }", "'until' is a day such as 2027-12-31"},
-      {"{ name = a, role = read }\n{ name = a, role = write }", "line 2: there is a token 'a'"},
-      {"shop", "this is no token, which looks like"},
+      {"{ name = a }", "line 1: 'role' must be read, write or operate, but was ''"},
+      {"# x\n\n{ name = a, role = root }", "line 3: 'role' must be read, write or operate, but was 'root'"},
+      {"{ role = read }", "'name' must have 1 to 64 characters"},
+      {"{ name = a, role = read, hash = 123 }", "'hash' must be sha256: followed by 64 hexadecimal digits"},
+      {"{ name = a, role = read, keys = 1 }", "'keys' must be a list of strings"},
+      {"{ name = a, role = read, until = 2027 }", "'until' must be a date such as 2027-12-31"},
+      {"{ name = a, role = read }\n{ name = a, role = write }", "line 2: duplicate token name 'a'"},
+      {"shop", "invalid token entry; expected"},
     };
     for (String[] each : wrong) {
       Files.writeString(file, each[0]);
@@ -72,6 +72,6 @@ class TokenTest {
     assertThat(both.principalNamed("any").toCompletableFuture().join()).isEmpty();
     assertThatThrownBy(() -> both.principalOf("late").toCompletableFuture().join())
         .isInstanceOf(CompletionException.class)
-        .hasMessageContaining("the time of 'late' ended with 2019-12-31");
+        .hasMessageContaining("of 'late' have expired; they were valid until 2019-12-31");
   }
 }

@@ -215,24 +215,24 @@ class JwtCredentialsTest {
     assertRefused(issuer.sign(issuer.claims().audience((String) null).build()), "aud");
     assertRefused(issuer.sign(issuer.claims().issuer("https://other").build()), "iss");
     assertRefused(issuer.sign(issuer.claims().issuer(null).build()), "iss");
-    assertRefused(issuer.sign(issuer.claims().subject(null).build()), "names nobody");
+    assertRefused(issuer.sign(issuer.claims().subject(null).build()), "does not identify the caller");
     assertRefused(issuer.sign(issuer.claims().claim("realm_access", null).build()), "'alice' has");
     assertRefused(
         issuer.sign(issuer.claims().claim("converge_keys", Map.of("a", "b")).build()),
-        "converge_keys is no list of texts");
+        "converge_keys must be a list of strings");
   }
 
   @Test
   void whoeverCanReadTheKeysCannotMakeATokenOfThem() throws Exception {
     JWTClaimsSet claims = issuer.claims().build();
-    assertRefused(new PlainJWT(claims).serialize(), "no signed JWT");
+    assertRefused(new PlainJWT(claims).serialize(), "not a signed JWT");
     // The old trick: the public key as the secret of a symmetric algorithm.
     SignedJWT symmetric =
         new SignedJWT(
             new JWSHeader.Builder(JWSAlgorithm.HS256).keyID(issuer.key().getKeyID()).build(),
             claims);
     symmetric.sign(new MACSigner(issuer.key().toECPublicKey().getEncoded()));
-    assertRefused(symmetric.serialize(), "not taken");
+    assertRefused(symmetric.serialize(), "was rejected");
     String good = issuer.sign(claims);
     String[] parts = issuer.token("mallory", "operate").split("\\.");
     assertRefused(parts[0] + "." + parts[1] + "." + good.split("\\.")[2], "Invalid signature");
@@ -292,7 +292,7 @@ class JwtCredentialsTest {
     for (int i = 0; i < 4; i++) {
       assertThat(refusal(issuer.token("alice", "read")))
           .isInstanceOf(UnavailableException.class)
-          .hasMessageContaining("issuer does not answer");
+          .hasMessageContaining("issuer's signing keys cannot be fetched");
     }
   }
 }

@@ -153,7 +153,7 @@ class BucketCodecTest {
     run.writeByte(2).writeVarint(0);
     assertThatThrownBy(() -> BucketCodec.decode(run.toByteArray()))
         .isInstanceOf(WireFormatException.class)
-        .hasMessageContaining("a run of");
+        .hasMessageContaining("run too long");
   }
 
   @Test
@@ -212,7 +212,7 @@ class BucketCodecTest {
     assertThat(BucketCodec.decode(later(bucket, 2))).isEqualTo(sample());
     assertThatThrownBy(() -> BucketCodec.decode(later(bucket, 4)))
         .isInstanceOf(WireFormatException.class)
-        .hasMessageContaining("a bucket for readers of form 4; this node reads 2, upgrade it");
+        .hasMessageContaining("a bucket requires format version 4, but this node supports version 2; upgrade");
 
     StoreSerializer serializer = new StoreSerializer();
     StoreMessage message =
@@ -221,6 +221,6 @@ class BucketCodecTest {
     assertThat(serializer.fromBinary(later(bytes, 2), "store")).isEqualTo(message);
     assertThatThrownBy(() -> serializer.fromBinary(later(bytes, 3), "store"))
         .isInstanceOf(WireFormatException.class)
-        .hasMessageContaining("a message for readers of form 3");
+        .hasMessageContaining("a message requires format version 3");
   }
 }

@@ -218,7 +218,7 @@ class LocalBucketTest {
   void aWriteThatCannotTravelIsRefused() {
     assertThatThrownBy(() -> add(here, A, "x".repeat(600 << 10)))
         .isInstanceOf(StoreLimitException.class)
-        .hasMessageContaining("can travel at once");
+        .hasMessageContaining("the limit for a single write");
     assertThat(here.state().isEmpty()).isTrue();
   }
 

@@ -422,6 +422,6 @@ class ExpiryTest {
     assertThatThrownBy(() -> new Rule("a", Duration.ofMillis(99))).hasMessageContaining("100 ms");
     Rule rule = new Rule("a", MINUTE);
     assertThatThrownBy(() -> new StoreExpiry(List.of(rule, rule), Set.of()))
-        .hasMessageContaining("two rules for the prefix 'a'");
+        .hasMessageContaining("duplicate expiry rule for the prefix 'a'");
   }
 }

@@ -77,7 +77,7 @@ class MqttLinksTest {
 
   @Test
   void aDeviceSpeaksOnItsOwnTopicOnlyAndWithTheTokenOfItsLink() {
-    assertThat(say("bob", HELLO)).contains("this link is for the device 'bob'");
+    assertThat(say("bob", HELLO)).contains("this connection is restricted to the device 'bob'");
     assertThat(say("ann", HELLO)).contains("welcome");
     assertThat(say("ann", "another", "", HELLO)).isEmpty();
   }
@@ -114,7 +114,7 @@ class MqttLinksTest {
 
     links.expire(System.nanoTime() + TimeUnit.MINUTES.toNanos(6));
 
-    assertThat(answers).hasSize(2).allMatch(answer -> answer.contains("silent"));
+    assertThat(answers).hasSize(2).allMatch(answer -> answer.contains("was idle"));
     answers.clear();
     assertThat(say("van", "[]")).isEqualTo("[]");
   }
