@@ -9,7 +9,7 @@
   </parent>
   <artifactId>converge-examples</artifactId>
   <name>Converge: examples</name>
-  <description>Small runnable programs, one folder each.</description>
+  <description>Runnable example programs.</description>
   <dependencies>
     <dependency>
       <groupId>dev.converge</groupId>
@@ -24,7 +24,7 @@
       <artifactId>pekko-persistence-typed_${scala.binary}</artifactId>
     </dependency>
     <dependency>
-      <!-- The journal of the old application in the example take-over. -->
+      <!-- The journal of the legacy application in the take-over example. -->
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-jdbc_${scala.binary}</artifactId>
       <scope>runtime</scope>
@@ -36,7 +36,7 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <!-- The plug-in, a project of its own, which an example compiles. -->
+        <!-- The sources of the standalone plug-in project, which the plug-in example compiles. -->
         <directory>plugin/src/main</directory>
         <targetPath>dev/converge/examples/plugin/sources</targetPath>
       </resource>
@@ -46,11 +46,11 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Examples wait for their nodes much of the time: two JVMs use it. -->
+          <!-- The examples mostly wait for their nodes, so run the tests in two JVMs. -->
           <forkCount>2</forkCount>
           <argLine>${waiting.jvm}</argLine>
           <environmentVariables>
-            <!-- Nodes live for seconds here: the second compiler costs them more than it gives. -->
+            <!-- These nodes run for only seconds, too briefly to benefit from the C2 compiler. -->
             <CONVERGE_JAVA_OPTS>-XX:TieredStopAtLevel=1</CONVERGE_JAVA_OPTS>
           </environmentVariables>
         </configuration>
@@ -60,7 +60,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The class path of ./converge, beside the jars of this module and of cluster-node. -->
+            <!-- The class path of ./converge, in addition to the jars of this module and cluster-node. -->
             <id>class-path</id>
             <phase>package</phase>
             <goals><goal>copy-dependencies</goal></goals>

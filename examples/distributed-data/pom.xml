@@ -10,7 +10,7 @@
   </parent>
   <artifactId>converge-example-distributed-data</artifactId>
   <name>Converge: examples/distributed-data</name>
-  <description>Converge's types in the Replicator of a Pekko cluster that has no node of Converge.</description>
+  <description>Example of replicating Converge CRDTs with Pekko Distributed Data, without a Converge node.</description>
   <dependencies>
     <dependency>
       <groupId>dev.converge</groupId>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Stands alone, to be copied: mvn package gives the jar for a node's folder plugins. -->
+<!-- A standalone project to copy. Run mvn package and put the jar in a node's plugins directory. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
@@ -11,7 +11,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
   <dependencies>
-    <!-- The node has it, and all that it brings; so the jar holds your classes alone. -->
+    <!-- The node provides this artifact and its dependencies, so the jar contains only your classes. -->
     <dependency>
       <groupId>dev.converge</groupId>
       <artifactId>converge-cluster-node</artifactId>

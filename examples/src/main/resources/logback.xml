@@ -1,4 +1,4 @@
-<!-- For the examples, and for programs that run on `converge classpath`. No library has such a file. -->
+<!-- Logging for the examples and for programs that use `converge classpath`. The libraries ship no logback.xml. -->
 <configuration>
   <include resource="logback-console.xml"/>
 </configuration>

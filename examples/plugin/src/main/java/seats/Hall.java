@@ -9,21 +9,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A hall whose seats every node sells. A node alone can only see that a seat is free as far as it
- * knows; of two bookings of one seat at two nodes at once the first in the total order stands, the
- * other is discarded with the reason, everywhere.
+ * A hall whose seats can be booked on any node. A node checks availability against its local state
+ * only. If two nodes book the same seat concurrently, the first booking in the total order wins,
+ * and every node discards the other and records the reason.
  *
- * <p>So a booking is sure when its event is final: until then the answer is a promise that may be
- * taken back, as it is with any system that sells during a network split.
+ * <p>A booking is therefore guaranteed only once its event is final. Until then it is tentative and
+ * can be discarded, as in any system that accepts bookings during a network partition.
  */
 public final class Hall extends ReplicatedEntity<SeatEvent, SeatEvent, Hall.State> {
   /**
-   * The holder of each seat.
+   * The current bookings.
    *
-   * @param seats persons by seat
+   * @param seats the person who holds each seat, keyed by seat
    */
   public record State(SortedMap<String, String> seats) {
-    /** Copies the map: a state never changes. */
+    /** Copies the map, because states must be immutable. */
     public State {
       seats = new TreeMap<>(seats);
     }
@@ -34,7 +34,7 @@ public final class Hall extends ReplicatedEntity<SeatEvent, SeatEvent, Hall.Stat
     return new State(new TreeMap<>());
   }
 
-  /** Validates against what this node knows; nothing else is asked. */
+  /** Validates the command against the local state only. */
   @Override
   public Effect<SeatEvent> onCommand(State state, SeatEvent command) {
     String holder = state.seats().get(command.seat());
@@ -49,11 +49,12 @@ public final class Hall extends ReplicatedEntity<SeatEvent, SeatEvent, Hall.Stat
     }
     return isOwn
         ? Effect.persist(command)
-        : Effect.refuse(command.person() + " does not have seat " + command.seat());
+        : Effect.refuse(command.person() + " does not hold seat " + command.seat());
   }
 
   /**
-   * Applies an event. It must be pure: it gives the same result at every node, and runs again for late events.
+   * Applies an event. This method must be pure: it must return the same result on every node, and
+   * it runs again when an event arrives late.
    */
   @Override
   public State onEvent(State state, SeatEvent event, EventContext context) {
@@ -66,9 +67,7 @@ public final class Hall extends ReplicatedEntity<SeatEvent, SeatEvent, Hall.Stat
     return new State(seats);
   }
 
-  /**
-   * Makes bookings of one seat exclude each other; a release never conflicts.
-   */
+  /** Declares concurrent bookings of the same seat as conflicts. A release never conflicts. */
   @Override
   public ConflictResolver<State, SeatEvent> conflicts() {
     return Resolvers.among(SeatEvent.Booked.class, Resolvers.firstWriterWins(SeatEvent::seat));

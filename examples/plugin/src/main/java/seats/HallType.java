@@ -10,7 +10,7 @@ import dev.converge.pekko.EntityType;
 import java.util.List;
 import java.util.Map;
 
-/** {@code hall}: what a node needs to serve halls over HTTP. Named in META-INF/services. */
+/** Exposes the {@code hall} entity type over HTTP. Registered in META-INF/services. */
 public final class HallType implements HostedType<SeatEvent, SeatEvent, Hall.State> {
   private static final EntityType<SeatEvent, SeatEvent, Hall.State> TYPE =
       EntityType.of("hall", Hall::new).withStates();
@@ -32,7 +32,8 @@ public final class HallType implements HostedType<SeatEvent, SeatEvent, Hall.Sta
   }
 
   /**
-   * Lists the commands for the node's API descriptions; their fields are those that {@link #command} reads.
+   * Lists the commands for the node's API descriptions. Their fields are derived from the fields
+   * that {@link #command} reads.
    */
   @Override
   public List<String> commands() {

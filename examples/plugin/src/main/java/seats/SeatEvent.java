@@ -4,9 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 
-/**
- * An event on the seats of a hall; commands have the same form. Written as CBOR by Jackson.
- */
+/** A change to a seat, used as both the command and the event. Jackson serializes it as CBOR. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "event")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = SeatEvent.Booked.class, name = "booked"),
@@ -20,11 +18,11 @@ public sealed interface SeatEvent {
    */
   String person();
 
-  /** A seat was given to a person. */
+  /** A person booked a seat. */
   record Booked(@JsonProperty("seat") String seat, @JsonProperty("person") String person)
       implements SeatEvent {}
 
-  /** A person gave a seat back. */
+  /** A person released a seat. */
   record Released(@JsonProperty("seat") String seat, @JsonProperty("person") String person)
       implements SeatEvent {}
 }

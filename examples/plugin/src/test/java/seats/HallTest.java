@@ -6,9 +6,12 @@ import dev.converge.engine.testkit.EntityLaws;
 import org.junit.jupiter.api.Test;
 
 class HallTest {
-  /** The one test that every entity type should have: random histories, all orders of delivery. */
+  /**
+   * Checks convergence for random histories in every delivery order. Every entity type should have
+   * this test.
+   */
   @Test
-  void aHallComesToTheSameAtAllNodes() {
+  void allReplicasConverge() {
     EntityLaws.of(new Hall().model())
         .events(
             random -> {
@@ -22,7 +25,7 @@ class HallTest {
   }
 
   @Test
-  void aStateDoesNotChangeWithTheMapItWasMadeOf() {
+  void stateCopiesItsMap() {
     var seats = new java.util.TreeMap<String, String>();
     Hall.State state = new Hall.State(seats);
     seats.put("A1", "ada");

@@ -7,7 +7,7 @@ import dev.converge.pekko.ReplicatedEntity;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A post that each user can like once, at any node. */
+/** A post that each user can like once, on any node. */
 final class Post extends ReplicatedEntity<Post.Like, Post.Like, Set<String>> {
   record Like(String user) {}
 

@@ -5,15 +5,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Waits for what comes by itself. */
+/** Polls for an eventually consistent result. */
 public final class Await {
   private static final long PAUSE_MILLIS = 20;
 
   private Await() {}
 
   /**
-   * Looks again and again until {@code good} accepts what is seen, or {@code limit} is over; the
-   * last that was seen either way.
+   * Polls {@code look} until {@code good} accepts the value or {@code limit} elapses. Returns the
+   * last value in either case.
    */
   public static <T> T until(Duration limit, Supplier<T> look, Predicate<T> good)
       throws InterruptedException {

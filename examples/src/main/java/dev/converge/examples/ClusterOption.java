@@ -9,8 +9,8 @@ import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 
 /**
- * The option {@code --url} of every example. Without it the example uses the local cluster if one
- * runs, else it starts one of its own and stops it at the end.
+ * The {@code --url} option shared by the examples. Without it, an example uses the local cluster if
+ * one is running, and otherwise starts a temporary cluster and stops it at the end.
  */
 public final class ClusterOption {
   @Option(
@@ -18,15 +18,15 @@ public final class ClusterOption {
       paramLabel = "URL",
       showDefaultValue = Visibility.NEVER,
       description =
-          "A node's HTTP API, such as http://127.0.0.1:8551; once for each node. By default the "
-              + "running local cluster, else one started for this example.")
+          "URL of a node's HTTP API, such as http://127.0.0.1:8551. Repeat for each node. "
+              + "Default: the local cluster if it is running, otherwise a temporary cluster.")
   private List<URI> urls = new ArrayList<>();
 
   /**
-   * Returns the cluster to use; close it.
+   * Returns the cluster to use. The caller must close it.
    *
-   * @param out where to say which one it is
-   * @throws StartupException if there is none and none can be started
+   * @param out where to report which cluster was selected
+   * @throws StartupException if no cluster is ready and none can be started
    */
   public ExampleCluster open(PrintWriter out) throws StartupException, InterruptedException {
     return ExampleCluster.open(urls, out);

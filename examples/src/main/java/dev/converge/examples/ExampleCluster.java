@@ -46,7 +46,7 @@ public final class ExampleCluster implements AutoCloseable {
         urls,
         http,
         node -> {
-          throw new IllegalStateException("the example did not start these nodes");
+          throw new IllegalStateException("cannot kill a node that the example did not start");
         },
         () -> {});
   }
@@ -57,7 +57,7 @@ public final class ExampleCluster implements AutoCloseable {
     if (!urls.isEmpty()) {
       for (URI url : urls) {
         if (!isReady(http, url)) {
-          throw new StartupException("There is no ready node at " + url + ".");
+          throw new StartupException("No node is ready at " + url + ". Check the --url option.");
         }
       }
       return running(urls, http);
@@ -69,13 +69,13 @@ public final class ExampleCluster implements AutoCloseable {
     }
     if (ready > 0) {
       throw new StartupException(
-          "A local cluster runs, but only " + ready + " of its 3 nodes are ready. Try again soon.");
+          "Only " + ready + " of the local cluster's 3 nodes are ready. Retry shortly.");
     }
-    say(out, "No local cluster runs; starting one for this example.");
+    say(out, "No local cluster is running. Starting a temporary cluster.");
     return startOwn(http);
   }
 
-  /** Starts three nodes for an example that does things to them. */
+  /** Starts a temporary three-node cluster for an example that injects faults. */
   public static ExampleCluster startOwn() throws StartupException, InterruptedException {
     return startOwn(NodeClient.newHttpClient());
   }
@@ -97,11 +97,11 @@ public final class ExampleCluster implements AutoCloseable {
               cluster.close();
               delete(data);
             });
-    // For Ctrl-C; after a normal end there is nothing left to do.
+    // Cleans up after Ctrl-C. After a normal exit, the hook has no effect.
     Runtime.getRuntime().addShutdownHook(new Thread(example::close, "stop"));
     if (!cluster.awaitUp(START_LIMIT)) {
       example.close();
-      throw new StartupException("The cluster did not start:\n  " + String.join("\n  ", lines));
+      throw new StartupException("The cluster failed to start:\n  " + String.join("\n  ", lines));
     }
     return example;
   }
@@ -141,7 +141,7 @@ public final class ExampleCluster implements AutoCloseable {
         Files.deleteIfExists(file);
       }
     } catch (IOException | UncheckedIOException e) {
-      // A temporary folder; the system clears it at the latest.
+      // Ignored: the operating system eventually removes temporary directories.
     }
   }
 
@@ -151,10 +151,9 @@ public final class ExampleCluster implements AutoCloseable {
   }
 
   /**
-   * Kills the process of a node that was started for the example; another one takes its place after
-   * two seconds.
+   * Kills the process of a node that the example started. The node restarts after two seconds.
    *
-   * @param node from 1
+   * @param node the node number, starting at 1
    */
   public void kill(int node) {
     killer.accept(node);

@@ -6,10 +6,10 @@ import org.apache.pekko.persistence.typed.EventAdapter;
 import org.apache.pekko.persistence.typed.EventSeq;
 
 /**
- * Keeps the events of a persistent actor as JSON, for which an actor system needs no serializer.
- * Thread-safe.
+ * Stores the events of a persistent actor as JSON strings, so that the actor system needs no custom
+ * serializer. Thread-safe.
  *
- * @param <E> events, as Jackson reads and writes them
+ * @param <E> the event type, which Jackson must be able to serialize and deserialize
  */
 public final class JsonEvents<E> extends EventAdapter<E, String> {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -25,7 +25,7 @@ public final class JsonEvents<E> extends EventAdapter<E, String> {
     try {
       return JSON.writerFor(type).writeValueAsString(event);
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("cannot be written as JSON: " + event, e);
+      throw new IllegalArgumentException("cannot serialize the event as JSON: " + event, e);
     }
   }
 
@@ -44,7 +44,7 @@ public final class JsonEvents<E> extends EventAdapter<E, String> {
     try {
       return JSON.readValue(text, type);
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("no " + type.getSimpleName() + ": " + text, e);
+      throw new IllegalArgumentException("invalid JSON for " + type.getSimpleName() + ": " + text, e);
     }
   }
 }

@@ -20,10 +20,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The HTTP API of one node. Calls are asynchronous and fail with a {@link NodeException} where the
- * node answers with an error. A call that the node has not taken (status 429 or 503, connection
- * refused) is tried again for some seconds; one whose outcome is unknown is not, because an
- * operation such as an increment would then count twice.
+ * A client for one node's HTTP API. Calls are asynchronous and fail with a {@link NodeException} if
+ * the node returns an error. A request that the node did not accept (status 429 or 503, or
+ * connection refused) is retried for several seconds. A request whose outcome is unknown is not
+ * retried, because an operation such as an increment could be applied twice.
  *
  * <p>Immutable and thread-safe.
  */
@@ -36,15 +36,13 @@ public final class NodeClient {
   private final URI url;
   private final HttpClient http;
 
-  /**
-   * Creates a client for the node at {@code url}; clients of several nodes share one {@code http}.
-   */
+  /** Creates a client for the node at {@code url}. Several clients can share one {@code http}. */
   public NodeClient(URI url, HttpClient http) {
     this.url = url;
     this.http = http;
   }
 
-  /** Returns a client as the examples use it. */
+  /** Creates an HTTP client with the settings that the examples use. */
   public static HttpClient newHttpClient() {
     return HttpClient.newBuilder()
         .version(HttpClient.Version.HTTP_1_1)
@@ -57,12 +55,12 @@ public final class NodeClient {
     return url;
   }
 
-  /** Returns the answer to GET. */
+  /** Sends a GET request and returns the response body. */
   public CompletableFuture<JsonNode> get(String path) {
     return call(request(path).GET().build());
   }
 
-  /** Returns the answer to POST of {@code body} as JSON. */
+  /** Sends {@code body} as JSON in a POST request and returns the response body. */
   public CompletableFuture<JsonNode> post(String path, Map<String, ?> body) {
     try {
       return call(
@@ -71,16 +69,16 @@ public final class NodeClient {
               .POST(BodyPublishers.ofString(JSON.writeValueAsString(body)))
               .build());
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("cannot be written as JSON: " + body, e);
+      throw new IllegalArgumentException("cannot serialize the request body as JSON: " + body, e);
     }
   }
 
-  /** Returns the answer to DELETE, most often nothing. */
+  /** Sends a DELETE request and returns the response body, which is usually empty. */
   public CompletableFuture<JsonNode> delete(String path) {
     return call(request(path).DELETE().build());
   }
 
-  /** Returns a text as one segment of a path. */
+  /** Percent-encodes a string as one path segment. */
   public static String segment(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
@@ -133,7 +131,7 @@ public final class NodeClient {
     try {
       body = JSON.readTree(response.body());
     } catch (JsonProcessingException e) {
-      // An error without a problem document is told by its status alone.
+      // An error response without a problem document is reported by its status code only.
     }
     if (response.statusCode() / 100 == 2) {
       return body;

@@ -1,10 +1,10 @@
 package dev.converge.examples;
 
-/** A node answered with an error. */
+/** Thrown when a node returns an error response. */
 public final class NodeException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** The status of HTTP. */
+  /** The HTTP status code. */
   private final int status;
 
   NodeException(int status, String message) {
@@ -12,7 +12,7 @@ public final class NodeException extends RuntimeException {
     this.status = status;
   }
 
-  /** Returns the status of HTTP. */
+  /** Returns the HTTP status code. */
   public int status() {
     return status;
   }

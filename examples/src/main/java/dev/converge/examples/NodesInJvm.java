@@ -25,8 +25,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Whole nodes in this JVM, {@code node-1} and so on, each with a database in a temporary folder,
- * which serve HTTP and can be cut off from each other. Thread-safe.
+ * A cluster of nodes in this JVM, named {@code node-1}, {@code node-2} and so on. Each node stores
+ * its database in a temporary directory, serves HTTP and has fault injection enabled. Thread-safe.
  */
 public final class NodesInJvm implements AutoCloseable {
   private final Path data;
@@ -45,23 +45,23 @@ public final class NodesInJvm implements AutoCloseable {
     this.configs = configs(data, count, settings);
   }
 
-  /** Starts so many, which host these types of the caller's own too. */
+  /** Starts {@code count} nodes that also host the given custom entity types. */
   public static NodesInJvm start(int count, List<? extends EntityType<?, ?, ?>> types)
       throws StartupException {
     return start(count, types, EntitiesConfig.DEFAULT.plugins());
   }
 
   /**
-   * Starts nodes that also load types from the jars in a folder.
+   * Starts nodes that also load entity types from the jars in a directory.
    *
-   * @throws StartupException if one cannot start; nothing is left running then
+   * @throws StartupException if a node fails to start, in which case all nodes are stopped
    */
   public static NodesInJvm start(int count, List<? extends EntityType<?, ?, ?>> types, Path plugins)
       throws StartupException {
     return start(count, types, node -> node.entities(EntitiesConfig.DEFAULT.withPlugins(plugins)));
   }
 
-  /** Starts nodes with further settings. */
+  /** Starts nodes with additional settings. */
   public static NodesInJvm start(
       int count,
       List<? extends EntityType<?, ?, ?>> types,
@@ -115,12 +115,12 @@ public final class NodesInJvm implements AutoCloseable {
     return nodes;
   }
 
-  /** Stops one. */
+  /** Stops the node at {@code index}. */
   public void stop(int index) {
     nodes.get(index).stop();
   }
 
-  /** Starts one that was stopped, on the data that it had. */
+  /** Restarts a stopped node with its existing data. */
   public ConvergeNode startAgain(int index) throws StartupException {
     ConvergeNode node = ConvergeNode.start(configs.get(index), ConfigFactory.empty(), types);
     nodes.set(index, node);
@@ -140,18 +140,18 @@ public final class NodesInJvm implements AutoCloseable {
     }
   }
 
-  /** Stops them, and deletes their data. */
+  /** Stops all nodes and deletes their data. */
   @Override
   public void close() {
     nodes.forEach(ConvergeNode::stop);
     try {
       delete(data);
     } catch (IOException e) {
-      // A temporary folder; the system clears it at the latest.
+      // Ignored: the operating system eventually removes temporary directories.
     }
   }
 
-  /** Deletes a folder with all that is in it. */
+  /** Deletes a directory recursively. */
   public static void delete(Path folder) throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

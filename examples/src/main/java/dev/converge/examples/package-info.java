@@ -1,8 +1,7 @@
 /**
- * Small runnable programs, a package each, that {@code converge example} lists and runs. They use a
- * cluster from outside, over HTTP. Here is what they share: {@link
- * dev.converge.examples.ClusterOption} finds or starts a cluster, {@link
- * dev.converge.examples.NodeClient} talks to one node of it.
+ * Runnable examples, one per package, that {@code converge example} lists and runs. This package
+ * contains their shared code: {@link dev.converge.examples.ClusterOption} finds or starts a
+ * cluster, and {@link dev.converge.examples.NodeClient} calls a node's HTTP API.
  */
 @NullMarked
 package dev.converge.examples;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 class ExamplesTest {
-  /** Those with nodes of their own. */
+  /** The examples that start their own nodes. */
   private static final Set<String> WITH_NODES =
       Set.of(
           "edge-notes",

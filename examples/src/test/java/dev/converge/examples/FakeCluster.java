@@ -20,23 +20,23 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Three servers that answer as nodes do, in this JVM: an operation is taken at once by every server
- * that is not cut off. Sets and carts only. {@link Fault} breaks it on purpose.
+ * Three in-process servers that imitate nodes. Each operation is applied immediately on every
+ * server that is not partitioned. Supports only sets and carts. {@link Fault} injects defects.
  */
 public final class FakeCluster implements AutoCloseable {
-  /** What is wrong with it. */
+  /** The defect to inject. */
   public enum Fault {
-    /** Nothing. */
+    /** No defect. */
     NONE,
-    /** A removal also takes away additions that it has not seen. */
+    /** A removal also cancels additions that it has not observed. */
     REMOVE_WINS,
-    /** Every hundredth write reaches only the server that took it. */
+    /** Every hundredth write reaches only the server that accepted it. */
     LOSES_WRITES,
-    /** Every tenth command is answered with 429 or 503 the first time. */
+    /** Every tenth command is rejected with 429 or 503 on the first attempt. */
     BUSY
   }
 
-  /** An operation; {@code seen} are the numbers of the additions that a removal has seen. */
+  /** An operation. {@code seen} holds the numbers of the additions that a removal observed. */
   private record Op(
       int number, String key, String kind, String element, int by, Set<Integer> seen) {}
 
@@ -67,7 +67,7 @@ public final class FakeCluster implements AutoCloseable {
     }
   }
 
-  /** The options that make an example use it. */
+  /** Returns the options that point an example at this cluster. */
   public String[] options(String... more) {
     List<String> options = new ArrayList<>(List.of(more));
     for (HttpServer server : servers) {

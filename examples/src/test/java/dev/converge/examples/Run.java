@@ -6,13 +6,13 @@ import java.util.List;
 import picocli.CommandLine;
 
 /**
- * What came of running an example.
+ * The result of running an example.
  *
- * @param exit its exit code
- * @param lines what it printed
+ * @param exit the exit code
+ * @param lines the printed output
  */
 public record Run(int exit, List<String> lines) {
-  /** Runs it as the command line does. */
+  /** Runs an example as the command line does. */
   public static Run of(Object example, String... options) {
     StringWriter out = new StringWriter();
     CommandLine line = new CommandLine(example);

@@ -26,15 +26,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A fleet connects, its teams write in turn, and a table shows the backlog drain. */
+/** Simulates a fleet of devices that write in teams, and prints the backlog as it drains. */
 @Command(
     name = "edge-fleet",
     description =
-        "Thousands of devices, each with its own connection, write and follow each other.",
+        "Simulate thousands of devices that write and sync over separate connections.",
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 public final class EdgeFleet implements ExampleMain {
-  /** The example gives up after so long without progress. */
+  /** The example fails after this long without progress. */
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
   private static final Duration ROW_EVERY = Duration.ofSeconds(3);
@@ -48,22 +48,22 @@ public final class EdgeFleet implements ExampleMain {
   @Option(
       names = "--devices",
       paramLabel = "N",
-      description = "How many devices; each takes a file descriptor.")
+      description = "Number of devices. Each uses one file descriptor.")
   private int devices = 500;
 
-  @Option(names = "--writes", paramLabel = "N", description = "How many writes each device makes.")
+  @Option(names = "--writes", paramLabel = "N", description = "Number of writes per device.")
   private int writes = 20;
 
   @Option(
       names = "--stay",
       paramLabel = "SECONDS",
-      description = "How long the devices stay online at the end, for a look at /v1/devices.")
+      description = "Time to keep the devices online at the end, so that you can inspect /v1/devices.")
   private int stay;
 
   @Option(
       names = "--at-once",
       paramLabel = "N",
-      description = "How many devices have unconfirmed writes at a time.")
+      description = "Number of devices that write concurrently.")
   private int atOnce = 300;
 
   private final Random random = new Random(1);
@@ -81,17 +81,17 @@ public final class EdgeFleet implements ExampleMain {
         || atOnce < 1) {
       throw new ParameterException(
           spec.commandLine(),
-          "--devices is 1 to "
+          "--devices must be from 1 to "
               + MAX_DEVICES
-              + ", --writes 0 to "
+              + ", --writes from 0 to "
               + MAX_WRITES
-              + ", --stay 0 or more, --at-once 1 or more");
+              + ", --stay at least 0, and --at-once at least 1");
     }
     ScheduledThreadPoolExecutor thread =
         new ScheduledThreadPoolExecutor(1, new ThreadPoolExecutor.DiscardPolicy());
     thread.setRemoveOnCancelPolicy(true);
-    // The sockets have their own thread. On the devices' thread, an answer would queue behind all
-    // other devices several times, and reach its device only after that has given up.
+    // Socket I/O has a dedicated thread. On the devices' thread, a response would queue behind all
+    // other devices several times and arrive only after its device had timed out.
     ExecutorService network =
         new ThreadPoolExecutor(
             1,
@@ -126,11 +126,11 @@ public final class EdgeFleet implements ExampleMain {
     say(
         String.format(
             Locale.ROOT,
-            "%,d devices connect, in teams of %d that follow each other.",
+            "Connecting %,d devices in teams of %d. Each device subscribes to its team's data.",
             devices,
             Team.SIZE));
     long began = System.nanoTime();
-    // Fresh names, as a running cluster remembers the last fleet.
+    // Use new device names, because a running cluster still has the previous fleet's.
     String fleet = Integer.toString(new Random().nextInt(1 << 30), Character.MAX_RADIX);
     int made = 0;
     while (made < devices && areOnline(made - CONNECTING_AT_ONCE)) {
@@ -140,7 +140,7 @@ public final class EdgeFleet implements ExampleMain {
     boolean areAll = made >= devices && areOnline(devices);
     say(
         String.format(
-            Locale.ROOT, "%,d are online after %.1f s.", tally.online.get(), secondsSince(began)));
+            Locale.ROOT, "%,d devices are online after %.1f s.", tally.online.get(), secondsSince(began)));
     return areAll;
   }
 
@@ -152,10 +152,10 @@ public final class EdgeFleet implements ExampleMain {
     say(
         String.format(
             Locale.ROOT,
-            "Each makes %,d writes, %,d devices at a time. Confirmed means on a majority of nodes.",
+            "%,d writes per device, %,d devices at a time. A write is confirmed once a majority of nodes store it.",
             writes,
             Math.min(atOnce, devices)));
-    say("  time   online   backlog  confirmed    equal      p99    kB up  kB down");
+    say("  time   online   backlog  confirmed  in sync      p99    kB up  kB down");
     tally.bytesUp.set(0);
     tally.bytesDown.set(0);
     long began = System.nanoTime();
@@ -192,7 +192,7 @@ public final class EdgeFleet implements ExampleMain {
     return isDone;
   }
 
-  /** Lets further teams write as the backlog drains; returns true once all have written. */
+  /** Starts more teams as the backlog drains. Returns true once all teams have written. */
   private boolean startTeams() {
     long room = (long) atOnce * writes + tally.confirmed();
     while (teamsStarted < teams.size() && tally.written.get() <= room) {
@@ -206,14 +206,14 @@ public final class EdgeFleet implements ExampleMain {
     say(
         String.format(
             Locale.ROOT,
-            "Equal: %,d of %,d devices have all that their team wrote",
+            "In sync: %,d of %,d devices have all of their team's writes",
             equal(),
             devices));
     if (all > 0) {
       say(
           String.format(
               Locale.ROOT,
-              "Time: %.1f s, %,.0f writes a second; from write to confirmation p50 %.1f s, p99 %.1f s",
+              "Time: %.1f s, %,.0f writes/s; confirmation latency p50 %.1f s, p99 %.1f s",
               seconds,
               all / seconds,
               tally.percentile(0.5),
@@ -221,12 +221,12 @@ public final class EdgeFleet implements ExampleMain {
       say(
           String.format(
               Locale.ROOT,
-              "Bytes a write: %d up, %d down, with WebSocket headers and the states for the whole team",
+              "Bytes per write: %d up, %d down, including WebSocket headers and updates to the whole team",
               tally.bytesUp.get() / all,
               tally.bytesDown.get() / all));
       say(
           String.format(
-              Locale.ROOT, "Back-pressure: gateways put off %,d batches", tally.slowed.get()));
+              Locale.ROOT, "Backpressure: gateways deferred %,d batches", tally.slowed.get()));
     }
   }
 

@@ -32,18 +32,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One device: the state machine of {@code EdgeClient} with its own queue, states and connection. It
- * has no threads of its own and keeps its data in memory, so that thousands fit into one JVM.
- * Thread-safe.
+ * A simulated device: the {@code EdgeClient} state machine with its own queue, entity states and
+ * connection. It has no dedicated threads and keeps its data in memory, so that thousands fit in
+ * one JVM. Thread-safe.
  */
 final class FleetDevice {
-  /** The parts that all devices share. */
+  /** The resources that all devices share. */
   record Shared(List<URI> nodes, HttpClient http, ScheduledExecutorService thread, Tally tally) {}
 
   private final Shared shared;
   private final MemoryStore store;
 
-  /** The writes that no majority has yet, with the times at which they were made. */
+  /** The creation time of each write that a majority of nodes has not stored yet. */
   private final Map<Long, Long> unconfirmed = new HashMap<>();
 
   private final long start = System.nanoTime();
@@ -73,7 +73,7 @@ final class FleetDevice {
     step(new Input.Command(entity, 1, command.toString().length()), command);
   }
 
-  /** Returns the state that a gateway has confirmed, without the device's own pending writes. */
+  /** Returns the state confirmed by a gateway, excluding the device's pending writes. */
   synchronized Optional<JsonNode> confirmed(EntityName entity) {
     return Optional.ofNullable(store.state(entity)).map(EntityState::state);
   }
@@ -144,7 +144,7 @@ final class FleetDevice {
 
   private void count(Queued write) {
     if (write.status().isLeft()) {
-      shared.tally().error("a write was refused: " + write.why());
+      shared.tally().error("write rejected: " + write.why());
     }
     Long made = write.status() == Status.SAFE ? unconfirmed.remove(write.seq()) : null;
     if (made != null) {

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One connection of a device. The JDK's client serves thousands of them with one thread. */
+/** A device's WebSocket connection. The JDK client serves thousands of them on one thread. */
 final class FleetSocket implements WebSocket.Listener {
   private static final int MASK = 4;
 
@@ -29,7 +29,7 @@ final class FleetSocket implements WebSocket.Listener {
   private final ByteArrayOutputStream message = new ByteArrayOutputStream();
   private final CompletableFuture<WebSocket> opened;
 
-  /** The last message handed over: the JDK takes one at a time. */
+  /** The most recent send. The JDK allows only one outstanding send at a time. */
   private CompletableFuture<WebSocket> sent;
 
   FleetSocket(HttpClient http, URI node, long link, Consumer<Input> device, Tally tally) {
@@ -59,7 +59,7 @@ final class FleetSocket implements WebSocket.Listener {
                     : socket.sendText(new String(bytes, UTF_8), true));
   }
 
-  /** Adds the header of a WebSocket frame (RFC 6455, 5.2). */
+  /** Returns the payload size plus the WebSocket frame header (RFC 6455, section 5.2). */
   private static long framed(long payload) {
     return payload + (payload < 126 ? 2 : payload < 65_536 ? 4 : 10);
   }

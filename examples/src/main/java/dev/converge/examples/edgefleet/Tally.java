@@ -8,23 +8,23 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The figures of a whole fleet. Thread-safe. */
+/** Statistics for the whole fleet. Thread-safe. */
 final class Tally {
   final AtomicInteger online = new AtomicInteger();
   final AtomicLong written = new AtomicLong();
   final AtomicLong bytesUp = new AtomicLong();
   final AtomicLong bytesDown = new AtomicLong();
 
-  /** The times that a gateway asked a device to slow down. */
+  /** The number of times that a gateway applied backpressure to a device. */
   final AtomicLong slowed = new AtomicLong();
 
-  /** The connections that failed, or that a device or its gateway closed. */
+  /** The number of connections that failed or were closed by a device or its gateway. */
   final AtomicInteger lost = new AtomicInteger();
 
   private final List<Long> latencies = new ArrayList<>();
   private final Map<String, Integer> errors = new TreeMap<>();
 
-  /** Counts a write that a majority of nodes has, so long after it was made. */
+  /** Records the latency of a write that a majority of nodes has stored. */
   synchronized void confirmed(long millis) {
     latencies.add(millis);
   }
@@ -33,7 +33,7 @@ final class Tally {
     return latencies.size();
   }
 
-  /** Returns the seconds within which this share of the confirmed writes was confirmed. */
+  /** Returns a percentile of the confirmation latency, in seconds; {@code share} is a fraction. */
   synchronized double percentile(double share) {
     Collections.sort(latencies);
     return latencies.isEmpty()
@@ -41,7 +41,7 @@ final class Tally {
         : latencies.get((int) Math.ceil(share * latencies.size()) - 1) / 1_000.0;
   }
 
-  /** Counts a failed sync, a lost connection or a refused write. */
+  /** Counts a failed sync, a lost connection or a rejected write. */
   synchronized void error(String why) {
     errors.merge(why, 1, Integer::sum);
   }

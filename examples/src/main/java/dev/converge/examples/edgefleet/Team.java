@@ -13,9 +13,9 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * A few vans, each at another node, that follow each other. A van reports its position in a
- * document of its own, and with every fifth write counts a delivery in the team's counter, which
- * shows a write that is lost or counts twice.
+ * A team of vans that connect to different nodes and subscribe to each other's data. Each van
+ * reports its position in its own document. Every fifth write instead increments the team's
+ * delivery counter, which reveals lost or duplicated writes.
  */
 final class Team {
   static final int SIZE = 3;
@@ -65,7 +65,7 @@ final class Team {
     }
   }
 
-  /** Counts the vans whose confirmed states are exactly what the team has written. */
+  /** Counts the vans whose confirmed states match the team's writes exactly. */
   long equal() {
     return vans.stream().filter(this::hasAll).count();
   }

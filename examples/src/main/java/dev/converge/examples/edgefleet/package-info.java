@@ -1,4 +1,4 @@
-/** Thousands of devices that write and follow each other. */
+/** Simulates thousands of devices that write and subscribe to each other's data. */
 @NullMarked
 package dev.converge.examples.edgefleet;
 

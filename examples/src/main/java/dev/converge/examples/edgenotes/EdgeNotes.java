@@ -23,10 +23,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Three nodes, two phones, a tunnel, and the death of the node that one of them talked to. */
+/** Edits one note on two phones while one phone goes offline and its gateway node is killed. */
 @Command(
     name = "edge-notes",
-    description = "Two phones write the same note, one of them without a network.",
+    description = "Edit one note on two phones while one of them is offline.",
     mixinStandardHelpOptions = true)
 public final class EdgeNotes implements ExampleMain {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -38,7 +38,7 @@ public final class EdgeNotes implements ExampleMain {
   @Override
   public Integer call() throws StartupException, InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
-    say(out, "Three nodes start.");
+    say(out, "Starting three nodes.");
     try (ExampleCluster cluster = ExampleCluster.startOwn();
         EdgeClient anna = phone("anna", cluster.nodes(), 1);
         EdgeClient ben = phone("ben", cluster.nodes(), 2)) {
@@ -46,7 +46,7 @@ public final class EdgeNotes implements ExampleMain {
     }
   }
 
-  /** Returns a phone whose first address is that node's; the others follow in a ring. */
+  /** Opens a client that connects to node {@code first} and fails over to the others in order. */
   private static EdgeClient phone(String owner, List<NodeClient> nodes, int first) {
     String[] gateways = new String[nodes.size()];
     for (int i = 0; i < gateways.length; i++) {
@@ -71,31 +71,31 @@ public final class EdgeNotes implements ExampleMain {
     out.flush();
   }
 
-  /** The steps, each with what must then be seen. */
+  /** The steps of the scenario and the expected state after each. */
   private record Story(ExampleCluster cluster, EdgeClient anna, EdgeClient ben, PrintWriter out) {
     boolean tell() throws InterruptedException {
-      say(out, "1. Anna writes a note. It reaches Ben's phone, which talks to another node.");
+      say(out, "1. Anna writes a note. It syncs to Ben's phone, which is connected to another node.");
       write(anna, "title", "Party");
       boolean good = expect("title=Party", this::phones);
 
-      say(out, "2. Anna is in a tunnel. Both go on writing.");
+      say(out, "2. Anna goes offline. Both continue to edit the note.");
       anna.pause();
       write(anna, "drinks", "lemonade");
       write(ben, "cake", "plum");
       int unsent = anna.queue().statistics().pending();
-      say(out, "   Anna sees " + shown(anna) + "; not sent yet: " + unsent);
+      say(out, "   Anna sees " + shown(anna) + "; pending writes: " + unsent);
       good &= expect("cake=plum title=Party", () -> List.of(shown(ben)));
 
-      say(out, "3. The node that Anna's phone talked to is killed, and she leaves the tunnel.");
+      say(out, "3. Anna's gateway node is killed, and her phone comes back online.");
       cluster.kill(1);
       anna.resume();
       good &= expect("cake=plum drinks=lemonade title=Party", this::phones);
 
-      say(out, "4. The killed node starts again. All three nodes have the same note.");
+      say(out, "4. The killed node restarts. All three nodes converge on the same note.");
       good &= expect("cake=plum drinks=lemonade title=Party", this::nodes);
       say(
           out,
-          good ? "   Nothing was lost, and nobody had to decide anything." : "   NOT as told.");
+          good ? "   All edits were merged automatically." : "   FAILED: unexpected state; see above.");
       return good;
     }
 
@@ -126,16 +126,16 @@ public final class EdgeNotes implements ExampleMain {
               node ->
                   node.get("/v1/entities/" + TYPE + "/" + ID)
                       .thenApply(entity -> shown(entity.path("state")))
-                      .exceptionally(error -> "no answer")
+                      .exceptionally(error -> "no response")
                       .join())
           .toList();
     }
 
-    /** Waits until all show this note, and says what they show. */
+    /** Waits until every replica shows the expected note, and prints the result. */
     private boolean expect(String note, Supplier<List<String>> look) throws InterruptedException {
       List<String> seen = Await.until(LIMIT, look, all -> Set.copyOf(all).equals(Set.of(note)));
       boolean isGood = Set.copyOf(seen).equals(Set.of(note));
-      say(out, isGood ? "   All see " + note : "   They see " + seen + ", not " + note);
+      say(out, isGood ? "   Note: " + note : "   Expected " + note + ", but found " + seen);
       return isGood;
     }
   }

@@ -1,4 +1,4 @@
-/** Two phones with the same notes, of which one is without a network for a while. */
+/** Two phones edit the same note while one of them is temporarily offline. */
 @NullMarked
 package dev.converge.examples.edgenotes;
 

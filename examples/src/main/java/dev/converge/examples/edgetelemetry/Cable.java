@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** A TCP relay on this machine that can be unplugged. It carries any protocol. Thread-safe. */
+/** A local TCP proxy that can simulate a network outage for any protocol. Thread-safe. */
 final class Cable implements AutoCloseable {
   private final URI target;
   private final ServerSocket server =
@@ -25,7 +25,7 @@ final class Cable implements AutoCloseable {
     threads.execute(this::accept);
   }
 
-  /** Returns the target's address with the relay's host and port. */
+  /** Returns the target URL with the proxy's host and port. */
   String address() {
     return target
         .toString()
@@ -37,7 +37,7 @@ final class Cable implements AutoCloseable {
       try {
         connect(server.accept());
       } catch (IOException e) {
-        // The relay is closed, or the target is down and the caller will try again.
+        // Either the proxy is closed, or the target is down and the client will retry.
       }
     }
   }
@@ -58,7 +58,7 @@ final class Cable implements AutoCloseable {
         to) {
       from.getInputStream().transferTo(to.getOutputStream());
     } catch (IOException e) {
-      // One end has gone, and both are closed now.
+      // One side disconnected, and both sockets are now closed.
     }
   }
 

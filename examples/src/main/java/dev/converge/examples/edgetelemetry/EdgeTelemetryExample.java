@@ -16,15 +16,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Two nodes, two sensors, and a cable that is pulled. */
+/** Syncs readings from two sensors to two nodes, with a network outage at one sensor. */
 @Command(
     name = "edge-telemetry",
-    description = "Two sensors record readings, one of them without a network; each counts once.",
+    description = "Sync sensor readings through a network outage, without loss or duplicates.",
     mixinStandardHelpOptions = true)
 public final class EdgeTelemetryExample implements ExampleMain {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(names = "--mqtt", description = "Sync over an MQTT broker; Mosquitto is started for it.")
+  @Option(names = "--mqtt", description = "Start Mosquitto and sync over MQTT.")
   private boolean overMqtt;
 
   @Override
@@ -36,7 +36,7 @@ public final class EdgeTelemetryExample implements ExampleMain {
   private static boolean overBroker(PrintWriter out)
       throws StartupException, InterruptedException, IOException {
     try (LocalBroker broker = LocalBroker.start()) {
-      out.println("Two nodes start. The sensors know only the broker, " + broker.url() + ".");
+      out.println("Starting two nodes. The sensors connect only to the broker at " + broker.url() + ".");
       EdgeConfig edge = EdgeConfig.DEFAULT.withMqtt(new MqttConfig(broker.url(), true));
       try (NodesInJvm cluster = NodesInJvm.start(2, List.of(), node -> node.edge(edge))) {
         URI address = URI.create(broker.url());
@@ -48,7 +48,7 @@ public final class EdgeTelemetryExample implements ExampleMain {
 
   private static boolean direct(PrintWriter out)
       throws StartupException, InterruptedException, IOException {
-    out.println("Two nodes start, one as the gateway of each sensor.");
+    out.println("Starting two nodes, one gateway for each sensor.");
     try (NodesInJvm cluster = NodesInJvm.start(2, List.of())) {
       List<NodeClient> nodes = cluster.clients();
       TwoSensors sensors = new TwoSensors(nodes, NodeClient.newHttpClient(), out);

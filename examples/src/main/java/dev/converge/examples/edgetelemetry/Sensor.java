@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** A simulated thermometer, which remembers its readings so that the cluster's can be checked. */
+/** A simulated thermometer. It keeps its readings for comparison with the cluster's copy. */
 final class Sensor implements AutoCloseable {
   private static final ReadingSchemas SCHEMAS =
       ReadingSchemas.NONE

@@ -23,26 +23,25 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The steps of the example, each with its check. Only the gateways' addresses depend on the
- * transport.
+ * The steps of the scenario and their checks. Only the gateway addresses depend on the transport.
  */
 record TwoSensors(List<NodeClient> nodes, HttpClient http, PrintWriter out) {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
-  /** Plays the steps, and returns whether all numbers fit. */
+  /** Runs the scenario and returns whether all checks passed. */
   boolean run(URI roofGateway, URI cellarGateway) throws IOException, InterruptedException {
     Path folder = Files.createTempDirectory("converge-sensors-");
     try (Cable cable = new Cable(cellarGateway);
         Sensor roof = new Sensor("roof", folder, roofGateway.toString());
         Sensor cellar = new Sensor("cellar", folder, cable.address())) {
-      out.println("1. Two sensors take 1000 readings each. The one in the cellar raises an alarm.");
+      out.println("1. Two sensors record 1000 readings each. The cellar sensor raises an alarm.");
       roof.measure(1_000);
       cellar.measure(1_000);
       UUID alarm = cellar.raise("door open");
       boolean fits = hasArrived(roof) && hasArrived(cellar);
 
       out.println(
-          "2. The cellar loses its network. Both take 2500 more; the cellar clears its alarm and raises two others.");
+          "2. The cellar sensor goes offline, clears its alarm and raises two more. Both record 2500 more readings.");
       cable.unplug();
       int before = cellar.taken.size();
       roof.measure(2_500);
@@ -52,7 +51,7 @@ record TwoSensors(List<NodeClient> nodes, HttpClient http, PrintWriter out) {
       cellar.raise("battery low");
       fits &= hasArrived(roof) && expect(cellar, before, Set.of(alarm));
 
-      out.println("3. The network is back.");
+      out.println("3. The cellar sensor reconnects.");
       cable.plug();
       cellar.telemetry.client().networkChanged(true);
       fits &= hasArrived(cellar);
@@ -61,7 +60,7 @@ record TwoSensors(List<NodeClient> nodes, HttpClient http, PrintWriter out) {
       out.println("4. GET /v1/telemetry/" + query);
       query(nodes.get(0), query).forEach(line -> out.println("   " + line));
       out.println(
-          fits ? "The numbers fit: none missing, none doubled." : "The numbers do NOT fit.");
+          fits ? "No readings were lost or duplicated." : "FAILED: the nodes' readings or alarms differ from the sensors'.");
       return fits;
     } finally {
       NodesInJvm.delete(folder);
@@ -72,10 +71,10 @@ record TwoSensors(List<NodeClient> nodes, HttpClient http, PrintWriter out) {
     return expect(sensor, sensor.taken.size(), sensor.telemetry.activeIds());
   }
 
-  /** Waits until each node has so many readings, and compares them with the sensor's. */
+  /** Waits until each node has {@code count} readings, and compares them with the sensor's. */
   private boolean expect(Sensor sensor, int count, Set<UUID> alarms) throws InterruptedException {
     List<String> expected = contents(sensor.taken.stream().limit(count));
-    StringBuilder line = new StringBuilder("   " + sensor.name + " took " + sensor.taken.size());
+    StringBuilder line = new StringBuilder("   " + sensor.name + " recorded " + sensor.taken.size());
     boolean fits = true;
     for (NodeClient node : nodes) {
       TelemetrySummary summary =

@@ -1,4 +1,4 @@
-/** Two sensors that record readings, one of them through a loss of its network. */
+/** Two sensors record readings while one of them is temporarily offline. */
 @NullMarked
 package dev.converge.examples.edgetelemetry;
 

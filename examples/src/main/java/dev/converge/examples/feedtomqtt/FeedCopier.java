@@ -13,34 +13,35 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Copies the feed to a broker, and may be killed at any moment.
+ * Publishes the feed to an MQTT broker. The process can be killed safely at any time.
  *
- * <p>A cursor kept anywhere else would be written before or after publishing, and a kill in between
- * would lose or double an event. So each event carries its cursor and is published as the topic's
- * retained message: one step does both. All copiers have one client id, so a new one cuts off the
- * old before it reads that message.
+ * <p>A cursor stored separately would be written either before or after publishing, and a crash
+ * between the two steps would lose or duplicate an event. Instead, each event carries its cursor
+ * and is published as the topic's retained message, which does both atomically. All copiers use the
+ * same client id, so the broker disconnects the previous copier before a new one reads the retained
+ * message.
  */
 record FeedCopier(Broker broker, List<NodeClient> nodes, PrintWriter out) {
-  /** MQTT does not say that a topic has no retained message; one can only wait for it. */
+  /** MQTT does not signal that a topic has no retained message, so a timeout is required. */
   private static final Duration RETAINED_WITHIN = Duration.ofSeconds(10);
 
   private static final long POLL_MILLIS = 200;
 
   /**
-   * Copies until the broker fails or the feed refuses the cursor.
+   * Publishes events until the broker fails or the feed rejects the cursor.
    *
-   * @param from a cursor, {@code start} or {@code end}; empty to go on after the retained event
+   * @param from a cursor, {@code start} or {@code end}; empty to resume after the retained event
    */
   void run(Optional<String> from) throws InterruptedException {
     try (FeedTopic topic = new FeedTopic(broker, "copier")) {
       JsonNode last = from.isPresent() ? Json.object().put("cursor", from.get()) : retained(topic);
       String cursor = last.path("cursor").asText();
       long number = last.path("number").asLong();
-      out.println("Copying to " + broker + "/_feed, from number " + (number + 1) + ".");
+      out.println("Publishing to " + broker + "/_feed, starting at event " + (number + 1) + ".");
       while (true) {
         JsonNode page = page(cursor);
         if (page.path("truncated").asBoolean()) {
-          out.println("Earlier events have left the journal, and are not copied.");
+          out.println("Skipping earlier events that are no longer in the journal.");
         }
         for (JsonNode event : page.path("events")) {
           topic.publish(((ObjectNode) event).put("number", ++number));
@@ -60,10 +61,10 @@ record FeedCopier(Broker broker, List<NodeClient> nodes, PrintWriter out) {
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    "the broker has no last event; say where to begin: --from start, end, or a cursor"));
+                    "the broker has no retained event to resume from; set --from to start, end or a cursor"));
   }
 
-  /** Asks the first node that answers: order and cursors are the same at all. */
+  /** Reads from the first node that responds. Event order and cursors are the same on all nodes. */
   private JsonNode page(String cursor) {
     for (int i = 0; ; i++) {
       try {

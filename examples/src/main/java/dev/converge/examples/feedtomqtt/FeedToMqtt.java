@@ -20,11 +20,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A {@link FeedCopier} for a broker of your own, or a demonstration of it. */
+/** Runs a {@link FeedCopier} against an existing broker, or runs a self-contained demo. */
 @Command(
     name = "feed-to-mqtt",
     description =
-        "The feed is copied to an MQTT broker in order, each event once, though the copier is killed.",
+        "Publish the feed to an MQTT broker, in order and exactly once across crashes.",
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 public final class FeedToMqtt implements ExampleMain {
@@ -36,25 +36,25 @@ public final class FeedToMqtt implements ExampleMain {
       names = "--broker",
       paramLabel = "URL",
       description =
-          "Copy to this broker until stopped. Without it, a node and Mosquitto are started for a demonstration.")
+          "Publish to this broker until stopped. If omitted, start a node and Mosquitto and run a demo.")
   private @Nullable String broker;
 
   @Option(
       names = "--url",
       paramLabel = "URL",
-      description = "With --broker: a node's HTTP API; once for each node.")
+      description = "URL of a node's HTTP API. Repeat for each node. Requires --broker.")
   private List<URI> urls = List.of(URI.create("http://127.0.0.1:8551"));
 
   @Option(
       names = "--from",
       paramLabel = "CURSOR",
-      description = "With --broker, for the first run only: start, end, or an event's cursor.")
+      description = "Initial feed position: start, end or an event's cursor. Use on the first run only. Requires --broker.")
   private @Nullable String from;
 
   @Option(
       names = "--kills",
       paramLabel = "N",
-      description = "How often the demonstration kills the copier.")
+      description = "Number of times that the demo kills the copier process.")
   private int kills = 3;
 
   @Override
@@ -65,10 +65,10 @@ public final class FeedToMqtt implements ExampleMain {
       return 1;
     }
     if (from != null || spec.commandLine().getParseResult().hasMatchedOption("--url")) {
-      throw new ParameterException(spec.commandLine(), "--url and --from need --broker");
+      throw new ParameterException(spec.commandLine(), "--url and --from require --broker");
     }
     if (kills < 0 || kills > MOST_KILLS) {
-      throw new ParameterException(spec.commandLine(), "--kills is 0 to " + MOST_KILLS);
+      throw new ParameterException(spec.commandLine(), "--kills must be from 0 to " + MOST_KILLS);
     }
     try (LocalBroker own = LocalBroker.start();
         NodesInJvm cluster = NodesInJvm.start(1, List.of())) {
@@ -82,7 +82,7 @@ public final class FeedToMqtt implements ExampleMain {
     try {
       new FeedCopier(Broker.parse(address), nodes, out).run(Optional.ofNullable(from));
     } catch (RuntimeException e) {
-      spec.commandLine().getErr().println("The copier stops: " + BrokerClients.reason(e));
+      spec.commandLine().getErr().println("The copier failed: " + BrokerClients.reason(e));
     }
   }
 }

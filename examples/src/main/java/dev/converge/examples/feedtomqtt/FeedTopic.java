@@ -20,7 +20,7 @@ final class FeedTopic implements AutoCloseable {
   private final Mqtt5BlockingClient client;
   private final Mqtt5BlockingClient.Mqtt5Publishes incoming;
 
-  /** Connects and subscribes. The broker ends an earlier connection of the same role. */
+  /** Connects and subscribes. The broker closes any earlier connection with the same role. */
   FeedTopic(Broker broker, String role) {
     topic = broker.topics().prefix() + "/_feed";
     client =
@@ -32,14 +32,14 @@ final class FeedTopic implements AutoCloseable {
     client.subscribeWith().topicFilter(topic).qos(MqttQos.EXACTLY_ONCE).noLocal(true).send();
   }
 
-  /** Waits for the next event; the first is the retained one, if there is one. */
+  /** Waits for the next event. The first event is the retained message, if one exists. */
   Optional<JsonNode> receive(Duration limit) throws InterruptedException {
     return incoming
         .receive(limit.toMillis(), TimeUnit.MILLISECONDS)
         .map(message -> Json.read(message.getPayloadAsBytes()));
   }
 
-  /** Publishes an event as the retained message, and waits until the broker has it. */
+  /** Publishes an event as the retained message and waits for the broker's acknowledgement. */
   void publish(JsonNode event) {
     client
         .publishWith()

@@ -15,17 +15,17 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * The demonstration: copiers are killed in mid-flight, and a subscriber's events are compared with
- * the feed.
+ * The demo: kills the copier while it is publishing, and compares the events that a subscriber
+ * received with the feed.
  */
 record KilledCopier(String broker, NodeClient node, PrintWriter out) {
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final int EVENTS_A_RUN = 100;
 
-  /** Returns whether the subscriber got exactly the feed. */
+  /** Returns whether the subscriber received every event exactly once and in order. */
   boolean run(int kills) throws IOException, InterruptedException {
     int total = EVENTS_A_RUN * (kills + 1);
-    out.println("The node takes " + total + " commands.");
+    out.println("Sending " + total + " commands to the node.");
     for (int i = 0; i < total; i++) {
       node.post("/v1/entities/counter/c" + (i % 7), Map.of("command", "increment")).join();
     }
@@ -43,16 +43,16 @@ record KilledCopier(String broker, NodeClient node, PrintWriter out) {
             received.add(
                 subscriber
                     .receive(LIMIT)
-                    .orElseThrow(() -> new IOException("the copier sends nothing")));
+                    .orElseThrow(() -> new IOException("timed out waiting for an event from the copier")));
           }
         } finally {
           copier.destroyForcibly().waitFor();
         }
         if (run < kills) {
           out.println(
-              "The subscriber has "
+              "The subscriber has received "
                   + received.size()
-                  + " events. The copier is killed, and started again.");
+                  + " events. Killed the copier; restarting it.");
         }
       }
     }
@@ -63,8 +63,8 @@ record KilledCopier(String broker, NodeClient node, PrintWriter out) {
                     received.get(i).path("number").asInt() == i + 1
                         && name(received.get(i)).equals(name(feed.path(i))))
             .count();
-    out.println("The last event: " + received.get(total - 1));
-    out.println(same + " of " + total + " events came once, in the feed's order.");
+    out.println("Last event: " + received.get(total - 1));
+    out.println(same + " of " + total + " events were delivered exactly once, in feed order.");
     return same == total;
   }
 

@@ -1,4 +1,4 @@
-/** The feed of final events, copied to an MQTT broker in order and once. */
+/** Publishes the feed of final events to an MQTT broker, in order and exactly once. */
 @NullMarked
 package dev.converge.examples.feedtomqtt;
 

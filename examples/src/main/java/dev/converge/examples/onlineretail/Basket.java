@@ -13,23 +13,23 @@ import java.util.zip.GZIPInputStream;
 /**
  * One invoice.
  *
- * @param line the line of the file it stands on, from 1; it serves as its number
- * @param codes the stock codes on it, in order; a code that stands there twice was bought twice
+ * @param line the 1-based line number in the data file, used as the invoice number
+ * @param codes the stock codes in order; a code that appears twice was bought twice
  */
 public record Basket(int line, List<String> codes) {
-  /** The number of baskets in the data. */
+  /** The number of baskets in the data set. */
   public static final int ALL = 25_900;
 
   public Basket {
     codes = List.copyOf(codes);
   }
 
-  /** Returns the first {@code count} baskets of the data. */
+  /** Returns the first {@code count} baskets of the data set. */
   public static List<Basket> read(int count) {
     List<Basket> baskets = new ArrayList<>();
     try (InputStream file = Basket.class.getResourceAsStream("baskets.csv.gz")) {
       if (file == null) {
-        throw new IllegalStateException("baskets.csv.gz is missing beside this class");
+        throw new IllegalStateException("resource baskets.csv.gz not found on the class path");
       }
       BufferedReader lines =
           new BufferedReader(

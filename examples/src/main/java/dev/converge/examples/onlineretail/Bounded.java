@@ -8,13 +8,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Runs many asynchronous tasks, a bounded number at a time. */
+/** Runs asynchronous tasks with bounded concurrency. */
 final class Bounded {
   private Bounded() {}
 
   /**
-   * Starts a task for each item in order, never more than {@code most} at a time, and returns when
-   * all are done. After the first failure no further task is started, and it is thrown.
+   * Starts a task for each item in order, with at most {@code most} in flight, and waits for all of
+   * them. After a failure, starts no more tasks and throws the first failure.
    */
   static <T> void forEach(List<T> items, int most, Function<T, CompletableFuture<?>> task)
       throws InterruptedException {

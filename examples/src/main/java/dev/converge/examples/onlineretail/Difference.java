@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** One item of one cart that one node does not hold as expected; 0 stands for absent. */
+/** An item whose quantity in a cart on one node is not as expected. 0 means absent. */
 record Difference(String cart, String node, String item, int expected, int actual) {
   /** Returns all differences between two carts. */
   static List<Difference> between(
@@ -26,6 +26,6 @@ record Difference(String cart, String node, String item, int expected, int actua
 
   @Override
   public String toString() {
-    return String.format("%s at %s: %s is %d, not %d", cart, node, item, actual, expected);
+    return String.format("%s on %s: %s has quantity %d, expected %d", cart, node, item, actual, expected);
   }
 }

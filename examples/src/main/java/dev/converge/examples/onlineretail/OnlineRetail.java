@@ -15,10 +15,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Replays real invoices into carts and checks every cart at every node. */
+/** Replays real invoices into carts and verifies every cart on every node. */
 @Command(
     name = "online-retail",
-    description = "Real invoices as carts through all nodes at once; then every node is checked.",
+    description = "Replay real invoices as carts through all nodes, then verify every node.",
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 public final class OnlineRetail implements ExampleMain {
@@ -28,19 +28,19 @@ public final class OnlineRetail implements ExampleMain {
   @Option(
       names = "--baskets",
       paramLabel = "N",
-      description = "How many of the " + Basket.ALL + " baskets.")
+      description = "Number of baskets to replay, 1 to " + Basket.ALL + ".")
   private int baskets = 5_000;
 
   @Option(
       names = "--concurrency",
       paramLabel = "N",
-      description = "How many carts are written at a time, 1 to 1000.")
+      description = "Number of carts to write concurrently, 1 to 1000.")
   private int concurrency = 32;
 
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "How long to wait for convergence.")
+      description = "Time to wait for convergence.")
   private int timeout = 60;
 
   @Override
@@ -54,12 +54,12 @@ public final class OnlineRetail implements ExampleMain {
       Shop shop = new Shop(open.nodes());
       ReplayPlan plan = new ReplayPlan(shop.nodes(), firstFreeRun(shop, some));
       if (plan.run() > 1) {
-        out.println("The carts of an earlier run are there; this one is run " + plan.run() + ".");
+        out.println("Found carts from an earlier run; using new carts for run " + plan.run() + ".");
       }
       boolean terminal = CommandLine.Help.Ansi.AUTO.enabled();
       return new Replay(shop, plan, some, concurrency, timeout, out, terminal).run() ? 0 : 1;
     } catch (CompletionException e) {
-      throw new StartupException("The replay cannot go on: " + e.getCause(), e);
+      throw new StartupException("The replay failed: " + e.getCause(), e);
     }
   }
 
@@ -77,7 +77,7 @@ public final class OnlineRetail implements ExampleMain {
   private void check(String option, int value, int most) {
     if (value < 1 || value > most) {
       throw new ParameterException(
-          spec.commandLine(), option + " must be from 1 to " + most + ", not " + value);
+          spec.commandLine(), option + " must be from 1 to " + most + ", but was " + value);
     }
   }
 }

@@ -3,8 +3,7 @@ package dev.converge.examples.onlineretail;
 import java.io.PrintWriter;
 
 /**
- * Shows how far a work is: on a terminal as a bar that moves, else as a line each tenth.
- * Thread-safe.
+ * Reports progress as a bar on a terminal, and otherwise as one line every 10 percent. Thread-safe.
  */
 final class ProgressBar {
   private static final int WIDTH = 30;

@@ -10,9 +10,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** One replay: write all, wait for convergence, compare all, report. Used once. */
+/**
+ * A single-use replay that writes all carts, waits for convergence, verifies the carts and prints a
+ * report.
+ */
 final class Replay {
-  /** The number of last-written carts whose arrival at all nodes is timed. */
+  /** The number of most recently written carts used to measure the convergence time. */
   private static final int LAST = 100;
 
   private static final int SHOWN = 10;
@@ -50,7 +53,7 @@ final class Replay {
         writes.stream().flatMap(List::stream).mapToLong(write -> write.adds().size()).sum();
     long split = writes.stream().filter(w -> w.size() > 1).count();
     say(
-        "%,d baskets, %,d of them at two nodes at once: %,d commands through %d nodes."
+        "%,d baskets, %,d of them written on two nodes concurrently: %,d commands through %d nodes."
             .formatted(baskets.size(), split, commands, shop.nodes()));
 
     long start = System.nanoTime();
@@ -97,7 +100,7 @@ final class Replay {
     if (differences.isEmpty()) {
       say("convergence: %.2f s after the last write".formatted(converging / 1e9));
     } else {
-      say("convergence: none within %d s after the last write".formatted(timeoutSeconds));
+      say("convergence: not reached within %d s after the last write".formatted(timeoutSeconds));
     }
     return differences.isEmpty();
   }

@@ -7,19 +7,19 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The assignment of commands to nodes, and the expected final state. Pure.
+ * Assigns commands to nodes and computes the expected final state, without side effects.
  *
- * @param nodes how many nodes there are
- * @param run which replay into the same cluster this is, from 1: each has carts of its own
+ * @param nodes the number of nodes
+ * @param run the 1-based number of this replay on the cluster; each run uses separate carts
  */
 record ReplayPlan(int nodes, int run) {
-  /** Every so many carts one is written at two nodes at once. */
+  /** One cart in this many is written on two nodes concurrently. */
   static final int SPLIT_EVERY = 10;
 
-  /** An item and how often it is added by one command. */
+  /** A command that adds a quantity of one item. */
   record Add(String item, int quantity) {}
 
-  /** The commands for one cart at one node, in order. */
+  /** The commands for one cart on one node, in order. */
   record Write(String cart, int node, List<Add> adds) {}
 
   /** Returns the id of a basket's cart. */
@@ -28,9 +28,10 @@ record ReplayPlan(int nodes, int run) {
   }
 
   /**
-   * Returns the writes of a basket: one, at the nodes in turn; for every tenth two for two nodes,
-   * which are to be done at the same time: the odd positions of the line at one, the even at the
-   * other, so that items on both sides must sum.
+   * Returns the writes for a basket. Most baskets have one write, assigned to the nodes
+   * round-robin. Every tenth basket is split into two concurrent writes: one node adds the items at
+   * odd positions and another those at even positions, so the quantities of an item that both add
+   * must be summed.
    */
   List<Write> writes(Basket basket) {
     int home = (basket.line() - 1) % nodes;
@@ -58,8 +59,8 @@ record ReplayPlan(int nodes, int run) {
   }
 
   /**
-   * Returns what the cart must hold, from the invoice itself and not by way of {@link #writes}: how
-   * often each code stands on it.
+   * Returns the expected contents of the cart: the number of occurrences of each code. This is
+   * computed from the invoice, independently of {@link #writes}.
    */
   static Map<String, Integer> expected(Basket basket) {
     Map<String, Integer> expected = new TreeMap<>();

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** The carts of a cluster, over HTTP. Thread-safe. */
+/** Accesses a cluster's carts over HTTP. Thread-safe. */
 final class Shop {
   private final List<NodeClient> nodes;
 
@@ -21,7 +21,7 @@ final class Shop {
     return nodes.size();
   }
 
-  /** Tells one node all of a write, command after command; {@code done} runs after each. */
+  /** Sends a write's commands to its node sequentially, and runs {@code done} after each. */
   CompletableFuture<?> write(Write write, Runnable done) {
     CompletableFuture<?> all = CompletableFuture.completedFuture(null);
     for (Add add : write.adds()) {
@@ -38,7 +38,7 @@ final class Shop {
             Map.of("command", "add", "item", add.item(), "quantity", add.quantity()));
   }
 
-  /** Returns how a cart at a node differs from what it must hold. */
+  /** Returns the differences between a cart on one node and its expected contents. */
   CompletableFuture<List<Difference>> differences(
       int node, String cart, Map<String, Integer> expected) {
     NodeClient client = nodes.get(node);
@@ -56,7 +56,7 @@ final class Shop {
     return items;
   }
 
-  /** Returns whether no node knows of any event of the cart. */
+  /** Returns whether the cart has no events on any node. */
   boolean isUnused(String cart) {
     return nodes.stream().allMatch(node -> node.get(path(cart)).join().path("version").isEmpty());
   }

@@ -1,7 +1,7 @@
 /**
- * Real invoices of an online shop, replayed into carts through all nodes of a cluster at once. What
- * to write where, and what must come out, is computed by pure {@link
- * dev.converge.examples.onlineretail.ReplayPlan}; the rest carries it out and compares.
+ * Replays real invoices from an online shop into carts, through all nodes concurrently. {@link
+ * dev.converge.examples.onlineretail.ReplayPlan} computes the commands for each node and the
+ * expected result. The other classes execute the plan and verify the carts.
  */
 @NullMarked
 package dev.converge.examples.onlineretail;

@@ -29,14 +29,17 @@ final class Desk {
     this.node = node;
   }
 
-  /** Starts the actors of a node. */
+  /** Starts the actors on a node. */
   static Desk at(ConvergeNode node) {
     Desk desk = new Desk(node);
     node.startActors(ConfigFactory.empty(), desk::open);
     return desk;
   }
 
-  /** Starts the actors, once per actor system; the system is replaced if the node was cut off. */
+  /**
+   * Starts the actors. Called again with a new actor system if a network partition removes this
+   * node from the Pekko cluster.
+   */
   private void open(ActorSystem<Void> system) {
     ActorRef<Topic.Command<String>> incoming =
         system.systemActorOf(Topic.create(String.class, "orders"), "orders", Props.empty());
@@ -53,7 +56,7 @@ final class Desk {
     ClusterSingleton.get(system).init(SingletonActor.of(clerk(incoming, numbers), "clerk"));
   }
 
-  /** Returns the cluster singleton's behavior; if its node ends, another node restarts it. */
+  /** Returns the behavior of the cluster singleton, which fails over if its node stops. */
   private Behavior<String> clerk(
       ActorRef<Topic.Command<String>> incoming, ActorRef<Topic.Command<String>> numbers) {
     return Behaviors.setup(
@@ -67,7 +70,10 @@ final class Desk {
         });
   }
 
-  /** Reads from a majority and writes to one, so the next clerk knows all that this one gave. */
+  /**
+   * Assigns a number. A majority read followed by a majority write ensures that the next singleton
+   * instance sees every number that this one assigned.
+   */
   private void number(String order, ActorRef<Topic.Command<String>> numbers) {
     EntityRef<Ledger.Numbered, ?, List<String>> ledger = node.entities().get(Ledger.TYPE, "2026");
     var unused =
@@ -85,7 +91,7 @@ final class Desk {
                 });
   }
 
-  /** Hands an order in. It may get lost, as messages between actors may: do it again then. */
+  /** Submits an order. Actor messages are delivered at most once, so the caller must retry. */
   void handIn(String order) {
     ActorRef<Topic.Command<String>> present = orders;
     if (present != null) {
@@ -93,7 +99,7 @@ final class Desk {
     }
   }
 
-  /** Returns the announcements received here. */
+  /** Returns the announcements that this node has received. */
   Set<String> heard() {
     return Set.copyOf(heard);
   }

@@ -8,12 +8,12 @@ import dev.converge.pekko.ReplicatedEntity;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Orders in the order of their numbers. An entity, so it outlives the node of the clerk. */
+/** The orders, sorted by number. As a replicated entity, it survives a singleton failover. */
 final class Ledger extends ReplicatedEntity<Ledger.Numbered, Ledger.Numbered, List<String>> {
   static final EntityType<Numbered, Numbered, List<String>> TYPE =
       EntityType.of("ledger", Numbered.class, id -> new Ledger());
 
-  /** An order takes the next number; the command has the same form as the event. */
+  /** Assigns the next number to an order. Used as both the command and the event. */
   record Numbered(@JsonProperty("order") String order) {}
 
   @Override

@@ -12,10 +12,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Three nodes in this JVM, of which one has the clerk, and stops. */
+/** Numbers orders with a cluster singleton on three nodes in this JVM, then stops one node. */
 @Command(
     name = "order-numbers",
-    description = "Actors of your own beside entities: a cluster singleton and a topic.",
+    description = "Use a Pekko cluster singleton and topics alongside entities.",
     mixinStandardHelpOptions = true)
 public final class OrderNumbers implements ExampleMain {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -25,26 +25,26 @@ public final class OrderNumbers implements ExampleMain {
   @Override
   public Integer call() throws StartupException, InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
-    say(out, "Three nodes start in this JVM, and their actors find each other.");
+    say(out, "Starting three nodes in this JVM. Their actor systems form a Pekko cluster.");
     try (NodesInJvm nodes = NodesInJvm.start(3, List.of(Ledger.TYPE))) {
       List<Desk> desks = nodes.nodes().stream().map(Desk::at).toList();
-      say(out, "1. Orders come in at all nodes. One clerk in the cluster numbers them.");
+      say(out, "1. Orders arrive on all nodes. A cluster singleton assigns their numbers.");
       boolean good =
           number(out, desks, 0, "tea", 1)
               && number(out, desks, 1, "jam", 2)
               && number(out, desks, 2, "rye", 3);
-      say(out, "2. A node stops; if the clerk was there, another node starts it anew.");
+      say(out, "2. node-1 stops. If it hosted the singleton, another node takes over.");
       ConvergeNode first = nodes.nodes().get(0);
       first.stop();
       good &= number(out, desks.subList(1, 3), 0, "oil", 4);
       say(
           out,
-          good ? "   No number was given twice, and none is missing." : "   Something is wrong.");
+          good ? "   The numbers have no duplicates or gaps." : "   FAILED: see above.");
       return good ? 0 : 1;
     }
   }
 
-  /** Hands an order in until all of these nodes have heard of its number. */
+  /** Submits an order repeatedly until all of the given nodes have received its number. */
   private static boolean number(
       PrintWriter out, List<Desk> desks, int at, String order, int expected)
       throws InterruptedException {
@@ -57,7 +57,7 @@ public final class OrderNumbers implements ExampleMain {
               return desks.stream().allMatch(desk -> desk.heard().contains(news));
             },
             heard -> heard);
-    say(out, "   " + (isHeard ? "All hear: " + news : order + " got no number, or another one"));
+    say(out, "   " + (isHeard ? "All nodes received: " + news : order + " did not get the expected number"));
     return isHeard;
   }
 

@@ -1,6 +1,6 @@
 /**
- * Actors of one's own beside entities: one clerk in the whole cluster gives orders their numbers,
- * and all nodes hear of them.
+ * Custom actors alongside entities: a cluster singleton assigns order numbers and publishes them to
+ * all nodes.
  */
 @NullMarked
 package dev.converge.examples.ordernumbers;

@@ -25,8 +25,8 @@ import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
 /**
- * Packs a parcel for each cart that is checked out, at whichever node. It reads the feed of final
- * events, in which nothing is taken back, and stores how far it got together with the parcels.
+ * Packs a parcel for each cart that is checked out on any node. The actor consumes the feed of
+ * final events, which are never revised, and persists its feed cursor together with the parcels.
  */
 final class Packer extends EventSourcedBehavior<Packer.Command, Parcels, Parcels> {
   private static final int PAGE = 100;
@@ -41,7 +41,7 @@ final class Packer extends EventSourcedBehavior<Packer.Command, Parcels, Parcels
   /** A message to the packer. */
   sealed interface Command {}
 
-  /** Asks for the parcels. */
+  /** Requests the packed parcels. */
   record Read(ActorRef<Parcels> replyTo) implements Command {}
 
   private enum Next implements Command {
@@ -51,7 +51,7 @@ final class Packer extends EventSourcedBehavior<Packer.Command, Parcels, Parcels
   /**
    * A page of the feed.
    *
-   * @param moved completes when there may be more
+   * @param moved completes when more events may be available
    */
   private record Got(FinalFeed.Page page, CompletionStage<Void> moved) implements Command {}
 
@@ -89,7 +89,7 @@ final class Packer extends EventSourcedBehavior<Packer.Command, Parcels, Parcels
         .onCommand(
             Failed.class,
             (parcels, failed) -> {
-              context.getLog().warn("the feed cannot be read now: {}", failed.error().toString());
+              context.getLog().warn("cannot read the feed, retrying: {}", failed.error().toString());
               context.scheduleOnce(PAUSE, context.getSelf(), Next.PAGE);
               return Effect().none();
             })
@@ -107,7 +107,7 @@ final class Packer extends EventSourcedBehavior<Packer.Command, Parcels, Parcels
     List<String> carts = new ArrayList<>();
     for (FeedEvent event : got.page().events()) {
       String cart = event.event().id();
-      // Two nodes may have checked one cart out at once.
+      // Two nodes may have checked out the same cart concurrently.
       if (isCheckout(event.event()) && !parcels.carts().contains(cart) && !carts.contains(cart)) {
         carts.add(cart);
       }

@@ -6,12 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The parcels that are packed, and how far the feed was read for them. Both the state and what an
- * event adds to it, so that a place in the feed and what came before it are stored together or not
- * at all. Immutable.
+ * The packed parcels and the corresponding feed cursor. This record is both the state and the event
+ * that extends it, so the cursor and the results are persisted atomically. Immutable.
  *
- * @param cursor the {@linkplain FeedCursor#text text} of the place where reading goes on
- * @param carts the ids of their carts, in the order of packing
+ * @param cursor the {@linkplain FeedCursor#text string form} of the position to resume from
+ * @param carts the cart ids, in packing order
  */
 record Parcels(@JsonProperty("cursor") String cursor, @JsonProperty("carts") List<String> carts) {
   static final Parcels EMPTY = new Parcels(FeedCursor.START.text(), List.of());

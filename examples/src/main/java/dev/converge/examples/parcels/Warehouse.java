@@ -17,10 +17,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Two nodes in this JVM; that with the packer stops for a while. */
+/** Runs two nodes in this JVM and restarts the node that hosts the packer. */
 @Command(
     name = "parcels",
-    description = "A persistent actor on a node's journal: it packs a parcel for each cart.",
+    description = "Consume cart events with a persistent actor that uses a node's journal.",
     mixinStandardHelpOptions = true)
 public final class Warehouse implements ExampleMain {
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -30,7 +30,7 @@ public final class Warehouse implements ExampleMain {
   @Override
   public Integer call() throws StartupException, InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
-    say(out, "Two nodes start in this JVM.");
+    say(out, "Starting two nodes in this JVM.");
     try (NodesInJvm nodes = NodesInJvm.start(2, List.of())) {
       return tell(nodes, out) ? 0 : 1;
     }
@@ -43,7 +43,7 @@ public final class Warehouse implements ExampleMain {
     ConvergeNode node = nodes.nodes().get(0);
     say(
         out,
-        "1. An actor at node-1 packs a parcel for each cart. Ada buys at node-1, bob at node-2.");
+        "1. An actor on node-1 packs a parcel for each cart. Ada checks out on node-1, Bob on node-2.");
     ActorRef<Packer.Command> packer = start(node, "packer");
     checkOut(one, "ada");
     await(node, packer, 1);
@@ -51,24 +51,24 @@ public final class Warehouse implements ExampleMain {
     List<String> before = await(node, packer, 2);
     say(out, "   Parcels for " + before);
 
-    say(out, "2. node-1 stops, and the packer with it. Eve buys at node-2.");
+    say(out, "2. node-1 and its actor stop. Eve checks out on node-2.");
     nodes.stop(0);
     checkOut(two, "eve");
 
-    say(out, "3. node-1 starts again. The packer goes on where it was:");
+    say(out, "3. node-1 restarts. The actor resumes from its stored cursor:");
     node = nodes.startAgain(0);
     List<String> after = await(node, start(node, "packer"), 3);
     say(out, "   Parcels for " + after);
     return before.equals(List.of("ada", "bob")) && after.equals(List.of("ada", "bob", "eve"));
   }
 
-  /** Starts the actor; its journal is the node's. */
+  /** Starts the actor, which persists its events in the node's journal. */
   static ActorRef<Packer.Command> start(ConvergeNode node, String name) {
     return node.system()
         .systemActorOf(Packer.following(node.entities().feed()), name, Props.empty());
   }
 
-  /** Waits until there are so many parcels, and says whose they are. */
+  /** Waits until {@code count} parcels are packed, and returns their cart ids. */
   static List<String> await(ConvergeNode node, ActorRef<Packer.Command> packer, int count)
       throws InterruptedException {
     return Await.until(

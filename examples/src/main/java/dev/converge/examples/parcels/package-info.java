@@ -1,6 +1,6 @@
 /**
- * An ordinary persistent actor on a node's own journal: it follows the carts of all nodes and packs
- * a parcel for each that is checked out.
+ * A standard Pekko persistent actor that uses a node's journal. It consumes cart events from all
+ * nodes and packs a parcel for each cart that is checked out.
  */
 @NullMarked
 package dev.converge.examples.parcels;

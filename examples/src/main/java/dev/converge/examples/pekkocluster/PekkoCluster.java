@@ -23,10 +23,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Three members of a Pekko cluster, in this JVM; each has a node of Converge. */
+/** Runs a three-member Pekko cluster in this JVM, with a Converge node embedded in each member. */
 @Command(
     name = "pekko-cluster",
-    description = "Converge in actor systems of your own, which are a Pekko cluster already.",
+    description = "Embed Converge nodes in an existing Pekko cluster.",
     mixinStandardHelpOptions = true)
 public final class PekkoCluster implements ExampleMain {
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -50,13 +50,15 @@ public final class PekkoCluster implements ExampleMain {
             all -> all.equals(List.of(3, 3, 3)));
     spec.commandLine()
         .getOut()
-        .println("Each of three members counted one visit. They see " + seen);
-    members.forEach(ActorSystem::terminate); // stops the nodes, too
+        .println("Each member counted one visit. Totals on the three members: " + seen);
+    members.forEach(ActorSystem::terminate); // also stops the nodes
     members.forEach(member -> member.getWhenTerminated().toCompletableFuture().join());
     return seen.equals(List.of(3, 3, 3)) ? 0 : 1;
   }
 
-  /** Starts a member; all its settings but those of {@code converge} are an existing cluster's. */
+  /**
+   * Starts a member. Only the {@code converge} settings are added to the cluster's configuration.
+   */
   private static ActorSystem<Void> member(int number, int port, Path data) {
     String settings =
         """
@@ -75,7 +77,7 @@ public final class PekkoCluster implements ExampleMain {
                 port + 6 + number);
     Config config = ConfigFactory.parseString(settings).withFallback(ConfigFactory.load());
     ActorSystem<Void> member = ActorSystem.create(Behaviors.empty(), "shop", config);
-    Converge.get(member); // begins to look for the others
+    Converge.get(member); // starts peer discovery
     return member;
   }
 

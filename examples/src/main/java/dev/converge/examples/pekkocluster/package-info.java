@@ -1,4 +1,4 @@
-/** Converge in a Pekko cluster that exists: three actor systems of a program's own. */
+/** Embeds Converge in the three actor systems of an application's existing Pekko cluster. */
 @NullMarked
 package dev.converge.examples.pekkocluster;
 

@@ -20,10 +20,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Builds a plug-in, starts two nodes with it, and sells one seat on both sides of a cut. */
+/** Builds a plug-in, loads it on two nodes, and books one seat on both sides of a partition. */
 @Command(
     name = "plug-in",
-    description = "An entity type of your own in a jar: the seats of a hall, sold by every node.",
+    description = "Deploy a custom seat-booking entity type as a plug-in jar.",
     mixinStandardHelpOptions = true)
 public final class PlugIn implements ExampleMain {
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -38,8 +38,8 @@ public final class PlugIn implements ExampleMain {
     try {
       Path plugins = Files.createDirectories(folder.resolve("plugins"));
       PluginJar.build(plugins.resolve("seats.jar"), folder.resolve("build"));
-      say(out, "examples/plugin is built: plugins/seats.jar, with the entity type 'hall'.");
-      say(out, "Two nodes start, which find it there.");
+      say(out, "Built examples/plugin as plugins/seats.jar, which provides the entity type 'hall'.");
+      say(out, "Starting two nodes that load the plug-in.");
       try (NodesInJvm nodes = NodesInJvm.start(2, List.of(), plugins)) {
         return tell(nodes, out) ? 0 : 1;
       }
@@ -53,28 +53,28 @@ public final class PlugIn implements ExampleMain {
     NodeClient two = nodes.clients().get(1);
     say(out, "1. node-1: ada books A1. " + book(one, "A1", "ada"));
     Await.until(LIMIT, () -> holder(two, "A1"), "ada"::equals);
-    say(out, "   node-2: bob wants A1, too. " + book(two, "A1", "bob"));
+    say(out, "   node-2: bob also tries to book A1. " + book(two, "A1", "bob"));
 
-    say(out, "2. The nodes are cut off from each other, and both sell B7.");
+    say(out, "2. A network partition separates the nodes, and both accept a booking for B7.");
     nodes.nodes().get(1).faults().cut(Set.of("node-1"));
     say(out, "   node-1: ada books B7. " + book(one, "B7", "ada"));
     say(out, "   node-2: bob books B7. " + book(two, "B7", "bob"));
 
-    say(out, "3. The cut heals. The first booking stands, by the rule of the plug-in:");
+    say(out, "3. The partition heals. Under the plug-in's conflict rule, the first booking wins:");
     nodes.nodes().get(1).faults().heal();
     List<String> stories =
         Await.until(
             LIMIT,
             () -> List.of(story(one), story(two)),
             both -> both.get(0).contains("discarded") && both.get(0).equals(both.get(1)));
-    say(out, stories.get(0) + "   The seats at node-1 " + seats(one) + ", at node-2 " + seats(two));
+    say(out, stories.get(0) + "   Seats on node-1: " + seats(one) + ", on node-2: " + seats(two));
     return holder(one, "B7").equals("ada") && seats(one).equals(seats(two));
   }
 
   private static String book(NodeClient node, String seat, String person) {
     try {
       node.post(HALL, Map.of("command", "book", "seat", seat, "person", person)).join();
-      return "200: it is " + person + "'s.";
+      return "200: booked for " + person + ".";
     } catch (CompletionException e) {
       if (e.getCause() instanceof NodeException no) {
         return no.status() + ": seat " + seat + " is taken.";

@@ -17,7 +17,7 @@ import javax.tools.JavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/** Builds the jar of {@code examples/plugin}, as {@code mvn package} does there. */
+/** Builds the {@code examples/plugin} jar, as {@code mvn package} does in that directory. */
 final class PluginJar {
   private static final List<String> SOURCES = List.of("SeatEvent", "Hall", "HallType");
   private static final String SERVICES = "META-INF/services/" + HostedType.class.getName();
@@ -25,15 +25,15 @@ final class PluginJar {
   private PluginJar() {}
 
   /**
-   * Compiles against what this JVM has, and packs.
+   * Compiles the sources against this JVM's class path and packages them as a jar.
    *
-   * @param work an empty folder for what comes between
-   * @throws StartupException if there is no compiler, or the sources do not compile
+   * @param work an empty directory for intermediate files
+   * @throws StartupException if no compiler is available or compilation fails
    */
   static void build(Path jar, Path work) throws StartupException, IOException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     if (compiler == null) {
-      throw new StartupException("This example compiles a plug-in and needs a JDK, not a JRE.");
+      throw new StartupException("This example compiles a plug-in and requires a JDK, not a JRE.");
     }
     List<Path> sources = new ArrayList<>();
     for (String name : SOURCES) {
@@ -47,7 +47,7 @@ final class PluginJar {
     try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
       Iterable<? extends JavaFileObject> units = files.getJavaFileObjectsFromPaths(sources);
       if (!compiler.getTask(complaints, files, null, options, null, units).call()) {
-        throw new StartupException("The plug-in does not compile: " + complaints);
+        throw new StartupException("The plug-in failed to compile: " + complaints);
       }
     }
     unpack("resources/" + SERVICES, classes.resolve(SERVICES));
@@ -57,7 +57,7 @@ final class PluginJar {
   private static Path unpack(String name, Path to) throws IOException {
     try (InputStream source = PluginJar.class.getResourceAsStream("sources/" + name)) {
       if (source == null) {
-        throw new IllegalStateException("sources/" + name + " is missing beside this class");
+        throw new IllegalStateException("resource sources/" + name + " not found on the class path");
       }
       Files.createDirectories(to.resolveSibling("."));
       Files.copy(source, to);

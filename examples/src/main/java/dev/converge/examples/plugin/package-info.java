@@ -1,7 +1,7 @@
 /**
- * An entity type of a user's own in a jar for a node's folder {@code plugins}. Its sources are in
- * {@code examples/plugin}, a project that stands alone and may be copied; here they are compiled
- * and packed without a build tool, and used.
+ * Deploys a custom entity type as a jar in a node's {@code plugins} directory. The sources are in
+ * {@code examples/plugin}, a standalone project that you can copy. This example compiles and
+ * packages them without a build tool, and then runs the plug-in.
  */
 @NullMarked
 package dev.converge.examples.plugin;

@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The read model: carts as tables in an H2 file, and how far in the feed they are. Both change in
- * one transaction, {@link #take}, so they fit whenever the process ends.
+ * The read model: cart tables and the feed cursor, stored in an H2 file. {@link #take} updates both
+ * in one transaction, so they remain consistent if the process crashes.
  *
- * <p>A removal takes away what its author had seen, as in the cart itself. So an item is kept as
- * the contributions that make it up, each under the name of its event, and views sum them.
+ * <p>As in the cart entity, a removal cancels only the additions that its writer had observed. Each
+ * item is therefore stored as individual contributions, keyed by event id, and views sum them.
  *
- * <p>Not thread-safe. Of two processes that follow into one database the file's lock lets one in;
- * with a database server, the comparison of the cursor in {@link #take} does.
+ * <p>Not thread-safe. The H2 file lock prevents two processes from writing to the same database.
+ * With a database server, the cursor check in {@link #take} provides that protection.
  */
 final class CartTables implements AutoCloseable {
   private static final List<String> SCHEMA =
@@ -38,7 +38,7 @@ final class CartTables implements AutoCloseable {
           "CREATE VIEW IF NOT EXISTS item_total AS SELECT item, SUM(quantity) AS quantity,"
               + " COUNT(*) AS carts FROM cart_item GROUP BY item");
 
-  /** A callback before each statement and the commit; its exceptions propagate. */
+  /** Called before each statement and before the commit. Exceptions propagate to the caller. */
   interface Watch {
     void before(String statement);
   }
@@ -52,16 +52,16 @@ final class CartTables implements AutoCloseable {
   }
 
   /**
-   * Opens the database, or makes it.
+   * Opens the database, creating it if necessary.
    *
-   * @param from where in the feed a new one begins
+   * @param from the feed cursor at which a new database starts
    */
   static CartTables open(Path file, String from) throws SQLException {
     return open(file, from, statement -> {});
   }
 
   static CartTables open(Path file, String from, Watch watch) throws SQLException {
-    // A commit is in the file when it returns; the default is half a second later.
+    // Write each commit to the file before it returns. By default, H2 delays this by 500 ms.
     CartTables tables =
         new CartTables(
             DriverManager.getConnection("jdbc:h2:file:" + file.toAbsolutePath() + ";WRITE_DELAY=0"),
@@ -89,21 +89,22 @@ final class CartTables implements AutoCloseable {
     connection.commit();
   }
 
-  /** Returns the feed position that the tables have reached. */
+  /** Returns the feed cursor up to which the tables have been updated. */
   String cursor() throws SQLException {
     return String.valueOf(run("SELECT feed_cursor FROM place").get(0).get(0));
   }
 
   /**
-   * Takes a page of the feed in, and moves the cursor, or does nothing at all.
+   * Applies a page of the feed and advances the cursor, atomically.
    *
-   * @param from the cursor that the page was asked for
-   * @throws IllegalStateException if the tables are not there any more: somebody else follows too
+   * @param from the cursor with which the page was requested
+   * @throws IllegalStateException if the stored cursor has changed because another consumer is
+   *     running
    */
   void take(String from, JsonNode page) throws SQLException {
     try {
       if (update("UPDATE place SET feed_cursor = ? WHERE feed_cursor = ?", next(page), from) != 1) {
-        throw new IllegalStateException("another process follows the feed into this database");
+        throw new IllegalStateException("another consumer is writing to this database; run only one");
       }
       for (JsonNode event : page.path("events")) {
         apply(event);
@@ -127,7 +128,7 @@ final class CartTables implements AutoCloseable {
   private void apply(JsonNode event) throws SQLException {
     String cart = event.path("id").asText();
     if (event.path("decision").asText().equals("unreadable")) {
-      // The tables would be wrong without it, so the cursor stays where it is.
+      // Skipping the event would corrupt the tables, so fail without advancing the cursor.
       throw new IllegalStateException(
           "an event of cart " + cart + " is unreadable: " + event.path("reason").asText());
     }
@@ -137,7 +138,7 @@ final class CartTables implements AutoCloseable {
             + " WHEN NOT MATCHED THEN INSERT VALUES(one.id, 1)",
         cart);
     if (!event.path("hasEffect").asBoolean()) {
-      return; // discarded, or the same request as an earlier event
+      return; // discarded, or a duplicate of an earlier request
     }
     JsonNode change = event.path(event.has("replacement") ? "replacement" : "event");
     String item = change.path("item").asText();
@@ -160,12 +161,13 @@ final class CartTables implements AutoCloseable {
       }
       default ->
           throw new IllegalStateException(
-              "an event of a cart that this version does not know: '" + kind + "'; upgrade it");
+              "unknown cart event type '" + kind + "'; upgrade this consumer");
     }
   }
 
   /**
-   * Sets a quantity, replacing the contributions that its author had seen and other set quantities.
+   * Sets a quantity. This replaces the contributions that the event's writer had observed, and any
+   * other set quantity.
    */
   private void set(JsonNode event, String item, BigDecimal quantity) throws SQLException {
     String cart = event.path("id").asText();
@@ -198,7 +200,7 @@ final class CartTables implements AutoCloseable {
         dot.path("seq").asLong());
   }
 
-  /** Deletes rows of events that the author of this one had seen. */
+  /** Deletes the rows of all events that the writer of {@code event} had observed. */
   private void forgetSeen(String table, String where, JsonNode event, Object... values)
       throws SQLException {
     for (Map.Entry<String, JsonNode> seen : event.path("dependencies").properties()) {
@@ -211,7 +213,7 @@ final class CartTables implements AutoCloseable {
     }
   }
 
-  /** Runs a query, which may ask what no single entity could answer. */
+  /** Runs a query. Unlike an entity read, it can span many carts. */
   List<List<Object>> run(String sql, Object... values) throws SQLException {
     try (PreparedStatement statement = prepared(sql, values)) {
       List<List<Object>> rows = new ArrayList<>();
@@ -246,7 +248,7 @@ final class CartTables implements AutoCloseable {
     return statement;
   }
 
-  /** Ends without a commit, as the end of the process would. */
+  /** Shuts down without committing, to simulate a process crash. */
   void abandon() throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute("SHUTDOWN IMMEDIATELY");

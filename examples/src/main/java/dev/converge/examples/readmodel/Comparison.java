@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A comparison of the carts in the tables with those at a node. */
+/** Compares the carts in the tables with the entities on a node. */
 final class Comparison {
   private Comparison() {}
 
-  /** Returns a line for each cart that differs, in event counts too. */
+  /** Returns one line for each cart whose state or event count differs. */
   static List<String> differences(CartTables tables, NodeClient node, Collection<String> carts)
       throws SQLException {
     List<String> differences = new ArrayList<>();
@@ -22,7 +22,7 @@ final class Comparison {
       String entity = shown(node.get("/v1/entities/cart/" + NodeClient.segment(cart)).join());
       String rows = shown(tables, cart);
       if (!entity.equals(rows)) {
-        differences.add(cart + ": the tables have " + rows + ", the entity " + entity);
+        differences.add(cart + ": the tables have " + rows + ", but the entity has " + entity);
       }
     }
     return differences;

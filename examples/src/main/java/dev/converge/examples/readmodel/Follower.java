@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A process that follows the feed until its standard input ends. Arguments: the database's file,
- * the cursor at which a new one begins, and the nodes.
+ * A process that consumes the feed until its standard input is closed. Its arguments are the
+ * database file, the initial cursor for a new database, and the node URLs.
  */
 public final class Follower {
   private static final long PAUSE_MILLIS = 20;
 
   private Follower() {}
 
-  /** Follows. */
+  /** Runs the consumer. */
   public static void main(String[] args) throws Exception {
     HttpClient http = NodeClient.newHttpClient();
     List<NodeClient> nodes =
@@ -42,15 +42,15 @@ public final class Follower {
   private static void endWithInput() {
     try {
       while (System.in.read() >= 0) {
-        // until whoever started this closes it, or ends
+        // Block until the parent process closes the stream or exits.
       }
     } catch (IOException e) {
-      // as good as its end
+      // Treat a read error as the end of input.
     }
     Runtime.getRuntime().halt(0);
   }
 
-  /** Starts one, and waits until it follows. */
+  /** Starts a consumer process and waits until it is ready. */
   static Process start(Path database, String from, List<NodeClient> nodes) {
     List<String> command =
         new ArrayList<>(
@@ -72,11 +72,11 @@ public final class Follower {
       String line = process.inputReader().readLine();
       if (!"FOLLOWS".equals(line)) {
         process.destroyForcibly();
-        throw new IOException("the follower has ended before it followed");
+        throw new IOException("the consumer process exited during startup");
       }
       return process;
     } catch (IOException e) {
-      throw new UncheckedIOException("the follower cannot be started", e);
+      throw new UncheckedIOException("cannot start the consumer process", e);
     }
   }
 }

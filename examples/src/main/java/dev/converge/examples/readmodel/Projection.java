@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 
 /**
- * Carries final events from the feed into the tables, a page at a time. A cursor is good at every
- * node, so when one does not answer the next is asked. Not thread-safe.
+ * Applies final events from the feed to the tables, one page at a time. A cursor is valid on every
+ * node, so a failed request is retried on the next node. Not thread-safe.
  */
 final class Projection {
   /** The number of events per transaction. */
@@ -28,16 +28,18 @@ final class Projection {
     this.pageSize = pageSize;
   }
 
-  /** Returns where the feed ends now: what is final after this call comes behind that cursor. */
+  /**
+   * Returns the cursor at the current end of the feed. Events that become final later follow it.
+   */
   static String end(NodeClient node) {
     return page(node, "end", 1).path("next").asText();
   }
 
   /**
-   * Takes the next page in.
+   * Applies the next page.
    *
-   * @return whether there is more already
-   * @throws CompletionException if no node answers
+   * @return whether more events are available
+   * @throws CompletionException if the request fails on every node
    */
   boolean step() throws SQLException {
     String from = tables.cursor();
@@ -55,7 +57,7 @@ final class Projection {
       } catch (CompletionException e) {
         if (e.getCause() instanceof NodeException no && no.status() == GONE) {
           throw new IllegalStateException(
-              "events behind the cursor have left the journal; begin with a new database", e);
+              "events after the cursor are no longer in the journal; start with a new database", e);
         }
         if (tries == nodes.size()) {
           throw e;

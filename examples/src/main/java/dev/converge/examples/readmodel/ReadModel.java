@@ -26,10 +26,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Follows the feed into H2 by a process that is killed again and again, and compares. */
+/** Projects the feed into H2, repeatedly kills the consumer process, and verifies the tables. */
 @Command(
     name = "read-model",
-    description = "The feed of final events as SQL tables; its follower is killed while it works.",
+    description = "Project the feed into SQL tables, exactly once across consumer crashes.",
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 public final class ReadModel implements ExampleMain {
@@ -42,10 +42,10 @@ public final class ReadModel implements ExampleMain {
   @Option(
       names = "--baskets",
       paramLabel = "N",
-      description = "How many of the " + Basket.ALL + " baskets.")
+      description = "Number of baskets to write, 1 to " + Basket.ALL + ".")
   private int baskets = 30;
 
-  @Option(names = "--kills", paramLabel = "N", description = "How often to kill the follower.")
+  @Option(names = "--kills", paramLabel = "N", description = "Number of times to kill the consumer.")
   private int kills = 2;
 
   @Override
@@ -57,7 +57,7 @@ public final class ReadModel implements ExampleMain {
     try (ExampleCluster open = cluster.open(out)) {
       return run(open.nodes(), folder.resolve("carts"), out) ? 0 : 1;
     } catch (CompletionException e) {
-      throw new StartupException("The example cannot go on: " + e.getCause(), e);
+      throw new StartupException("The example failed: " + e.getCause(), e);
     } finally {
       NodesInJvm.delete(folder);
     }
@@ -72,7 +72,7 @@ public final class ReadModel implements ExampleMain {
     AtomicInteger commands = new AtomicInteger();
     Process follower = Follower.start(database, from, nodes);
     try {
-      say(out, "A process follows GET /v1/feed into H2, process " + follower.pid() + ".");
+      say(out, "A consumer (pid " + follower.pid() + ") projects GET /v1/feed into H2.");
       int parts = kills + 1;
       for (int part = 0; part < parts; part++) {
         List<CompletableFuture<?>> writes =
@@ -82,16 +82,16 @@ public final class ReadModel implements ExampleMain {
         if (part < kills) {
           CompletableFuture.anyOf(writes.toArray(CompletableFuture<?>[]::new)).join();
           follower.destroyForcibly().waitFor();
-          say(out, "Killed after " + commands + " commands to " + nodes.size() + " nodes.");
+          say(out, "Killed the consumer after " + commands + " commands to " + nodes.size() + " nodes.");
           follower = Follower.start(database, from, nodes);
-          say(out, "Another goes on where it was, process " + follower.pid() + ".");
+          say(out, "A new consumer (pid " + follower.pid() + ") resumes from the stored cursor.");
         }
         CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new)).join();
       }
     } finally {
       follower.destroyForcibly().waitFor();
     }
-    say(out, "All " + commands + " commands are given. The rest is followed here, and compared.");
+    say(out, "Sent " + commands + " commands. Consuming the remaining events and verifying.");
     return compare(nodes, database, from, all.stream().map(sales::cart).toList(), out);
   }
 
@@ -103,17 +103,17 @@ public final class ReadModel implements ExampleMain {
       List<String> different =
           Await.until(LIMIT, () -> differences(projection, tables, nodes, carts), List::isEmpty);
       different.forEach(line -> say(out, "  " + line));
-      say(out, "The items that most of them have, by SQL:");
+      say(out, "Items in the most carts (SQL query):");
       for (List<Object> row :
           tables.run(
               "SELECT item, carts, quantity FROM item_total"
                   + " ORDER BY carts DESC, item FETCH FIRST 3 ROWS ONLY")) {
-        say(out, String.format("  %-8s in %s carts, %s in all", row.toArray()));
+        say(out, String.format("  %-8s in %s carts, total quantity %s", row.toArray()));
       }
       say(
           out,
           String.format(
-              "%d differences between the tables and %d carts, %s events, each counted once",
+              "%d differences between the tables and %d carts, %s events, each applied once",
               different.size(),
               carts.size(),
               tables.run("SELECT SUM(events) FROM cart").get(0).get(0)));
@@ -121,12 +121,12 @@ public final class ReadModel implements ExampleMain {
     }
   }
 
-  /** Follows to the feed's end; then the carts that differ, at any node. */
+  /** Consumes the feed to its end, and returns the carts that differ on any node. */
   private static List<String> differences(
       Projection projection, CartTables tables, List<NodeClient> nodes, List<String> carts) {
     try {
       while (projection.step()) {
-        // there is more
+        // Continue to the end of the feed.
       }
       List<String> all = new ArrayList<>();
       for (NodeClient node : nodes) {
@@ -137,14 +137,14 @@ public final class ReadModel implements ExampleMain {
       }
       return all;
     } catch (SQLException e) {
-      throw new IllegalStateException("the tables cannot be read or written: " + e, e);
+      throw new IllegalStateException("cannot read or write the tables: " + e, e);
     }
   }
 
   private void check(String option, int value, int least, int most) {
     if (value < least || value > most) {
       throw new ParameterException(
-          spec.commandLine(), option + " must be from " + least + " to " + most + ", not " + value);
+          spec.commandLine(), option + " must be from " + least + " to " + most + ", but was " + value);
     }
   }
 

@@ -9,14 +9,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Real baskets as carts, through all nodes: items are added, every third cart by two nodes at once;
- * some are taken out or set to another quantity at another node; some carts are checked out.
+ * Writes real baskets to carts through all nodes. Every third cart is filled by two nodes
+ * concurrently. Some items are then removed, or set to a new quantity on another node, and some
+ * carts are checked out.
  */
 final class Sales {
   private final List<NodeClient> nodes;
   private final String prefix;
 
-  /** Creates sales whose cart ids begin with {@code prefix}. */
+  /** Creates a workload whose cart ids start with {@code prefix}. */
   Sales(List<NodeClient> nodes, String prefix) {
     this.nodes = List.copyOf(nodes);
     this.prefix = prefix;
@@ -26,7 +27,7 @@ final class Sales {
     return prefix + basket.line();
   }
 
-  /** Sends all that is to be done with a basket; {@code done} runs after each command. */
+  /** Sends all commands for a basket, and runs {@code done} after each. */
   CompletableFuture<?> write(Basket basket, Runnable done) {
     int home = basket.line() % nodes.size();
     List<String> items = new ArrayList<>(new LinkedHashSet<>(basket.codes()));

@@ -1,7 +1,7 @@
 /**
- * The feed of final events as tables of SQL: a projection that may be killed at any moment and
- * neither misses an event nor takes one twice, because its place in the feed is a row of the same
- * database and moves in the same transaction.
+ * Projects the feed of final events into SQL tables. The projection can be killed at any time
+ * without losing or duplicating an event, because its feed cursor is stored in the same database
+ * and updated in the same transaction.
  */
 @NullMarked
 package dev.converge.examples.readmodel;

@@ -15,10 +15,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Three nodes in this JVM, a cut, a reset on one side and additions on the other. */
+/**
+ * Runs three nodes in this JVM and partitions them. One side resets a counter while the other
+ * increments it.
+ */
 @Command(
     name = "replicated-counter",
-    description = "An entity type of your own: a counter that is reset on one side of a cut.",
+    description = "Increment and reset a custom counter entity during a network partition.",
     mixinStandardHelpOptions = true)
 public final class ReplicatedCounter implements ExampleMain {
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -29,7 +32,7 @@ public final class ReplicatedCounter implements ExampleMain {
   @Override
   public Integer call() throws StartupException, InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
-    say(out, "Three nodes start in this JVM.");
+    say(out, "Starting three nodes in this JVM.");
     try (NodesInJvm nodes = NodesInJvm.start(3, List.of(Tally.TYPE))) {
       return tell(nodes.nodes(), out) ? 0 : 1;
     }
@@ -39,24 +42,24 @@ public final class ReplicatedCounter implements ExampleMain {
       throws InterruptedException {
     ConvergeNode first = nodes.get(0);
     ConvergeNode third = nodes.get(2);
-    say(out, "1. node-1 adds 10. Its own journal is enough for the answer: " + add(first, 10));
+    say(out, "1. node-1 adds 10 and responds as soon as its local journal has the event: " + add(first, 10));
     boolean good = expect(nodes, 10, out);
 
-    say(out, "2. node-3 is cut off from node-1 and node-2.");
+    say(out, "2. A network partition isolates node-3 from node-1 and node-2.");
     third.faults().cut(Set.of("node-1", "node-2"));
-    say(out, "   node-1 adds 5, and sees " + add(first, 5));
-    say(out, "   node-3 resets the counter, and sees " + run(third, new Tally.Reset(0)));
-    say(out, "   node-3 adds 2, and sees " + add(third, 2));
+    say(out, "   node-1 adds 5; local value: " + add(first, 5));
+    say(out, "   node-3 resets the counter; local value: " + run(third, new Tally.Reset(0)));
+    say(out, "   node-3 adds 2; local value: " + add(third, 2));
 
-    say(out, "3. The cut heals. Nobody decides anything by hand:");
+    say(out, "3. The partition heals, and the conflict is resolved automatically:");
     third.faults().heal();
     good &= expect(nodes, 7, out);
 
-    say(out, "4. Why they agree: all fold the same events in the same order and decide alike.");
+    say(out, "4. The nodes converge because they apply the same events and conflict rule in the same order:");
     List<String> stories = nodes.stream().map(ReplicatedCounter::story).toList();
     say(out, stories.get(0));
     boolean same = Set.copyOf(stories).size() == 1;
-    say(out, same ? "   The same at all three nodes." : "   NOT the same at all nodes: " + stories);
+    say(out, same ? "   The history is identical on all three nodes." : "   FAILED: the histories differ: " + stories);
     return good && same;
   }
 
@@ -72,7 +75,7 @@ public final class ReplicatedCounter implements ExampleMain {
     return node.entities().get(Tally.TYPE, ID).get().toCompletableFuture().join().state();
   }
 
-  /** Waits until all see {@code value}, and says what each sees. */
+  /** Waits until every node returns {@code value}, and prints each node's value. */
   private static boolean expect(List<ConvergeNode> nodes, long value, PrintWriter out)
       throws InterruptedException {
     List<Long> seen =
@@ -81,7 +84,7 @@ public final class ReplicatedCounter implements ExampleMain {
             () -> nodes.stream().map(ReplicatedCounter::value).toList(),
             values -> values.stream().allMatch(v -> v == value));
     boolean all = seen.stream().allMatch(v -> v == value);
-    say(out, "   The three see " + seen + (all ? "" : ", and " + value + " was expected"));
+    say(out, "   Values on the three nodes: " + seen + (all ? "" : "; expected " + value));
     return all;
   }
 

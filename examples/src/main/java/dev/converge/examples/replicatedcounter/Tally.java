@@ -10,14 +10,14 @@ import dev.converge.pekko.ReplicatedEntity;
 import java.util.Set;
 
 /**
- * A counter that can be reset. Additions commute, a reset does not: what becomes of additions that
- * the reset has not seen? Here they count on top of it.
+ * A resettable counter. Additions commute with each other but not with a reset, so the type needs a
+ * conflict rule: additions that are concurrent with a reset are applied on top of it.
  */
 final class Tally extends ReplicatedEntity<Tally.Event, Tally.Event, Long> {
   static final EntityType<Event, Event, Long> TYPE =
       EntityType.of("tally", Tally::new).withStates();
 
-  /** What happens; commands have the same form. */
+  /** A change to the counter, used as both the command and the event. */
   sealed interface Event {}
 
   record Added(long by) implements Event {}
@@ -32,7 +32,7 @@ final class Tally extends ReplicatedEntity<Tally.Event, Tally.Event, Long> {
   @Override
   public Effect<Event> onCommand(Long state, Event command) {
     if (command instanceof Added added && added.by() <= 0) {
-      return Effect.refuse("add something above 0, not " + added.by());
+      return Effect.refuse("the amount must be positive, but was " + added.by());
     }
     return Effect.persist(command);
   }
@@ -63,7 +63,7 @@ final class Tally extends ReplicatedEntity<Tally.Event, Tally.Event, Long> {
         return unseen == 0
             ? Decision.apply()
             : Decision.replace(
-                new Reset(reset.to() + unseen), "keeps " + unseen + " that it had not seen");
+                new Reset(reset.to() + unseen), "preserves " + unseen + " added concurrently");
       }
     };
   }

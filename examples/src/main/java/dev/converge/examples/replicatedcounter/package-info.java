@@ -1,6 +1,6 @@
 /**
- * An entity type of your own, on the Java API: a counter that can also be reset, which does not
- * commute, at three nodes of one JVM.
+ * A custom entity type written with the Java API: a counter with a non-commutative reset operation,
+ * replicated across three nodes in one JVM.
  */
 @NullMarked
 package dev.converge.examples.replicatedcounter;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 
-/** One {@code orset} of the store as one node sees it, and that node's links. Thread-safe. */
+/** Accesses one {@code orset} key through one node, and partitions that node. Thread-safe. */
 final class SharedSet {
   private final NodeClient node;
   private final String name;
@@ -38,7 +38,8 @@ final class SharedSet {
   }
 
   /**
-   * Returns the elements, sorted as the node sorts them; none while the node does not know the key.
+   * Returns the elements in the node's sort order, or an empty list if the key has not reached the
+   * node yet.
    */
   List<String> elements() {
     List<String> elements = new ArrayList<>();
@@ -62,7 +63,7 @@ final class SharedSet {
         .join();
   }
 
-  /** Cuts the node's links to {@code others}, both ways. */
+  /** Partitions the node from {@code others}, in both directions. */
   void cutFrom(List<String> others) {
     node.post("/v1/faults/partition", Map.of("from", others)).join();
   }

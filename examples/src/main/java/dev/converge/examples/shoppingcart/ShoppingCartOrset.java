@@ -15,10 +15,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Provokes the conflict that an observed-remove set is made for, and shows how it ends. */
+/** Shows how an observed-remove set (OR-Set) resolves a concurrent add and remove. */
 @Command(
     name = "shopping-cart-orset",
-    description = "A cart as a set: removed on one side of a cut, added again on the other.",
+    description = "Add and remove the same item in an OR-Set cart during a network partition.",
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 public final class ShoppingCartOrset implements ExampleMain {
@@ -28,7 +28,7 @@ public final class ShoppingCartOrset implements ExampleMain {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "How long to wait for the nodes to agree, at each step.")
+      description = "Time to wait for the nodes to converge at each step.")
   private int timeout = 20;
 
   @Override
@@ -36,18 +36,18 @@ public final class ShoppingCartOrset implements ExampleMain {
     PrintWriter out = spec.commandLine().getOut();
     try (ExampleCluster open = cluster.open(out)) {
       if (open.nodes().size() < 3) {
-        throw new StartupException("This example needs three nodes: give --url three times.");
+        throw new StartupException("This example requires three nodes. Specify --url three times.");
       }
       String key = "example-cart-" + Long.toString(System.currentTimeMillis(), 36);
       List<SharedSet> nodes =
           open.nodes().subList(0, 3).stream().map(node -> new SharedSet(node, key)).toList();
       return new Story(nodes, Duration.ofSeconds(timeout), out).tell() ? 0 : 1;
     } catch (CompletionException e) {
-      throw new StartupException("The example cannot go on: " + e.getCause(), e);
+      throw new StartupException("The example failed: " + e.getCause(), e);
     }
   }
 
-  /** The steps, each with what must then be seen. */
+  /** The steps of the scenario and the expected state after each. */
   private static final class Story {
     private final List<SharedSet> nodes;
     private final SharedSet first;
@@ -67,31 +67,31 @@ public final class ShoppingCartOrset implements ExampleMain {
     }
 
     boolean tell() throws InterruptedException {
-      say("1. %s adds milk and bread. The others get them by gossip.".formatted(first.name()));
+      say("1. %s adds milk and bread. Gossip replicates them to the other nodes.".formatted(first.name()));
       first.add("milk");
       first.add("bread");
       expect(nodes, List.of("bread", "milk"));
 
-      say("2. %s is cut off from %s and %s.".formatted(third.name(), first.name(), second.name()));
-      // Ctrl-C must not leave a running cluster cut.
+      say("2. A network partition isolates %s from %s and %s.".formatted(third.name(), first.name(), second.name()));
+      // Heal the partition on Ctrl-C, because the cluster may outlive this example.
       Thread healing = new Thread(this::healQuietly, "heal");
       Runtime.getRuntime().addShutdownHook(healing);
       third.cutFrom(List.of(first.name(), second.name()));
       try {
         say(
-            "3. On one side %s removes milk and adds eggs, and %s adds coffee."
+            "3. On one side, %s removes milk and adds eggs, and %s adds coffee."
                 .formatted(first.name(), second.name()));
         first.remove("milk");
         first.add("eggs");
         second.add("coffee");
         expect(List.of(first, second), List.of("bread", "coffee", "eggs"));
 
-        say("4. On the other side %s adds milk again and removes bread.".formatted(third.name()));
+        say("4. On the other side, %s adds milk again and removes bread.".formatted(third.name()));
         third.add("milk");
         third.remove("bread");
         expect(List.of(third), List.of("milk"));
       } finally {
-        say("5. The cut is healed.");
+        say("5. The partition heals.");
         third.heal();
         Runtime.getRuntime().removeShutdownHook(healing);
       }
@@ -105,23 +105,23 @@ public final class ShoppingCartOrset implements ExampleMain {
       try {
         third.heal();
       } catch (CompletionException e) {
-        // The cluster is gone, and its cut with it.
+        // The cluster has stopped, so there is no partition to heal.
       }
     }
 
     private void explain() {
-      say("Why they agree:");
+      say("Why the nodes converge to this state:");
       say(
-          "  milk    stays: a removal takes away the additions that it has seen. %s had not seen"
+          "  milk    remains: a remove cancels only the adds that it has observed. %s had not observed"
               .formatted(first.name()));
       say(
-          "          the second addition of milk, by %s, so that one survives."
+          "          the concurrent add by %s, so that add wins."
               .formatted(third.name()));
       say(
-          "  bread   is gone: %s had seen its only addition, and nobody added it again."
+          "  bread   is removed: %s had observed its only add, and there was no concurrent add."
               .formatted(third.name()));
-      say("  eggs, coffee were added on one side and removed on none.");
-      say(asExplained ? "All as explained." : "NOT as explained; see above.");
+      say("  eggs and coffee remain: they were added on one side and never removed.");
+      say(asExplained ? "All nodes converged as expected." : "FAILED: unexpected state; see above.");
     }
 
     private void expect(List<SharedSet> some, List<String> expected) throws InterruptedException {

@@ -1,6 +1,6 @@
 /**
- * One shopping cart as an observed-remove set, changed on both sides of a partition: an item that
- * one side removes while the other adds it again stays.
+ * A shopping cart stored as an observed-remove set (OR-Set) and modified on both sides of a network
+ * partition. If one side removes an item while the other adds it again, the add wins.
  */
 @NullMarked
 package dev.converge.examples.shoppingcart;

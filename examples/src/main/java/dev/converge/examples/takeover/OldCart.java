@@ -15,12 +15,12 @@ import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 
-/** A cart as the old application has it: one actor, at one node. */
+/** The legacy application's cart: a single persistent actor on one node. */
 final class OldCart
     extends EventSourcedBehavior<OldCart.Take, OldCart.Event, SortedMap<String, Integer>> {
   private static final JsonEvents<Event> JSON = new JsonEvents<>(Event.class);
 
-  /** An event of a cart. */
+  /** A cart event. */
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "event")
   @JsonSubTypes({
     @JsonSubTypes.Type(value = Added.class, name = "added"),
@@ -36,7 +36,7 @@ final class OldCart
 
   record CheckedOut(@JsonProperty("items") Map<String, Integer> items) implements Event {}
 
-  /** Lets something happen; the answer is what is in the cart then. */
+  /** Persists an event and replies with the resulting cart contents. */
   record Take(Event event, ActorRef<SortedMap<String, Integer>> replyTo) {}
 
   OldCart(String id) {

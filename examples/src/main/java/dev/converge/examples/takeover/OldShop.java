@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** The old application: carts in an actor system whose journal is in H2. Not thread-safe. */
+/** The legacy application: an actor system of carts with an H2 journal. Not thread-safe. */
 final class OldShop implements AutoCloseable {
   static final String USER = "shop";
 
@@ -42,7 +42,7 @@ final class OldShop implements AutoCloseable {
   private final ActorSystem<Void> system;
   private final Map<String, ActorRef<OldCart.Take>> carts = new HashMap<>();
 
-  /** Starts it on a new database. */
+  /** Starts the application on a new database. */
   OldShop(String url) throws SQLException, IOException {
     createTables(url);
     system =
@@ -53,7 +53,7 @@ final class OldShop implements AutoCloseable {
                 .withFallback(ConfigFactory.load()));
   }
 
-  /** Creates the tables with the script that ships with the journal. */
+  /** Creates the tables with the script that ships with the journal plugin. */
   private static void createTables(String url) throws SQLException, IOException {
     try (InputStream script = OldShop.class.getResourceAsStream("/schema/h2/h2-create-schema.sql");
         Connection connection = DriverManager.getConnection(url, USER, "");
@@ -70,7 +70,7 @@ final class OldShop implements AutoCloseable {
     }
   }
 
-  /** Lets something happen to a cart, and says what is in it then. */
+  /** Applies an event to a cart and returns the resulting contents. */
   SortedMap<String, Integer> take(String cart, OldCart.Event event) {
     ActorRef<OldCart.Take> actor =
         carts.computeIfAbsent(

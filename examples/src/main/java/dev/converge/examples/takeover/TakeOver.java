@@ -30,10 +30,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** The old application writes, {@code migrate} takes its journal over, and a node goes on. */
+/** Runs a legacy application, imports its journal with {@code migrate}, and starts a node. */
 @Command(
     name = "take-over",
-    description = "An application on pekko-persistence-jdbc moves to a node, with its history.",
+    description = "Migrate a pekko-persistence-jdbc application and its history to Converge.",
     mixinStandardHelpOptions = true)
 public final class TakeOver implements ExampleMain {
   private static final SortedMap<String, List<OldCart.Event>> SALES =
@@ -55,9 +55,9 @@ public final class TakeOver implements ExampleMain {
     Path folder = Files.createTempDirectory("converge-example-");
     try {
       String url = "jdbc:h2:file:" + folder.resolve("shop");
-      say(out, "1. An application with one persistent actor a cart, on pekko-persistence-jdbc:");
+      say(out, "1. A pekko-persistence-jdbc application runs one persistent actor per cart:");
       sell(url, out);
-      say(out, "   It stops, for good.");
+      say(out, "   The application is shut down permanently.");
 
       Path config = configure(folder);
       String[] migrate = {
@@ -111,12 +111,12 @@ public final class TakeOver implements ExampleMain {
     try {
       NodeClient client =
           new NodeClient(URI.create("http://" + config.http()), NodeClient.newHttpClient());
-      say(out, "3. A node starts on them. It has the same carts, each with its history:");
+      say(out, "3. A node starts on the migrated data. It has the same carts, each with its history:");
       SortedMap<String, List<OldCart.Event>> found = new TreeMap<>();
       SALES.keySet().forEach(cart -> found.put(cart, history(client, cart)));
       found.forEach((cart, events) -> say(out, "   " + cart + ": " + events));
 
-      say(out, "4. Ada goes on buying, now at any node of a cluster:");
+      say(out, "4. Ada adds another item, now through the node's HTTP API:");
       client.post(path("ada"), Map.of("command", "add", "item", "bread", "quantity", 1)).join();
       JsonNode items = client.get(path("ada")).join().at("/state/items");
       say(out, "   " + items);

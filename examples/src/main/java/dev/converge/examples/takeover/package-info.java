@@ -1,6 +1,6 @@
 /**
- * An application of plain persistent actors on {@code pekko-persistence-jdbc}, whose journal
- * becomes the first history of replicated entities.
+ * Migrates an application built on persistent actors and {@code pekko-persistence-jdbc}. Its
+ * journal becomes the initial history of the replicated entities.
  */
 @NullMarked
 package dev.converge.examples.takeover;

@@ -43,7 +43,7 @@ class EdgeFleetTest {
       assertThat(run.lines())
           .contains(
               "Confirmed: 200 of 200 writes",
-              "Equal: 10 of 10 devices have all that their team wrote",
+              "In sync: 10 of 10 devices have all of their team's writes",
               "Connections lost: 0",
               "Errors: 0");
       assertThat(run.exit()).isZero();

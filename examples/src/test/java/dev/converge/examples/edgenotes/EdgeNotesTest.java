@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.examples.Run;
 import org.junit.jupiter.api.Test;
 
-/** Three nodes as processes, and two devices. */
+/** Runs three node processes and two devices. */
 class EdgeNotesTest {
   @Test
   void twoPhonesEndWithTheSameNoteThoughOneWasOfflineAndItsNodeWasKilled() {
@@ -13,12 +13,12 @@ class EdgeNotesTest {
 
     assertThat(run.lines())
         .containsSubsequence(
-            "   All see title=Party",
-            "   Anna sees drinks=lemonade title=Party; not sent yet: 1",
-            "   All see cake=plum title=Party",
-            "   All see cake=plum drinks=lemonade title=Party",
-            "   All see cake=plum drinks=lemonade title=Party",
-            "   Nothing was lost, and nobody had to decide anything.");
+            "   Note: title=Party",
+            "   Anna sees drinks=lemonade title=Party; pending writes: 1",
+            "   Note: cake=plum title=Party",
+            "   Note: cake=plum drinks=lemonade title=Party",
+            "   Note: cake=plum drinks=lemonade title=Party",
+            "   All edits were merged automatically.");
     assertThat(run.exit()).isZero();
   }
 }

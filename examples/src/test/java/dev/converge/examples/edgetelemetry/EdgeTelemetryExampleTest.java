@@ -23,9 +23,9 @@ class EdgeTelemetryExampleTest {
 
     assertThat(run.lines())
         .containsSubsequence(
-            "   roof took 3500; node-1 has 3500 (alarms: 0); node-2 has 3500 (alarms: 0)",
-            "   cellar took 3503; node-1 has 1001 (alarms: 1); node-2 has 1001 (alarms: 1)",
-            "   cellar took 3503; node-1 has 3503 (alarms: 2); node-2 has 3503 (alarms: 2)");
+            "   roof recorded 3500; node-1 has 3500 (alarms: 0); node-2 has 3500 (alarms: 0)",
+            "   cellar recorded 3503; node-1 has 1001 (alarms: 1); node-2 has 1001 (alarms: 1)",
+            "   cellar recorded 3503; node-1 has 3503 (alarms: 2); node-2 has 3503 (alarms: 2)");
     assertThat(run.exit()).isZero();
   }
 }

@@ -19,6 +19,6 @@ class DifferenceTest {
             new Difference("c", "n", "B", 2, 3),
             new Difference("c", "n", "C", 0, 4))
         .first()
-        .hasToString("c at n: A is 0, not 1");
+        .hasToString("c on n: A has quantity 0, expected 1");
   }
 }

@@ -15,7 +15,7 @@ class OnlineRetailTest {
 
       assertThat(run.lines()).contains("0 differences");
       assertThat(run.exit()).isZero();
-      assertThat(run.lines()).first().asString().startsWith("60 baskets, 5 of them at two nodes");
+      assertThat(run.lines()).first().asString().startsWith("60 baskets, 5 of them written on two nodes");
       assertThat(run.lines()).anyMatch(l -> l.startsWith("throughput: "));
       assertThat(run.lines()).anyMatch(l -> l.startsWith("convergence: "));
     }
@@ -28,7 +28,7 @@ class OnlineRetailTest {
       Run run = Run.of(new OnlineRetail(), cluster.options("--baskets", "20"));
 
       assertThat(run.lines())
-          .contains("The carts of an earlier run are there; this one is run 2.", "0 differences");
+          .contains("Found carts from an earlier run; using new carts for run 2.", "0 differences");
     }
   }
 
@@ -40,7 +40,7 @@ class OnlineRetailTest {
       assertThat(run.exit()).isEqualTo(1);
       assertThat(run.lines())
           .anyMatch(l -> l.matches("[1-9][0-9]* differences"))
-          .contains("convergence: none within 1 s after the last write");
+          .contains("convergence: not reached within 1 s after the last write");
     }
   }
 
@@ -58,6 +58,6 @@ class OnlineRetailTest {
     Run run = Run.of(new OnlineRetail(), "--baskets", "25901");
 
     assertThat(run.exit()).isEqualTo(2);
-    assertThat(run.lines()).first().isEqualTo("--baskets must be from 1 to 25900, not 25901");
+    assertThat(run.lines()).first().isEqualTo("--baskets must be from 1 to 25900, but was 25901");
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.examples.Run;
 import org.junit.jupiter.api.Test;
 
-/** Three whole nodes in this JVM, and their actors. */
+/** Runs three nodes and their actors in this JVM. */
 class OrderNumbersTest {
   @Test
   void oneClerkNumbersTheOrdersOfAllNodesAndAnotherGoesOnWhereItEnded() {
@@ -13,11 +13,11 @@ class OrderNumbersTest {
 
     assertThat(run.lines())
         .containsSubsequence(
-            "   All hear: tea is number 1",
-            "   All hear: jam is number 2",
-            "   All hear: rye is number 3",
-            "   All hear: oil is number 4",
-            "   No number was given twice, and none is missing.");
+            "   All nodes received: tea is number 1",
+            "   All nodes received: jam is number 2",
+            "   All nodes received: rye is number 3",
+            "   All nodes received: oil is number 4",
+            "   The numbers have no duplicates or gaps.");
     assertThat(run.exit()).isZero();
   }
 }

@@ -12,7 +12,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.junit.jupiter.api.Test;
 
-/** Whole nodes in this JVM, with a persistent actor on the journal of the first. */
+/** Runs nodes in this JVM, with a persistent actor that uses the first node's journal. */
 class WarehouseTest {
   @Test
   void theActorGoesOnWhereItWasWhenItsNodeStartsAgain() {
@@ -34,7 +34,7 @@ class WarehouseTest {
           carts.add("cart-" + life + "-" + i);
           Warehouse.checkOut(nodes.clients().get(0), carts.get(carts.size() - 1));
         }
-        if (life % 2 == 0) { // every other one has done something for certain
+        if (life % 2 == 0) { // ensure that every second instance makes progress
           Warehouse.await(node, packer, carts.size());
         }
         Adapter.toClassic(packer).tell(Kill.getInstance(), null);

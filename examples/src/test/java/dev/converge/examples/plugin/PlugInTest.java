@@ -26,7 +26,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The jar of {@code examples/plugin} in two whole nodes in this JVM. */
+/** Runs the {@code examples/plugin} jar on two nodes in this JVM. */
 class PlugInTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -38,9 +38,9 @@ class PlugInTest {
 
     assertThat(run.lines())
         .containsSubsequence(
-            "1. node-1: ada books A1. 200: it is ada's.",
-            "   node-2: bob wants A1, too. 422: seat A1 is taken.",
-            "   node-2: bob books B7. 200: it is bob's.",
+            "1. node-1: ada books A1. 200: booked for ada.",
+            "   node-2: bob also tries to book A1. 422: seat A1 is taken.",
+            "   node-2: bob books B7. 200: booked for bob.",
             "   node-1: ada books B7, applied")
         .anyMatch(line -> line.startsWith("   node-2: bob books B7, discarded: "));
     assertThat(run.exit()).isZero();
@@ -85,7 +85,7 @@ class PlugInTest {
     }
   }
 
-  /** The project stands alone, so this module's build does not run its tests by itself. */
+  /** The plug-in is a standalone project, so this module's build does not run its tests. */
   @Test
   void theTestsOfTheProjectToBeCopiedPass() throws Exception {
     Path project = Path.of(System.getProperty("basedir", "examples"), "plugin", "src");
@@ -112,6 +112,6 @@ class PlugInTest {
         }
       }
     }
-    assertThat(run).contains("aHallComesToTheSameAtAllNodes");
+    assertThat(run).contains("allReplicasConverge");
   }
 }

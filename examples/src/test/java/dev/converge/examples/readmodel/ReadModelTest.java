@@ -21,14 +21,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two whole nodes in this JVM, whose feed is followed. */
+/** Consumes the feed of two nodes in this JVM. */
 class ReadModelTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final long SEED = 20261121;
 
   private static NodesInJvm cluster;
 
-  /** The follower's process ends here. */
+  /** Simulates a crash of the consumer process. */
   private static final class Killed extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
@@ -36,7 +36,7 @@ class ReadModelTest {
   @BeforeAll
   static void start() throws Exception {
     cluster = NodesInJvm.start(2, List.of());
-    // The client tries again until they are.
+    // The client retries until the nodes are ready.
     cluster.clients().forEach(node -> node.get("/health/ready").join());
   }
 
@@ -76,9 +76,9 @@ class ReadModelTest {
       try {
         Projection projection = new Projection(cluster.clients(), tables, 1 + random.nextInt(10));
         while (projection.step()) {
-          // more is there
+          // Continue to the end of the feed.
         }
-        left[0] = 0; // to look is not to follow
+        left[0] = 0; // no crashes during verification
         different = differences(tables, carts);
       } catch (Killed e) {
         kills++;
@@ -111,7 +111,7 @@ class ReadModelTest {
     return new ArrayList<>(some.stream().map(sales::cart).toList());
   }
 
-  /** Two quantities set, a removal that has not seen an addition, and a checkout beside both. */
+  /** Writes concurrent quantity updates, a removal concurrent with an addition, and a checkout. */
   private static void writeOnBothSidesOfACut(String cart) throws InterruptedException {
     String path = "/v1/entities/cart/" + cart;
     NodeClient one = cluster.clients().get(0);
@@ -148,10 +148,10 @@ class ReadModelTest {
     Run run = Run.of(new ReadModel(), options.toArray(new String[0]));
 
     assertThat(run.lines())
-        .anyMatch(line -> line.startsWith("Killed after "))
+        .anyMatch(line -> line.startsWith("Killed the consumer after "))
         .last()
         .asString()
-        .matches("0 differences between the tables and 10 carts, \\d+ events, each counted once");
+        .matches("0 differences between the tables and 10 carts, \\d+ events, each applied once");
     assertThat(run.exit()).isZero();
   }
 
@@ -168,7 +168,7 @@ class ReadModelTest {
                   () ->
                       tables.take(
                           from, cluster.clients().get(0).get("/v1/feed?from=" + from).join())))
-          .hasMessageContaining("another process follows");
+          .hasMessageContaining("another consumer is writing");
     }
   }
 

@@ -13,12 +13,12 @@ class ShoppingCartOrsetTest {
     try (FakeCluster cluster = new FakeCluster(Fault.NONE)) {
       Run run = Run.of(new ShoppingCartOrset(), cluster.options());
 
-      assertThat(run.lines()).last().isEqualTo("All as explained.");
+      assertThat(run.lines()).last().isEqualTo("All nodes converged as expected.");
       assertThat(run.exit()).isZero();
       assertThat(run.lines())
           .containsSubsequence(
               "     node-3 holds [milk]",
-              "5. The cut is healed.",
+              "5. The partition heals.",
               "     node-1 holds [coffee, eggs, milk]",
               "     node-2 holds [coffee, eggs, milk]",
               "     node-3 holds [coffee, eggs, milk]");
@@ -30,7 +30,7 @@ class ShoppingCartOrsetTest {
     try (FakeCluster cluster = new FakeCluster(Fault.REMOVE_WINS)) {
       Run run = Run.of(new ShoppingCartOrset(), cluster.options("--timeout", "1"));
 
-      assertThat(run.lines()).last().isEqualTo("NOT as explained; see above.");
+      assertThat(run.lines()).last().isEqualTo("FAILED: unexpected state; see above.");
       assertThat(run.exit()).isEqualTo(1);
     }
   }
@@ -42,7 +42,7 @@ class ShoppingCartOrsetTest {
       Run run = Run.of(new ShoppingCartOrset(), options[0], options[1]);
 
       assertThat(run.exit()).isEqualTo(1);
-      assertThat(String.join("\n", run.lines())).contains("This example needs three nodes");
+      assertThat(String.join("\n", run.lines())).contains("This example requires three nodes");
     }
   }
 }

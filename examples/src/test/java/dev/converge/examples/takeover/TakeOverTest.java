@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.examples.Run;
 import org.junit.jupiter.api.Test;
 
-/** A plain persistent application on H2, and then a whole node in this JVM. */
+/** Runs a Pekko Persistence application on H2, and then a node in this JVM. */
 class TakeOverTest {
   @Test
   void aNodeHasTheHistoriesOfTheOldApplicationAndGoesOn() {

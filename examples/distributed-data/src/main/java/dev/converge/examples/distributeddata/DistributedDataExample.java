@@ -19,8 +19,8 @@ import org.apache.pekko.cluster.ddata.Replicator;
 import org.apache.pekko.pattern.Patterns;
 
 /**
- * Two systems of one Pekko cluster, and a set of Converge in their Replicators. A program of its
- * own: nodes of Converge have no Replicator.
+ * Replicates a Converge OR-Set between two members of a Pekko cluster through Pekko Distributed
+ * Data. This is a standalone program because Converge nodes do not run a Replicator.
  */
 public final class DistributedDataExample {
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -30,7 +30,7 @@ public final class DistributedDataExample {
 
   private DistributedDataExample() {}
 
-  /** Runs it. */
+  /** Runs the example. */
   public static void main(String[] arguments) throws InterruptedException {
     run(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
   }
@@ -68,7 +68,7 @@ public final class DistributedDataExample {
         "online", ConfigFactory.parseString(settings).withFallback(ConfigFactory.load()));
   }
 
-  /** Applies a mutator, whose delta the Replicator sends to the others. */
+  /** Applies a mutator locally. The Replicator propagates the resulting delta. */
   private static void update(ActorSystem system, UnaryOperator<ORSet<String>> mutator) {
     Replicator.Update<ReplicatedValue<ORSet<String>>> update =
         new Replicator.Update<>(
@@ -99,7 +99,7 @@ public final class DistributedDataExample {
       Thread.sleep(50);
       seen = systems.stream().map(DistributedDataExample::online).toList();
     }
-    out.println("The two see " + seen);
+    out.println("Replica states: " + seen);
     return seen.stream().allMatch(expected::equals);
   }
 }

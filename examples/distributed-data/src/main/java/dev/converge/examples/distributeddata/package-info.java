@@ -1,4 +1,4 @@
-/** A value of {@code converge-crdt} in a Pekko cluster of your own, without a node of Converge. */
+/** Uses a {@code converge-crdt} type in an existing Pekko cluster, without a Converge node. */
 @NullMarked
 package dev.converge.examples.distributeddata;
 

@@ -6,7 +6,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 
-/** Two systems of a Pekko cluster in this JVM. */
+/** Runs a two-member Pekko cluster in this JVM. */
 class DistributedDataExampleTest {
   @Test
   void both_systems_see_what_either_writes() throws InterruptedException {
@@ -15,6 +15,6 @@ class DistributedDataExampleTest {
     assertThat(DistributedDataExample.run(new PrintWriter(said))).isTrue();
     assertThat(said.toString().lines())
         .containsExactly(
-            "The two see [[ada, grace], [ada, grace]]", "The two see [[grace], [grace]]");
+            "Replica states: [[ada, grace], [ada, grace]]", "Replica states:[[grace], [grace]]");
   }
 }
