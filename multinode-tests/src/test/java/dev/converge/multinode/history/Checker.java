@@ -117,7 +117,7 @@ public final class Checker {
     Set<String> seen = new HashSet<>(read.seen());
     for (String element : elements) {
       if (!seen.contains(element) && !removed.contains(read.key() + " " + element)) {
-        found(kind, element + " is not in " + where(read));
+        found(kind, element + " is missing from " + where(read));
       }
     }
   }
@@ -170,7 +170,7 @@ public final class Checker {
     while (less.get(at).equals(more.get(at))) {
       at++;
     }
-    return "has at place " + at + " " + less.get(at) + ", which is " + more.get(at);
+    return "has " + less.get(at) + " at position " + at + ", but that position has " + more.get(at);
   }
 
   private void ends(Collection<String> nodes) {
@@ -208,7 +208,7 @@ public final class Checker {
           && !removed.contains(element(add))) {
         found(
             Kind.LOST,
-            add.value() + ", acknowledged to " + where(add) + ", is not at " + last.node());
+            add.value() + ", acknowledged in " + where(add) + ", is missing on " + last.node());
       }
     }
   }

@@ -88,7 +88,7 @@ final class Nemesis {
     return switch (nextKind()) {
       case 0 ->
           planned(
-              "cut",
+              "partition",
               node + " " + peer,
               node,
               () -> group.cut(node, peer),
@@ -102,7 +102,7 @@ final class Nemesis {
               () -> others.forEach(other -> group.heal(node, other)));
       case 2 ->
           planned(
-              "cut one way",
+              "one-way partition",
               node + " to " + peer,
               node,
               () -> group.cutOneWay(node, peer),

@@ -58,7 +58,7 @@ final class NemesisRun {
     try {
       Set<String> keys = workload.keys();
       group.await(
-          "all replicas show the same of " + keys,
+          "all replicas converge on keys " + keys,
           QUIET_LIMIT,
           () -> {
             for (String key : keys) {

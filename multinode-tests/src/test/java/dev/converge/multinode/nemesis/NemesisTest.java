@@ -61,7 +61,7 @@ class NemesisTest {
           config.append(started.config(node)).append("\n}\n");
         }
       } catch (IOException e) {
-        System.out.println("PostgreSQL cannot run here, so it is SQLite: " + e);
+        System.out.println("Cannot start PostgreSQL; falling back to SQLite: " + e);
       }
     } else {
       config.append("converge.database.kind = ").append(KIND);

@@ -24,7 +24,7 @@ final class Report {
     List<Anomaly> anomalies = runs.stream().flatMap(run -> run.anomalies().stream()).toList();
     StringBuilder text = new StringBuilder("# " + title + "\n\n");
     text.append(
-        "| seed | time, s | operations | faults | anomalies |\n| --- | --- | --- | --- | --- |\n");
+        "| seed | duration (s) | operations | faults | anomalies |\n| --- | --- | --- | --- | --- |\n");
     for (NemesisRun.Result run : runs) {
       long micros = run.history().operations().stream().mapToLong(Operation::to).max().orElse(0);
       row(
@@ -35,7 +35,7 @@ final class Report {
           run.history().faults().size(),
           run.anomalies().size());
     }
-    text.append("\n| operation | acknowledged | refused | unknown |\n| --- | --- | --- | --- |\n");
+    text.append("\n| operation | acknowledged | rejected | unknown |\n| --- | --- | --- | --- |\n");
     for (Action action : Action.values()) {
       row(
           text,
@@ -47,7 +47,7 @@ final class Report {
     Map<String, Long> kinds =
         faults.stream()
             .collect(Collectors.groupingBy(Fault::kind, TreeMap::new, Collectors.counting()));
-    text.append("\n| fault | times |\n| --- | --- |\n");
+    text.append("\n| fault | count |\n| --- | --- |\n");
     kinds.forEach((kind, times) -> row(text, kind, times));
     text.append("\nAnomalies: ").append(anomalies.size()).append("\n");
     anomalies.stream()
