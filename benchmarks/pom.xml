@@ -9,7 +9,7 @@
   </parent>
   <artifactId>converge-benchmarks</artifactId>
   <name>Converge: benchmarks</name>
-  <description>Side by side with the peers, in one run.</description>
+  <description>Benchmarks that compare Converge with similar systems in a single run.</description>
   <dependencies>
     <dependency>
       <groupId>dev.converge</groupId>

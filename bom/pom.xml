@@ -8,7 +8,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Converge: bill of materials</name>
-  <description>The versions of Converge's artifacts that belong together; import it and leave versions out.</description>
+  <description>Compatible versions of the Converge artifacts. Import this BOM to omit their version numbers.</description>
   <dependencyManagement>
     <dependencies>
       <dependency>

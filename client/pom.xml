@@ -9,7 +9,7 @@
   </parent>
   <artifactId>converge-client</artifactId>
   <name>Converge: client</name>
-  <description>A Java client of a node's HTTP API: nothing but the JDK and Jackson.</description>
+  <description>Java client for the Converge HTTP API. Depends only on Jackson and the SLF4J API.</description>
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

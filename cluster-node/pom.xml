@@ -9,7 +9,7 @@
   </parent>
   <artifactId>converge-cluster-node</artifactId>
   <name>Converge: cluster-node</name>
-  <description>Everything that runs on a node: the store, entities, HTTP, the command line.</description>
+  <description>The Converge node: CRDT store, replicated entities, HTTP API and command line.</description>
   <dependencies>
     <dependency>
       <groupId>dev.converge</groupId>

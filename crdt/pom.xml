@@ -9,7 +9,7 @@
   </parent>
   <artifactId>converge-crdt</artifactId>
   <name>Converge: crdt</name>
-  <description>Conflict-free replicated data types and the clocks they need. Pure: nothing but the JDK.</description>
+  <description>Conflict-free replicated data types (CRDTs) and logical clocks. Requires only the JDK.</description>
   <dependencies>
     <!-- For the package json alone; who wants that brings it. -->
     <dependency>

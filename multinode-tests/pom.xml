@@ -9,7 +9,7 @@
   </parent>
   <artifactId>converge-multinode-tests</artifactId>
   <name>Converge: multinode-tests</name>
-  <description>Pekko's Multi-Node TestKit from JUnit 5, and convergence on real JVMs under real faults.</description>
+  <description>Multi-JVM convergence tests with fault injection, using Pekko's Multi-Node TestKit from JUnit 5.</description>
   <properties>
     <longest.run>1800</longest.run>
   </properties>

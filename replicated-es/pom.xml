@@ -9,7 +9,7 @@
   </parent>
   <artifactId>converge-replicated-es</artifactId>
   <name>Converge: replicated-es</name>
-  <description>Event-sourced entities that every replica may write.</description>
+  <description>Replicated event sourcing: entities that accept writes on every replica.</description>
   <packaging>pom</packaging>
   <modules>
     <module>engine</module>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>converge-spring-boot-starter</artifactId>
   <name>Converge: spring-boot-starter</name>
-  <description>A node as a bean of a Spring Boot application: properties, health, metrics.</description>
+  <description>Embeds a Converge node in a Spring Boot application, with configuration properties, health checks and metrics.</description>
   <properties>
     <!-- Boot's BOM is not imported: every build of any module would have to download it and those that it imports. -->
     <spring-boot.version>4.2.0</spring-boot.version>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>converge-distributed-data</artifactId>
   <name>Converge: crdt/pekko</name>
-  <description>The types of converge-crdt in the Replicator of Pekko Distributed Data.</description>
+  <description>Adapter for replicating converge-crdt types with Pekko Distributed Data.</description>
   <dependencies>
     <dependency>
       <groupId>dev.converge</groupId>

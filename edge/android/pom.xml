@@ -10,7 +10,7 @@
   </parent>
   <artifactId>converge-edge-android</artifactId>
   <name>Converge: edge client for Android</name>
-  <description>The edge client on Android's SQLite, connectivity and Keystore.</description>
+  <description>Android integration for the edge client: SQLite storage, connectivity monitoring and Keystore.</description>
   <properties>
     <android.version>8.0.0_r4-robolectric-r1</android.version>
     <!-- All tests need the profile below. -->

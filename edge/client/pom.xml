@@ -10,7 +10,7 @@
   </parent>
   <artifactId>converge-edge-client</artifactId>
   <name>Converge: edge client</name>
-  <description>Entities on a device: written offline, shown at once, synced with whichever node answers.</description>
+  <description>Offline-first Java client for devices: applies writes locally and syncs them with any reachable node.</description>
   <dependencies>
     <dependency>
       <groupId>dev.converge</groupId>

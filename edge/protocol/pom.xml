@@ -10,7 +10,7 @@
   </parent>
   <artifactId>converge-edge-protocol</artifactId>
   <name>Converge: edge protocol</name>
-  <description>What devices and nodes say to each other. Pure: nothing but the JDK and Jackson.</description>
+  <description>The sync protocol between devices and nodes. Depends only on the JDK and Jackson.</description>
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

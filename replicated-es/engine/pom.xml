@@ -9,7 +9,7 @@
   </parent>
   <artifactId>converge-engine</artifactId>
   <name>Converge: engine</name>
-  <description>The replication engine: events, causal order, fold, conflicts. Pure: nothing but the JDK.</description>
+  <description>The replication engine: events, causal ordering, state computation and conflict resolution. No third-party dependencies.</description>
   <dependencies>
     <dependency>
       <groupId>dev.converge</groupId>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>converge-entity</artifactId>
   <name>Converge: entity</name>
-  <description>What an entity type is, and the ready-made ones: counter, cart, documents. Pure: the JDK and Jackson.</description>
+  <description>The entity API and the built-in entity types, such as counter, cart and documents. Jackson is the only third-party dependency.</description>
   <dependencies>
     <dependency>
       <groupId>dev.converge</groupId>

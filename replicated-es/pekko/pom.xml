@@ -9,7 +9,7 @@
   </parent>
   <artifactId>converge-pekko</artifactId>
   <name>Converge: pekko</name>
-  <description>Replicated entities as actors on Pekko Persistence.</description>
+  <description>Runs replicated entities as actors on Pekko Persistence.</description>
   <properties>
     <!-- Pekko's test kit for journals is a ScalaTest suite; it is run as it is, and nothing else is written so. -->
     <banned.exception>org.scalatest:*:*:*:test</banned.exception>
