@@ -15,6 +15,6 @@ class DistributedDataExampleTest {
     assertThat(DistributedDataExample.run(new PrintWriter(said))).isTrue();
     assertThat(said.toString().lines())
         .containsExactly(
-            "Replica states: [[ada, grace], [ada, grace]]", "Replica states:[[grace], [grace]]");
+            "Replica states: [[ada, grace], [ada, grace]]", "Replica states: [[grace], [grace]]");
   }
 }
