@@ -1,7 +1,7 @@
 /**
- * Conflict-free replicated data types: immutable values that replicas change apart and that merge
- * to the same, with their clocks and encodings. Needs nothing but the JDK; the package {@code json}
- * needs Jackson, for whoever uses it.
+ * Conflict-free replicated data types (CRDTs), with their clocks and encodings. CRDTs are
+ * immutable values that replicas modify independently and that converge when merged. The module
+ * depends only on the JDK; the optional {@code json} package also requires Jackson.
  */
 module dev.converge.crdt {
   requires static org.jspecify;

@@ -8,9 +8,9 @@ import java.util.Optional;
 /**
  * The result of one command in a batch: either an entity or a problem.
  *
- * @param entity the entity after it; see {@link #isStateOmitted}
- * @param problem why it was not done; or, where that {@link ProblemException#stands}, was done and
- *     is on fewer replicas than asked for
+ * @param entity the entity after the command; see {@link #isStateOmitted}
+ * @param problem the reason why the command failed. If {@link ProblemException#stands} is true,
+ *     the command was committed, but on fewer replicas than requested
  */
 public record BatchResult(Optional<Entity> entity, Optional<ProblemException> problem) {
   /**

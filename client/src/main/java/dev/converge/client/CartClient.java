@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
-/** One shopping cart. Thread-safe. */
+/** A client for one shopping cart. Thread-safe. */
 public final class CartClient {
   private final EntityClient entities;
   private final String id;
@@ -13,8 +13,8 @@ public final class CartClient {
   /**
    * The contents of a cart.
    *
-   * @param items {item → quantity}
-   * @param checkedOut whether it is closed
+   * @param items the quantity of each item
+   * @param checkedOut whether the cart has been checked out
    */
   public record Cart(Map<String, BigInteger> items, boolean checkedOut) {
     public Cart {
@@ -41,27 +41,27 @@ public final class CartClient {
     return Later.map(entities.run(id, command), CartClient::cart);
   }
 
-  /** Returns the cart, reflecting everything that this session has seen. */
+  /** Returns the cart, including every change that this session has observed. */
   public CompletionStage<Cart> get() {
     return Later.map(entities.get(id), CartClient::cart);
   }
 
-  /** Adds so many of an item. */
+  /** Adds the given quantity of an item. */
   public CompletionStage<Cart> add(String item, long quantity) {
     return run(Command.of("add").with("item", item).with("quantity", quantity));
   }
 
-  /** Takes out what has been seen of an item. */
+  /** Removes the observed quantity of an item. Concurrent additions are kept. */
   public CompletionStage<Cart> remove(String item) {
     return run(Command.of("remove").with("item", item));
   }
 
-  /** Sets how many there are of an item; 0 takes it out. */
+  /** Sets the quantity of an item. A quantity of 0 removes the item. */
   public CompletionStage<Cart> setQuantity(String item, long quantity) {
     return run(Command.of("setQuantity").with("item", item).with("quantity", quantity));
   }
 
-  /** Closes the cart; a command after that is refused (422). */
+  /** Checks out the cart. Later commands are rejected with status 422. */
   public CompletionStage<Cart> checkout() {
     return run(Command.of("checkout"));
   }

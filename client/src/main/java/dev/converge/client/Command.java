@@ -17,9 +17,9 @@ public final class Command {
   }
 
   /**
-   * Returns a copy with one more field.
+   * Returns a copy with an additional field.
    *
-   * @param value anything that Jackson writes as JSON
+   * @param value any value that Jackson can serialize as JSON
    */
   public Command with(String field, Object value) {
     ObjectNode more = body.deepCopy();

@@ -16,13 +16,20 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of a cluster: knows some nodes, and asks whichever answers. Every stage fails with a
- * {@link ProblemException} if a node says no, with an {@link OutcomeUnknownException} if a write
- * may count and nobody can say so, and with another {@link NoAnswerException} if no node answers in
- * time. Cancelling a stage ends its attempts. Thread-safe; make one and keep it.
+ * An asynchronous client for a Converge cluster that retries requests and fails over between
+ * the configured nodes. Thread-safe; create one instance and reuse it.
  *
- * <p>It carries a session: what it has seen or written is there at the next request, also if
- * another node answers that. {@link #newSession} gives each user one.
+ * <p>A returned stage fails with a {@link ProblemException} if a node rejects the request, with
+ * an {@link OutcomeUnknownException} if a write may or may not have been committed, and with a
+ * plain {@link NoAnswerException} if no node responds in time. Cancelling a stage stops its
+ * retries.
+ *
+ * <p>Each client has a session that tracks what it has read and written. Entity commands and
+ * {@link EntityClient#get(String)} use the session, so they provide read-your-writes
+ * consistency on any node. Store reads do so only with {@link Read#SESSION}: {@link
+ * StoreClient#get(String)} reads the local state of one node, which may be stale after a
+ * failover. Listings and histories also read local state. Use {@link #newSession} to give each
+ * user a separate session.
  *
  * <pre>{@code
  * ConvergeClient client = ConvergeClient.of(URI.create("http://127.0.0.1:8551"), ...);
@@ -48,21 +55,21 @@ public final class ConvergeClient implements AutoCloseable {
     return new Builder();
   }
 
-  /** Returns a client with a fresh session, for another user, that shares nodes and connections. */
+  /** Returns a client with a new session that shares this client's nodes and connections. */
   public ConvergeClient newSession() {
     return new ConvergeClient(transport, new Session());
   }
 
   /**
-   * Returns a view of this client and session with another time limit for each call.
+   * Returns a view of this client and session with a different call timeout.
    *
-   * @param limit how long a call may take, with all its attempts
+   * @param limit the maximum duration of a call, including all attempts
    */
   public ConvergeClient within(Duration limit) {
     return new ConvergeClient(transport.with(transport.limits().withCall(limit)), session);
   }
 
-  /** Returns a client for the store of CRDTs. */
+  /** Returns a client for the CRDT store. */
   public StoreClient store() {
     return new StoreClient(transport, session);
   }
@@ -72,38 +79,40 @@ public final class ConvergeClient implements AutoCloseable {
     return new EntityClient(transport, session, type);
   }
 
-  /** Returns a client for a counter of the ready-made type. */
+  /** Returns a client for an entity of the built-in {@code counter} type. */
   public CounterClient counter(String id) {
     return new CounterClient(entities("counter"), id);
   }
 
-  /** Returns a client for a cart of the ready-made type. */
+  /** Returns a client for an entity of the built-in {@code cart} type. */
   public CartClient cart(String id) {
     return new CartClient(entities("cart"), id);
   }
 
-  /** Returns a client for a document of a type that the nodes' configuration declares. */
+  /** Returns a client for a document whose type is declared in the node configuration. */
   public DocumentClient document(String type, String id) {
     return new DocumentClient(entities(type), id);
   }
 
   /**
-   * Follows all final events of all entities, in the one order. Each comes once, but for those
-   * after which the listener has thrown, or the process has ended before it stored the cursor.
+   * Subscribes to the final events of all entities, in their total order. Each event is delivered
+   * once, unless the listener throws or the application resumes from an earlier cursor, for
+   * example after a crash.
    *
-   * @param from {@code start}, {@code end} (what becomes final from now on), or a cursor
-   * @param listener called by one thread at a time; may block, and nothing more is read meanwhile.
-   *     After an exception of it the event comes again, a moment later
+   * @param from {@code start}, {@code end} (only events that become final from now on), or a
+   *     cursor
+   * @param listener called by one thread at a time. It may block, which applies backpressure. If
+   *     it throws, the event is redelivered after a short delay
    */
   public Subscription feed(String from, Consumer<FeedEvent> listener) {
     return feed(from, listener, () -> {});
   }
 
   /**
-   * Works like {@link #feed(String, Consumer)}, for a reader that needs all of history.
+   * Works like {@link #feed(String, Consumer)}, for a consumer that needs the complete history.
    *
-   * @param truncated called, possibly several times, if a reader from {@code start} passes events
-   *     that compaction has removed. It must then load the entities' states
+   * @param truncated called, possibly several times, if a subscription from {@code start} skips
+   *     events that compaction has removed. The consumer must then load the entities' states
    */
   public Subscription feed(String from, Consumer<FeedEvent> listener, Runnable truncated) {
     return EventReader.start(
@@ -119,7 +128,7 @@ public final class ConvergeClient implements AutoCloseable {
         });
   }
 
-  /** Fetches the conflicts that await a human decision, from {@code GET /v1/conflicts}. */
+  /** Fetches the conflicts that await manual resolution, from {@code GET /v1/conflicts}. */
   public CompletionStage<JsonNode> conflicts() {
     return transport.get("/v1/conflicts");
   }
@@ -127,25 +136,26 @@ public final class ConvergeClient implements AutoCloseable {
   /**
    * Fetches the next page of conflicts.
    *
-   * @param next as that page has it
+   * @param next the {@code next} field of the previous page
    */
   public CompletionStage<JsonNode> conflictsAfter(String next) {
     return transport.get("/v1/conflicts?after=" + Transport.segment(next));
   }
 
   /**
-   * Decides a conflict, as somebody who saw just what it shows.
+   * Resolves a conflict by choosing one side. The decision is based on the state shown in {@code
+   * conflict}, and is concurrent with any other change.
    *
-   * @param conflict one of those that {@link #conflicts} gives
-   * @param side the name of the side that is to stand, or {@code as-it-is}
-   * @return the entity after it; fails with a {@link ProblemException} of status 409 if it does not
-   *     wait any more
+   * @param conflict a conflict returned by {@link #conflicts}
+   * @param side the name of the winning side, or {@code as-it-is} to keep the current state
+   * @return the entity after the decision; fails with a {@link ProblemException} of status 409 if
+   *     the conflict is no longer pending
    */
   public CompletionStage<Entity> decide(JsonNode conflict, String side) {
     return choose(conflict, TextNode.valueOf(side));
   }
 
-  /** Decides a conflict with a command that replaces all sides. */
+  /** Resolves a conflict with a command that replaces all sides. */
   public CompletionStage<Entity> decide(JsonNode conflict, Command instead) {
     return choose(conflict, instead.body());
   }
@@ -162,21 +172,22 @@ public final class ConvergeClient implements AutoCloseable {
         Entity::of);
   }
 
-  /** Returns the cluster as one node sees it: the answer of {@code GET /v1/cluster}. */
+  /** Returns one node's view of the cluster, from {@code GET /v1/cluster}. */
   public CompletionStage<JsonNode> cluster() {
     return transport.get("/v1/cluster");
   }
 
   /**
-   * Ends all subscriptions and calls of this client, and of all sessions and limits that came from
-   * it; further calls fail. Idempotent.
+   * Closes all subscriptions and aborts all calls of this client and of every client that shares
+   * its connections through {@link #newSession} or {@link #within}. Further calls fail.
+   * Idempotent.
    */
   @Override
   public void close() {
     transport.underWay().close();
   }
 
-  /** Makes clients. Not thread-safe. */
+  /** A builder for {@link ConvergeClient}. Not thread-safe. */
   public static final class Builder {
     private final List<URI> nodes = new ArrayList<>();
     private Limits limits = Limits.DEFAULT;
@@ -188,24 +199,25 @@ public final class ConvergeClient implements AutoCloseable {
     private Builder() {}
 
     /**
-     * Sets the nodes to contact. The first is preferred, so it should be nearby. A URL may have the
-     * path under which a proxy serves the node.
+     * Adds the nodes to contact. The first is preferred, so it should be nearby. A URL may include
+     * the path prefix under which a proxy serves the node.
      */
     public Builder nodes(List<URI> urls) {
       nodes.addAll(urls);
       return this;
     }
 
-    /** Sets the time limit of a call, including all attempts. 30 s by default. */
+    /** Sets the timeout of a call, including all attempts. The default is 30 seconds. */
     public Builder timeout(Duration limit) {
       limits = limits.withCall(limit);
       return this;
     }
 
     /**
-     * Sets the time limit of one attempt. The call is then retried at another node, or at the same
-     * one if only that node can detect a duplicate. 3 s by default, plus 10 s if the node has to
-     * wait for others; the limit doubles with each attempt.
+     * Sets the timeout of one attempt. After a timeout, the call is retried on another node, or on
+     * the same node if only that node can detect a duplicate. The default is 3 seconds, and the
+     * timeout doubles after each attempt that gets no response. Consistency levels other than local
+     * add 10 seconds.
      */
     public Builder attemptTimeout(Duration limit) {
       limits = limits.withAttempt(limit);
@@ -213,8 +225,8 @@ public final class ConvergeClient implements AutoCloseable {
     }
 
     /**
-     * Sets how long a subscription waits for a heartbeat before it moves to another node. Nodes
-     * send one at least every 10 s. 25 s by default.
+     * Sets how long a subscription waits for a heartbeat before it fails over to another node.
+     * Nodes send one at least every 10 seconds. The default is 25 seconds.
      */
     public Builder silence(Duration limit) {
       limits = limits.withSilence(limit);
@@ -230,15 +242,16 @@ public final class ConvergeClient implements AutoCloseable {
       return this;
     }
 
-    /** Tells the nodes who asks. */
+    /** Sets the bearer token that authenticates requests. */
     public Builder token(String secret) {
       return token(() -> secret);
     }
 
     /**
-     * Sets a supplier of changing tokens, such as the short-lived ones of an identity provider.
+     * Sets a supplier of bearer tokens, for example short-lived tokens from an identity provider.
      *
-     * @param present called for each request; does not wait. What it throws, the call fails with
+     * @param present called for each request; must not block. If it throws, the call fails with
+     *     that exception
      */
     public Builder token(Supplier<String> present) {
       token = present;
@@ -246,17 +259,17 @@ public final class ConvergeClient implements AutoCloseable {
     }
 
     /**
-     * Takes certificates of the authorities in that PEM file and no others: {@code ca.crt} of
-     * {@code converge certs}. Without it those of the JVM count.
+     * Trusts only the CA certificates in a PEM file, such as the {@code ca.crt} created by {@code
+     * converge certs}. By default, the JVM's trust store is used.
      *
-     * @throws IllegalArgumentException if the file cannot be read, or has none
+     * @throws IllegalArgumentException if the file cannot be read or contains no certificate
      */
     public Builder trust(Path authorities) {
       trusted = Authorities.trusting(authorities);
       return this;
     }
 
-    /** Sets the source of idempotency keys, which must be unique. Random UUIDs by default. */
+    /** Sets the source of idempotency keys, which must be unique. The default is random UUIDs. */
     public Builder idempotencyKeys(Supplier<String> names) {
       keys = names;
       return this;
@@ -265,8 +278,8 @@ public final class ConvergeClient implements AutoCloseable {
     /**
      * Builds the client.
      *
-     * @throws IllegalStateException if there are no nodes, or there is both a client and whom it is
-     *     to trust
+     * @throws IllegalStateException if no node is configured, or if both {@link #http} and {@link
+     *     #trust} are set
      */
     public ConvergeClient build() {
       if (nodes.isEmpty()) {

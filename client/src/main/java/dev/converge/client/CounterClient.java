@@ -3,7 +3,7 @@ package dev.converge.client;
 import java.math.BigInteger;
 import java.util.concurrent.CompletionStage;
 
-/** One counter. Thread-safe. */
+/** A client for one counter. Thread-safe. */
 public final class CounterClient {
   private final EntityClient entities;
   private final String id;
@@ -17,28 +17,28 @@ public final class CounterClient {
     return entity.state().path("value").bigIntegerValue();
   }
 
-  /** Returns the value, reflecting everything that this session has seen. */
+  /** Returns the value, including every change that this session has observed. */
   public CompletionStage<BigInteger> get() {
     return Later.map(entities.get(id), CounterClient::value);
   }
 
   /**
-   * Adds.
+   * Adds an amount to the counter.
    *
-   * @param by negative to lower it; not 0
-   * @return the value after it
+   * @param by the amount, which is negative to decrement and must not be 0
+   * @return the new value
    */
   public CompletionStage<BigInteger> add(BigInteger by) {
     Command command = Command.of(by.signum() < 0 ? "decrement" : "increment").with("by", by.abs());
     return Later.map(entities.run(id, command), CounterClient::value);
   }
 
-  /** Adds {@code by}, which is above 0. */
+  /** Increments the counter by a positive amount and returns the new value. */
   public CompletionStage<BigInteger> increment(long by) {
     return add(BigInteger.valueOf(by));
   }
 
-  /** Takes {@code by} away, which is above 0. */
+  /** Decrements the counter by a positive amount and returns the new value. */
   public CompletionStage<BigInteger> decrement(long by) {
     return add(BigInteger.valueOf(by).negate());
   }

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
-/** One document. Thread-safe. */
+/** A client for one document. Thread-safe. */
 public final class DocumentClient {
   private final EntityClient entities;
   private final String id;
@@ -13,8 +13,8 @@ public final class DocumentClient {
   /**
    * The contents of a document.
    *
-   * @param fields by name
-   * @param deleted whether it is deleted
+   * @param fields the field values by name
+   * @param deleted whether the document is deleted
    */
   public record Document(Map<String, JsonNode> fields, boolean deleted) {
     public Document {
@@ -33,24 +33,24 @@ public final class DocumentClient {
     return new Document(fields, entity.state().path("deleted").asBoolean());
   }
 
-  /** Returns the document, reflecting everything that this session has seen. */
+  /** Returns the document, including every change that this session has observed. */
   public CompletionStage<Document> get() {
     return Later.map(entities.get(id), DocumentClient::document);
   }
 
-  /** Sets these fields; the others stay. */
+  /** Sets the given fields and leaves all others unchanged. */
   public CompletionStage<Document> patch(Map<String, ?> fields) {
     return Later.map(
         entities.run(id, Command.of("patch").with("fields", fields)), DocumentClient::document);
   }
 
-  /** Has these fields and no others from now on. */
+  /** Replaces all fields of the document with the given ones. */
   public CompletionStage<Document> replace(Map<String, ?> fields) {
     return Later.map(
         entities.run(id, Command.of("replace").with("fields", fields)), DocumentClient::document);
   }
 
-  /** Deletes it. */
+  /** Deletes the document. */
   public CompletionStage<Document> delete() {
     return Later.map(entities.run(id, Command.of("delete")), DocumentClient::document);
   }

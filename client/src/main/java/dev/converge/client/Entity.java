@@ -5,14 +5,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * An entity as a node has shown it. Immutable by agreement: nobody writes into the state.
+ * An entity as returned by a node. Callers must not modify {@code state}.
  *
- * @param type its type
- * @param id its id
- * @param state the JSON form of its state
- * @param version how many events of each replica are in it
- * @param isFinal whether no event can come any more that is ordered before one of these
- * @param context names just what is shown here, for {@link EntityClient#runAsOf}; opaque
+ * @param type the entity type
+ * @param id the entity id
+ * @param state the state as JSON
+ * @param version the version vector: the number of events from each replica that the state
+ *     includes
+ * @param isFinal whether all included events are final, so that no other event can be ordered
+ *     before any of them
+ * @param context an opaque token that identifies exactly this version, for {@link
+ *     EntityClient#runAsOf}
  */
 public record Entity(
     String type,

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** The entities of one type. Thread-safe. */
+/** A client for the entities of one type. Thread-safe. */
 public final class EntityClient {
   private final Transport transport;
   private final Session session;
@@ -28,17 +28,18 @@ public final class EntityClient {
     return path() + "/" + Transport.id(id);
   }
 
-  /** Calls {@link #run(String, Command, Write)} at the node that answers first. */
+  /** Calls {@link #run(String, Command, Write)} with {@link Write#LOCAL}. */
   public CompletionStage<Entity> run(String id, Command command) {
     return run(id, command, Write.LOCAL);
   }
 
   /**
-   * Runs a command, after all that this session has seen; it counts once, however often it had to
-   * be sent.
+   * Runs a command on a state that includes everything this session has observed. Retries are
+   * deduplicated, so the command takes effect at most once.
    *
-   * @return the entity after it; fails with a {@link ProblemException} of status 422 if the entity
-   *     refuses, of 503 if it stands and is not on as many replicas as asked for in time
+   * @return the entity after the command; fails with a {@link ProblemException} of status 422 if
+   *     the entity rejects the command, or of status 503 if the command was committed but did not
+   *     reach the requested number of replicas in time (see {@link ProblemException#stands})
    */
   public CompletionStage<Entity> run(String id, Command command, Write write) {
     return seen(
@@ -51,11 +52,11 @@ public final class EntityClient {
   }
 
   /**
-   * Runs a command as made by somebody who saw just this of the entity: what has come since is
-   * concurrent with it, and conflicts are found. For edits that were made offline, or on a screen
-   * that others overtook.
+   * Runs a command against an earlier version of the entity. Events that this version does not
+   * include are concurrent with the command and are checked for conflicts. Use this for edits
+   * made offline or on a stale view.
    *
-   * @param seen as a node has shown it
+   * @param seen the version on which the command is based, as returned by a node
    */
   public CompletionStage<Entity> runAsOf(Entity seen, Command command, Write write) {
     return seen(
@@ -68,18 +69,20 @@ public final class EntityClient {
             .key(write.key().orElseGet(transport::newKey)));
   }
 
-  /** Calls {@link #batch(List, Write)} at the node that answers first. */
+  /** Calls {@link #batch(List, Write)} with {@link Write#LOCAL}. */
   public CompletionStage<List<BatchResult>> batch(List<Queued> commands) {
     return batch(commands, Write.LOCAL);
   }
 
   /**
-   * Runs up to 1,000 commands: those to one entity in their order, those to several side by side.
-   * What one cannot do, the next still tries. For imports, and for what was queued offline.
+   * Runs up to 1,000 commands, for example for an import or an offline queue. Commands for the
+   * same entity run in order, and commands for different entities run concurrently. A failed
+   * command does not stop the following ones.
    *
-   * @param write its level counts for each; names are those of the commands
-   * @return what each has come to
-   * @throws IllegalArgumentException if {@code write} has a name
+   * @param write the consistency level for every command. Set idempotency keys on each {@link
+   *     Queued} instead
+   * @return the result of each command
+   * @throws IllegalArgumentException if {@code write} has an idempotency key
    */
   public CompletionStage<List<BatchResult>> batch(List<Queued> commands, Write write) {
     if (write.key().isPresent()) {
@@ -106,12 +109,15 @@ public final class EntityClient {
         answer -> BatchResult.of(answer.body().path("results")));
   }
 
-  /** Reads the entity, reflecting everything that this session has seen. */
+  /** Reads the entity, including every change that this session has observed. */
   public CompletionStage<Entity> get(String id) {
     return get(id, session.tokens().isEmpty() ? Read.LOCAL : Read.SESSION);
   }
 
-  /** Reads the entity; one without events has its empty state. */
+  /**
+   * Reads the entity at the given consistency level. An entity without events has its empty
+   * state.
+   */
   public CompletionStage<Entity> get(String id, Read read) {
     Read level = read == Read.SESSION && session.tokens().isEmpty() ? Read.LOCAL : read;
     return seen(
@@ -125,7 +131,7 @@ public final class EntityClient {
     return Later.map(request.send(), Entity::of);
   }
 
-  /** Returns a page of the history: the answer of {@code GET .../history}. */
+  /** Returns a page of the entity's history, from {@code GET .../history}. */
   public CompletionStage<JsonNode> history(String id, int from, int limit) {
     return Later.map(
         transport.request("GET", path(id) + "/history", "from=" + from + "&limit=" + limit).send(),
@@ -133,11 +139,13 @@ public final class EntityClient {
   }
 
   /**
-   * Erases an entity with its history, everywhere and for good. Whatever is asked of it then fails
+   * Permanently erases an entity and its history on all nodes. Later requests for the entity fail
    * with a {@link ProblemException} of status 410.
    *
-   * @param reason for the record, 1 to 500 characters; it is kept, so it names nobody
-   * @return when, by whom and why: of an entity that was erased before, that first time
+   * @param reason 1 to 500 characters. The reason is retained, so it should not contain personal
+   *     data
+   * @return the time, caller and reason of the erasure; those of the first erasure if the entity
+   *     was already erased
    */
   public CompletionStage<JsonNode> erase(String id, String reason) {
     return Later.map(
@@ -150,9 +158,9 @@ public final class EntityClient {
   }
 
   /**
-   * Returns the ids that a node knows, sorted.
+   * Returns a sorted page of the entity ids known to the responding node.
    *
-   * @param after the last of the page before; empty for the first page
+   * @param after the last id of the previous page, or an empty string for the first page
    */
   public CompletionStage<List<String>> ids(String prefix, String after, int limit) {
     return Later.map(
@@ -165,9 +173,10 @@ public final class EntityClient {
   }
 
   /**
-   * Follows an entity: as it is now, then after each change. Of changes in quick succession the
-   * last one comes. It begins with all that this session has seen of the entity, if a node that has
-   * it can be reached at once.
+   * Subscribes to an entity. The listener receives the current state, and then the state after
+   * each change; changes in quick succession are coalesced. The first state includes everything
+   * that this session has observed of the entity, provided that a node with that state responds
+   * within one attempt timeout.
    *
    * @param listener called by one thread at a time; may block
    */

@@ -5,22 +5,24 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A final event.
+ * A final event from the feed.
  *
- * @param cursor where to go on after it
- * @param type the entity's type
- * @param id the entity's id
- * @param replica who wrote it
- * @param sequence the how-manieth it is of that replica in the entity
- * @param time its hybrid time, {@code millis.counter}
- * @param event the JSON form of what took effect, or would have
- * @param decision applied, discarded, replaced or escalated; or erased: the whole entity is, and
- *     whoever keeps something of it is to forget it; or unreadable: the node cannot deliver this
- *     event, so load the entity's state
- * @param isDuplicate whether its request had counted already, so that it has no effect
- * @param hasEffect whether it changed the entity's state; of an escalated one the type's rules say
- *     whether it does while a person has not decided
- * @param by the name of who asked for it; null if that is not known
+ * @param cursor the cursor from which to resume after this event
+ * @param type the entity type
+ * @param id the entity id
+ * @param replica the replica that wrote the event
+ * @param sequence the event's sequence number among that replica's events for the entity
+ * @param time the hybrid timestamp, as {@code millis.counter}
+ * @param event the event as JSON, or its replacement if the resolver replaced it
+ * @param decision {@code applied}, {@code discarded}, {@code replaced} or {@code escalated};
+ *     {@code erased} if the entity was erased, in which case consumers must delete their copies
+ *     of its data; or {@code unreadable} if the node cannot deliver the event, in which case
+ *     consumers should load the entity's state
+ * @param isDuplicate whether the event duplicates an earlier request and therefore has no
+ *     effect
+ * @param hasEffect whether the event was applied to the entity's state. For an escalated event
+ *     that is still unresolved, this depends on the type's conflict rules
+ * @param by the name of the caller that sent the command, or null if unknown
  */
 public record FeedEvent(
     String cursor,
@@ -34,7 +36,7 @@ public record FeedEvent(
     boolean isDuplicate,
     boolean hasEffect,
     @Nullable String by) {
-  /** Creates an event without an author. */
+  /** Creates an event without a caller name. */
   public FeedEvent(
       String cursor,
       String type,

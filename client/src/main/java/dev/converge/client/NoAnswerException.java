@@ -1,7 +1,7 @@
 package dev.converge.client;
 
 /**
- * No node has answered in time. The call has changed nothing, unless this is an {@link
+ * Signals that no node responded in time. The call had no effect, unless this is an {@link
  * OutcomeUnknownException}.
  */
 public class NoAnswerException extends RuntimeException {

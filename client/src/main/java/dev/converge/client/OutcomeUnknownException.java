@@ -1,11 +1,12 @@
 package dev.converge.client;
 
 /**
- * A failure that leaves it unknown whether a write took effect: a node may have received it and can
- * no longer be asked. A write that fails without an answer in any other way was not executed.
+ * Signals that a write may or may not have been committed: a node may have received it, but the
+ * client could not confirm the outcome. A write that fails with any other {@link
+ * NoAnswerException} was not executed.
  *
- * <p>An entity's command can be run again with {@link #idempotencyKey}, at any node, and counts
- * once. An operation of the store cannot: read the key first.
+ * <p>An entity command can safely be retried on any node with the same {@link #idempotencyKey}.
+ * A store operation cannot; read the key to determine the outcome first.
  */
 public final class OutcomeUnknownException extends NoAnswerException {
   private static final long serialVersionUID = 1L;

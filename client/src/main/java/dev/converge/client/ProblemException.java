@@ -8,9 +8,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's answer that is no success: a problem document (RFC 9457). What the caller may do is in
- * {@link #getMessage}. A status of 503 means that no node could do it in time; of a write {@link
- * #stands} says whether it was done all the same.
+ * An error response from a node, in the form of a problem document (RFC 9457). {@link
+ * #getMessage} contains the status and the detail.
+ *
+ * <p>Status 503 means that no node could complete the request in time. For a write, {@link
+ * #stands} reports whether it was committed nevertheless.
  */
 public final class ProblemException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -32,21 +34,21 @@ public final class ProblemException extends RuntimeException {
   }
 
   /**
-   * Returns the HTTP status: 400 bad input, 404 unknown, 409 another type, 422 refused by the rules
-   * ...
+   * Returns the HTTP status, for example 400 (invalid input), 404 (not found), 409 (type
+   * mismatch) or 422 (command rejected).
    */
   public int status() {
     return status;
   }
 
-  /** Returns the kind of problem in few words. */
+  /** Returns a short, human-readable summary of the problem type. */
   public String title() {
     return title;
   }
 
   /**
-   * Returns the kind of problem for programs, such as {@code /problems/key-reused}; {@code
-   * about:blank} if it is no more than the status says.
+   * Returns the machine-readable problem type, such as {@code /problems/key-reused}, or {@code
+   * about:blank} if the status alone describes the problem.
    */
   public String type() {
     return document().path("type").asText("about:blank");
@@ -58,14 +60,14 @@ public final class ProblemException extends RuntimeException {
   }
 
   /**
-   * Returns whether the write took effect and will replicate, although fewer nodes than requested
-   * have it. If so, it must not be repeated.
+   * Returns whether the write was committed and will replicate, although fewer nodes than
+   * requested have acknowledged it. If so, do not repeat it.
    */
   public boolean stands() {
     return document().path("stands").asBoolean();
   }
 
-  /** Returns the rows of a damaged entity that no peer has, where a repair found some. */
+  /** Returns the journal rows of a damaged entity that a repair could not recover from any peer. */
   public List<String> lost() {
     List<String> lost = new ArrayList<>();
     document().path("lost").forEach(row -> lost.add(row.asText()));

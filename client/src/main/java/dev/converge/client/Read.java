@@ -2,13 +2,13 @@ package dev.converge.client;
 
 /** The consistency level of a read. */
 public enum Read {
-  /** The local state of the answering node. */
+  /** Reads the local state of the responding node, which may be stale. */
   LOCAL("local"),
-  /** All that this session has seen or written, at whichever node. */
+  /** Includes everything that this session has read or written, on any node (read-your-writes). */
   SESSION("session"),
-  /** All that a majority of the replicas has. */
+  /** Includes every write that a majority of the replicas has stored. */
   MAJORITY("majority"),
-  /** All that any replica has; of the store only. */
+  /** Includes every write that any replica has stored. Supported by the store only. */
   ALL("all");
 
   private final String word;

@@ -11,11 +11,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * The store of CRDTs. Thread-safe.
+ * A client for the CRDT store. Thread-safe.
  *
- * <p>An operation is remembered, by its key, by the node that did it, until that starts again: so
- * one that may have arrived is sent again to that run of that node alone. Without an answer of it
- * the call fails with an {@link OutcomeUnknownException}.
+ * <p>Only the node that executed an operation remembers its idempotency key, and only until it
+ * restarts. An operation that may have reached a node is therefore retried only on the same
+ * process run of that node. If that node does not respond, the call fails with an {@link
+ * OutcomeUnknownException}.
  */
 public final class StoreClient {
   private final Transport transport;
@@ -25,10 +26,10 @@ public final class StoreClient {
    * The value stored under a key.
    *
    * @param key the key
-   * @param type the name of its type; empty if the key is not there (any more)
-   * @param value the JSON form of its value; null if the key is not there; {@linkplain
-   *     JsonNode#isMissingNode missing} in the answer to a write if it is too long for that, when
-   *     {@link #get(String)} has it
+   * @param type the name of the CRDT type, or an empty string if the key is absent
+   * @param value the value as JSON, or JSON null if the key is absent. In the response to a
+   *     write, a value that is too large is {@linkplain JsonNode#isMissingNode missing}; read it
+   *     with {@link #get(String)}
    */
   public record Value(String key, String type, JsonNode value) {
     static Value of(JsonNode node) {
@@ -37,9 +38,9 @@ public final class StoreClient {
   }
 
   /**
-   * Some keys, sorted, with what stands under them.
+   * A page of values, sorted by key.
    *
-   * @param next what to ask for the page after this one with; empty if this is the last
+   * @param next the {@code after} argument for the next page, or an empty string on the last page
    */
   public record Page(List<Value> values, String next) {
     public Page {
@@ -60,9 +61,7 @@ public final class StoreClient {
       return new Operation(Transport.JSON.createObjectNode().put("type", type).put("op", op));
     }
 
-    /**
-     * Returns a copy with one more field, whose value is anything that Jackson can write as JSON.
-     */
+    /** Returns a copy with an additional field, whose value Jackson must be able to serialize. */
     public Operation with(String field, Object value) {
       ObjectNode more = body.deepCopy();
       more.set(field, Transport.JSON.valueToTree(value));
@@ -79,16 +78,17 @@ public final class StoreClient {
     return "/v1/data/" + Transport.id(key);
   }
 
-  /** Calls {@link #update(String, Operation, Write)} at the node that is asked. */
+  /** Calls {@link #update(String, Operation, Write)} with {@link Write#LOCAL}. */
   public CompletionStage<Value> update(String key, Operation operation) {
     return update(key, operation, Write.LOCAL);
   }
 
   /**
-   * Does an operation; creates the key at first use.
+   * Applies an operation to a key, creating the key if it is absent.
    *
-   * @return the value after it, as that node sees it; fails with a {@link ProblemException} of
-   *     status 409 if the key has another type, of 503 if it stands and too few nodes have it
+   * @return the new value on the responding node; fails with a {@link ProblemException} of status
+   *     409 if the key has a different type, or of status 503 if the write was committed but did
+   *     not reach the requested number of nodes in time (see {@link ProblemException#stands})
    */
   public CompletionStage<Value> update(String key, Operation operation, Write write) {
     return Later.map(
@@ -109,12 +109,12 @@ public final class StoreClient {
         value -> value.value().bigIntegerValue());
   }
 
-  /** Adds to an {@code orset}. */
+  /** Adds an element to an {@code orset}. */
   public CompletionStage<Value> add(String key, Object element) {
     return update(key, Operation.of("orset", "add").with("element", element));
   }
 
-  /** Removes from an {@code orset}. */
+  /** Removes an element from an {@code orset}. */
   public CompletionStage<Value> remove(String key, Object element) {
     return update(key, Operation.of("orset", "remove").with("element", element));
   }
@@ -124,16 +124,21 @@ public final class StoreClient {
     return update(key, Operation.of("lwwregister", "set").with("value", value));
   }
 
-  /** Reads the answering node's local value; empty if the key is absent. */
+  /**
+   * Reads a key with {@link Read#LOCAL}; the result is empty if the key is absent. After a
+   * failover, it may not include this session's own writes. To read them on any node, pass {@link
+   * Read#SESSION} to {@link #get(String, Read)}.
+   */
   public CompletionStage<Optional<Value>> get(String key) {
     return get(key, Read.LOCAL);
   }
 
   /**
-   * Reads the value of a key; empty if it is absent.
+   * Reads a key at the given consistency level; the result is empty if the key is absent.
    *
-   * @param read with {@link Read#SESSION} all that this session has read or written of the key is
-   *     in it, at whichever node; the nodes where that was have to be up, and are asked
+   * @param read with {@link Read#SESSION}, the value includes everything that this session has
+   *     read or written of the key. The responding node queries the nodes that served those
+   *     requests, so they must be reachable
    */
   public CompletionStage<Optional<Value>> get(String key, Read read) {
     Read level = read == Read.SESSION && session.tokens().isEmpty() ? Read.LOCAL : read;
@@ -147,7 +152,7 @@ public final class StoreClient {
         answer -> answer.status() == 404 ? Optional.empty() : Optional.of(Value.of(answer.body())));
   }
 
-  /** Removes the key; whether there was something to remove. */
+  /** Deletes a key. The result reports whether the key existed. */
   public CompletionStage<Boolean> delete(String key) {
     return Later.map(
         transport
@@ -160,10 +165,9 @@ public final class StoreClient {
   }
 
   /**
-   * Runs operations in order, each on a key of its own: {@code keys.get(i)} for {@code
-   * operations.get(i)}.
+   * Applies operations in order: {@code operations.get(i)} is applied to {@code keys.get(i)}.
    *
-   * @return a value, or a problem document, for each
+   * @return a value or a problem document for each operation
    */
   public CompletionStage<List<JsonNode>> batch(List<String> keys, List<Operation> operations) {
     ObjectNode body = Transport.JSON.createObjectNode();
@@ -186,10 +190,11 @@ public final class StoreClient {
   }
 
   /**
-   * Returns a page of the keys that start with {@code prefix}, as a node has them.
+   * Returns a page of the keys that start with {@code prefix}, from one node's local state.
    *
-   * @param after {@link Page#next} of the page before; empty for the first page
-   * @param limit the most keys, up to 10,000; where values are large there are fewer
+   * @param after {@link Page#next} of the previous page, or an empty string for the first page
+   * @param limit the maximum number of keys, up to 10,000. A page has fewer if the values are
+   *     large
    */
   public CompletionStage<Page> values(String prefix, String after, int limit) {
     String query = "values=true&" + Transport.page(prefix, after, limit);
@@ -203,8 +208,9 @@ public final class StoreClient {
   }
 
   /**
-   * Follows a key: its value now, then after each change. It begins with all that this session has
-   * read or written of the key, if a node that has it can be reached at once.
+   * Subscribes to a key. The listener receives the current value, and then the value after each
+   * change. The first value includes everything that this session has read or written of the key,
+   * provided that a node with that value responds within one attempt timeout.
    */
   public Subscription watch(String key, Consumer<Value> listener) {
     return EventReader.start(
@@ -216,10 +222,11 @@ public final class StoreClient {
   }
 
   /**
-   * Follows all keys that start with {@code prefix}: the value of each now, then after each change.
+   * Subscribes to all keys that start with {@code prefix}. The listener receives the current
+   * value of each key, and then the value after each change.
    *
-   * @param listener called by one thread at a time; may block. After a break of the connection it
-   *     is told all values again, and of the keys that went meanwhile
+   * @param listener called by one thread at a time; may block. After a reconnect, it receives all
+   *     values again, and an absent value for each key that was deleted in the meantime
    */
   public Subscription watchPrefix(String prefix, Consumer<Value> listener) {
     return EventReader.start(

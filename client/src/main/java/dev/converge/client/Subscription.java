@@ -2,15 +2,16 @@ package dev.converge.client;
 
 import java.util.concurrent.CompletionStage;
 
-/** An interest in what comes, until closed. Survives the end of connections and nodes. */
+/** A subscription to changes or events. It reconnects and fails over automatically until closed. */
 public interface Subscription extends AutoCloseable {
   /**
-   * Completes when it is closed; fails with a {@link ProblemException} if the nodes refuse it for
-   * good, such as a cursor (410) behind which events have left the journal.
+   * Returns a stage that completes when the subscription is closed. The stage fails with a {@link
+   * ProblemException} if a node rejects the subscription permanently, for example with status 410
+   * if events after the cursor have been removed from the journal.
    */
   CompletionStage<Void> ended();
 
-  /** Ends it; a call that has begun may still be under way. Idempotent. */
+  /** Closes the subscription. A listener call in progress may still complete. Idempotent. */
   @Override
   void close();
 }

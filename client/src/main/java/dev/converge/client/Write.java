@@ -6,27 +6,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of a write. Immutable.
  *
- * @param level who has it before the answer
- * @param idempotencyKey names the request; null: a new name
+ * @param level the consistency level, which determines how many replicas must store the write
+ *     before the node responds
+ * @param idempotencyKey the key by which retries are deduplicated; null to generate a new key
  */
 public record Write(String level, @Nullable String idempotencyKey) {
-  /** The node that is asked. */
+  /** Waits only for the node that receives the request. */
   public static final Write LOCAL = new Write("local", null);
 
-  /** A majority of the replicas. */
+  /** Waits for a majority of the replicas. */
   public static final Write MAJORITY = new Write("majority", null);
 
-  /** All replicas; of the store only. */
+  /** Waits for all replicas. Supported by the store only. */
   public static final Write ALL = new Write("all", null);
 
-  /** Requires acknowledgement by {@code count} replicas; for entities only. */
+  /** Waits for {@code count} replicas. Supported by entities only. */
   public static Write replicas(int count) {
     return new Write(Integer.toString(count), null);
   }
 
   /**
-   * Sets the idempotency key: an entity applies the request once, however often and to whichever
-   * nodes it is sent. By default each call is a request of its own.
+   * Returns a copy with an idempotency key. An entity applies a request with this key once,
+   * however often and to whichever nodes it is sent. By default, each call generates a new key.
    *
    * @param name 1 to 256 characters
    */

@@ -1,7 +1,6 @@
 /**
- * A client of the HTTP API. Most users need {@link dev.converge.client.ConvergeClient} and what it
- * gives out. One idea: a request has a key and goes to whichever node answers, so it counts once
- * however often it is sent.
+ * The Java client for the HTTP API. Start with {@link dev.converge.client.ConvergeClient}.
+ * Writes carry idempotency keys, so that the client can retry them without applying them twice.
  */
 @NullMarked
 package dev.converge.client;

@@ -16,14 +16,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A quantity that never goes below 0, though replicas take from it without asking anybody: each may
- * take what it has <em>rights</em> to, and rights are handed from one to another.
+ * A counter that never drops below 0, although replicas decrement it without coordination. Each
+ * replica may consume only the <em>rights</em> that it holds, and replicas can transfer rights
+ * to each other.
  *
- * <p>For stock, seats, credit, quotas. An increment gives its replica that many rights; a decrement
- * uses them up, and is refused where they do not suffice, even if others have plenty. {@link
- * #value} is the sum of all rights as far as they are seen here; what is safe to take is {@link
- * #rights(ReplicaId)} of the own id. (A lower bound other than 0: count from there. An upper bound:
- * count what is still free.)
+ * <p>Use it for stock, seats, credit or quotas. An increment gives the writing replica that
+ * many rights. A decrement consumes them and is rejected if the replica has too few, even if
+ * other replicas have enough. {@link #value} is the sum of all rights observed locally; the
+ * amount that a replica can safely consume is {@link #rights(ReplicaId)} for its own id. For a
+ * lower bound other than 0, count from that bound. For an upper bound, count the remaining
+ * capacity.
  *
  * <pre>{@code
  * BoundedCounter seats = BoundedCounter.empty();
@@ -35,26 +37,26 @@ import org.jspecify.annotations.Nullable;
  * boolean enough = seats.rights(laptop).intValueExact() >= 2;   // false: decrement would throw
  * }</pre>
  *
- * <p><b>Laws.</b> Those of {@link Crdt}; and at every replica, in whatever order deltas arrive, no
- * rights and so no value are negative: the delta of a decrement or a transfer brings along where
- * its rights came from.
+ * <p><b>Guarantees.</b> The laws of {@link Crdt} hold. In addition, rights and the value are
+ * never negative on any replica, regardless of the order in which deltas arrive, because the
+ * delta of a decrement or transfer includes the origin of the rights that it consumes.
  *
- * <p><b>Lost rights.</b> A replica id must have one writer, which remembers what it wrote. Rights
- * belong to the id, so a replica that comes back with a new incarnation has none of its old one's.
- * They are not lost: {@code transfer(old, new, amount)} brings them over, once it is certain that
- * the old incarnation is gone, that all it ever wrote has been merged here, and that this one
- * replica alone does it. A transfer that is made too early, or by two, spends rights twice, and so
- * does a replica that keeps its id and lost its memory; merging reports it (an {@code
- * IllegalStateException}) where rights become negative, and cannot see it elsewhere.
+ * <p><b>Recovering rights.</b> Each replica id must have a single writer that retains its own
+ * writes. Rights belong to the id, so a new incarnation does not inherit the rights of the old
+ * one. Recover them with {@code transfer(old, new, amount)}, but only when the old incarnation
+ * has stopped permanently, all of its writes have been merged locally, and no other replica
+ * performs the same transfer. A premature or duplicate transfer spends rights twice, as does a
+ * replica that loses its state and keeps its id. A merge detects this only if rights become
+ * negative, and then throws an {@code IllegalStateException}.
  *
- * <p>It stands alone, not in an {@link ORMap}: a removal that had seen an increment and missed a
- * concurrent decrement would leave less than nothing.
+ * <p>A bounded counter cannot be nested in an {@link ORMap}, because a removal that observed an
+ * increment but not a concurrent decrement would leave a negative value.
  *
- * <p>Immutable and thread-safe. Mutators return deltas. With {@code r} replicas of which {@code t}
- * pairs have made transfers, an increment costs O(log r), its merge and all else O(r + t). Exact
- * beyond 64 bits. See Balegas et al., <em>Extending Eventually Consistent Cloud Databases for
- * Enforcing Numeric Invariants</em> (2015), section IV; O'Neil, <em>The Escrow Transactional
- * Method</em> (1986).
+ * <p>Immutable and thread-safe. Mutators return deltas. With {@code r} replicas and {@code t}
+ * pairs of replicas that have made transfers, an increment costs O(log r); merges and all other
+ * operations cost O(r + t). Values have arbitrary precision. See Balegas et al., <em>Extending
+ * Eventually Consistent Cloud Databases for Enforcing Numeric Invariants</em> (2015), section
+ * IV; O'Neil, <em>The Escrow Transactional Method</em> (1986).
  */
 public final class BoundedCounter implements Crdt<BoundedCounter> {
   private static final BoundedCounter EMPTY =
@@ -79,9 +81,11 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
   /**
    * Creates a counter from its parts. O(r²).
    *
-   * @param given by giver, what it has given in all, by receiver; to itself: its increments
-   * @param taken what each replica has taken in all
-   * @throws IllegalArgumentException if somebody has given away or taken more than it had
+   * @param given the total rights transferred, by sender and then by receiver. A replica's entry
+   *     for itself is the sum of its increments
+   * @param taken the total decrements of each replica
+   * @throws IllegalArgumentException if a replica has transferred or consumed more rights than it
+   *     had
    */
   public static BoundedCounter of(Map<ReplicaId, GCounter> given, GCounter taken) {
     Map<ReplicaId, GCounter> filled = new HashMap<>(given);
@@ -138,13 +142,13 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
     return Collections.unmodifiableSortedMap(rights);
   }
 
-  /** Returns the quantity: all increments less all decrements, which is the sum of all rights. */
+  /** Returns the sum of all increments minus all decrements, which equals the sum of all rights. */
   public BigInteger value() {
     return balances().values().stream().reduce(BigInteger.ZERO, BigInteger::add);
   }
 
   /**
-   * Returns the delta that adds {@code by}, and gives {@code replica} the rights to it.
+   * Returns the delta that adds {@code by} and grants {@code replica} that many rights.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
@@ -153,7 +157,7 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
   }
 
   /**
-   * Returns the delta that adds {@code by}, and gives {@code replica} the rights to it.
+   * Returns the delta that adds {@code by} and grants {@code replica} that many rights.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    */
@@ -163,22 +167,24 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
   }
 
   /**
-   * Returns the delta that subtracts {@code by}, on behalf of {@code replica}. As values never
-   * change, {@link #rights(ReplicaId)} of this value tells beforehand whether it will be refused.
+   * Returns the delta that subtracts {@code by}, on behalf of {@code replica}. Because the
+   * counter is immutable, {@link #rights(ReplicaId)} reliably predicts whether this call
+   * succeeds.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
-   * @throws InsufficientRightsException if {@code replica} has fewer rights
+   * @throws InsufficientRightsException if {@code replica} has fewer than {@code by} rights
    */
   public BoundedCounter decrement(ReplicaId replica, long by) {
     return decrement(replica, BigInteger.valueOf(by));
   }
 
   /**
-   * Returns the delta that subtracts {@code by}, on behalf of {@code replica}. As values never
-   * change, {@link #rights(ReplicaId)} of this value tells beforehand whether it will be refused.
+   * Returns the delta that subtracts {@code by}, on behalf of {@code replica}. Because the
+   * counter is immutable, {@link #rights(ReplicaId)} reliably predicts whether this call
+   * succeeds.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
-   * @throws InsufficientRightsException if {@code replica} has fewer rights
+   * @throws InsufficientRightsException if {@code replica} has fewer than {@code by} rights
    */
   public BoundedCounter decrement(ReplicaId replica, BigInteger by) {
     requireRights(replica, by);
@@ -187,22 +193,24 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
   }
 
   /**
-   * Returns the delta that transfers rights to {@code amount} from one replica to another. The
-   * caller writes as {@code from}.
+   * Returns the delta that transfers {@code amount} rights from one replica to another. The
+   * caller must be the writer for {@code from}.
    *
-   * @throws IllegalArgumentException if {@code amount} is not positive, or both are one replica
-   * @throws InsufficientRightsException if {@code from} has fewer rights
+   * @throws IllegalArgumentException if {@code amount} is not positive, or {@code from} equals
+   *     {@code to}
+   * @throws InsufficientRightsException if {@code from} has fewer than {@code amount} rights
    */
   public BoundedCounter transfer(ReplicaId from, ReplicaId to, long amount) {
     return transfer(from, to, BigInteger.valueOf(amount));
   }
 
   /**
-   * Returns the delta that transfers rights to {@code amount} from one replica to another. The
-   * caller writes as {@code from}.
+   * Returns the delta that transfers {@code amount} rights from one replica to another. The
+   * caller must be the writer for {@code from}.
    *
-   * @throws IllegalArgumentException if {@code amount} is not positive, or both are one replica
-   * @throws InsufficientRightsException if {@code from} has fewer rights
+   * @throws IllegalArgumentException if {@code amount} is not positive, or {@code from} equals
+   *     {@code to}
+   * @throws InsufficientRightsException if {@code from} has fewer than {@code amount} rights
    */
   public BoundedCounter transfer(ReplicaId from, ReplicaId to, BigInteger amount) {
     Shapes.require(
@@ -251,8 +259,8 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
   }
 
   /**
-   * Returns a copy of the total rights transferred, by giver and then receiver. Transfers to
-   * oneself are increments.
+   * Returns a copy of the total rights transferred, by sender and then by receiver. A replica's
+   * entry for itself is the sum of its increments.
    */
   public SortedMap<ReplicaId, GCounter> given() {
     TreeMap<ReplicaId, GCounter> sorted = new TreeMap<>();
@@ -268,8 +276,8 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
   /**
    * Merges by taking the maximum of each entry.
    *
-   * @throws IllegalStateException if rights have been spent twice, because a replica id had two
-   *     writers or a writer lost its memory, so that some are negative now
+   * @throws IllegalStateException if the merge leaves a replica with negative rights. Rights were
+   *     then spent twice, because two writers shared a replica id or a writer lost its state
    */
   @Override
   public BoundedCounter merge(BoundedCounter other) {
@@ -303,7 +311,7 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
     return 31 * given.hashCode() + taken.hashCode();
   }
 
-  /** Returns the value and the rights, {@code 7 {laptop=1, phone=6}}. */
+  /** Formats the value and the rights as {@code 7 {laptop=1, phone=6}}. */
   @Override
   public String toString() {
     return value() + " " + rights();

@@ -9,12 +9,12 @@ import java.math.BigInteger;
 import java.util.Map;
 
 /**
- * A grow-only counter inside a map: its key can be removed, after which it starts at 0.
+ * A grow-only counter that can be nested in a map. After its key is removed, it restarts at 0.
  *
- * <p>Each writer holds one dot with its own sum and replaces it at each increment. So a removal
- * takes away the sums it has seen, and a late increment from before it never comes back. An
- * increment that is concurrent with the removal survives with the writer's <em>whole</em> sum, of
- * which it is a part. For a counter on its own, {@link GCounter} is smaller.
+ * <p>Each writer stores its total under one dot and replaces that dot on each increment. A
+ * removal therefore deletes the totals that it has observed, and a delayed delta for one of
+ * those increments has no effect. If an increment is concurrent with the removal, that writer's
+ * <em>entire</em> total survives. For a standalone counter, {@link GCounter} is smaller.
  *
  * <pre>{@code
  * ORMap<String, CausalGCounter> hits = ORMap.empty(CausalGCounter.type());
@@ -25,8 +25,8 @@ import java.util.Map;
  * hits = hits.merge(late);                                // still 1
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas. With {@code r} writers, all operations cost
- * O(r). Exact beyond 64 bits.
+ * <p>Immutable and thread-safe. Mutators return deltas. With {@code r} writers, all operations
+ * cost O(r). Values have arbitrary precision.
  */
 public final class CausalGCounter extends CausalValue<CausalGCounter, DotFun<BigInteger>> {
   private static final CausalType<CausalGCounter> TYPE =
@@ -42,7 +42,7 @@ public final class CausalGCounter extends CausalValue<CausalGCounter, DotFun<Big
     return TYPE.empty();
   }
 
-  /** Returns the type of counters in a map, which also restores one from its parts. */
+  /** Returns the type descriptor, used to nest counters in a map and to restore one from its state. */
   public static CausalType<CausalGCounter> type() {
     return TYPE;
   }

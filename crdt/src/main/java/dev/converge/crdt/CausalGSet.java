@@ -6,7 +6,8 @@ import dev.converge.crdt.causal.DotMap;
 import dev.converge.crdt.causal.DotSet;
 
 /**
- * A grow-only set inside a map: elements come one by one, and go only all together, with their key.
+ * A grow-only set that can be nested in a map. Elements cannot be removed individually;
+ * removing the set's key removes all observed elements.
  *
  * <pre>{@code
  * ORMap<String, CausalGSet<String>> readers = ORMap.empty(CausalGSet.type());
@@ -14,10 +15,11 @@ import dev.converge.crdt.causal.DotSet;
  * readers = readers.merge(readers.remove("page-1"));
  * }</pre>
  *
- * <p>For a set on its own, {@link GSet} is smaller. Immutable and thread-safe. Mutators return
+ * <p>For a standalone set, {@link GSet} is smaller. Immutable and thread-safe. Mutators return
  * deltas.
  *
- * @param <E> the elements: immutable, with {@code equals} and {@code hashCode}
+ * @param <E> the element type, which must be immutable and implement {@code equals} and {@code
+ *     hashCode}
  */
 public final class CausalGSet<E> extends DottedSet<E, CausalGSet<E>> {
   private static final CausalType<CausalGSet<Object>> TYPE =
@@ -32,7 +34,7 @@ public final class CausalGSet<E> extends DottedSet<E, CausalGSet<E>> {
     return CausalGSet.<E>type().empty();
   }
 
-  /** Returns the type of sets in a map, which also restores one from its parts. */
+  /** Returns the type descriptor, used to nest sets in a map and to restore one from its state. */
   @SuppressWarnings({"unchecked", "rawtypes"}) // It treats all elements alike.
   public static <E> CausalType<CausalGSet<E>> type() {
     return (CausalType) TYPE;

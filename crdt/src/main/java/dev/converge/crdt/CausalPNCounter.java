@@ -7,13 +7,13 @@ import dev.converge.crdt.clock.ReplicaId;
 import java.math.BigInteger;
 
 /**
- * A counter with increment and decrement inside a map: its key can be removed, after which it
- * starts at 0.
+ * A counter with increments and decrements that can be nested in a map. After its key is
+ * removed, it restarts at 0.
  *
- * <p>Each writer holds one dot with its own sum and replaces it at each change. So a removal takes
- * away the sums it has seen, and a late change from before it never comes back. A change that is
- * concurrent with the removal survives with the writer's <em>whole</em> sum, of which it is a part.
- * For a counter on its own, use {@link PNCounter}.
+ * <p>Each writer stores its total under one dot and replaces that dot on each change. A removal
+ * therefore deletes the totals that it has observed, and a delayed delta for one of those
+ * changes has no effect. If a change is concurrent with the removal, that writer's
+ * <em>entire</em> total survives. For a standalone counter, use {@link PNCounter}.
  *
  * <pre>{@code
  * ORMap<String, CausalPNCounter> stock = ORMap.empty(CausalPNCounter.type());
@@ -22,8 +22,8 @@ import java.math.BigInteger;
  * BigInteger pens = stock.get("pen").orElseThrow().value();     // 3
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas. With {@code r} writers, all operations cost
- * O(r). Exact beyond 64 bits.
+ * <p>Immutable and thread-safe. Mutators return deltas. With {@code r} writers, all operations
+ * cost O(r). Values have arbitrary precision.
  */
 public final class CausalPNCounter extends CausalValue<CausalPNCounter, DotFun<BigInteger>> {
   private static final CausalType<CausalPNCounter> TYPE =
@@ -42,7 +42,7 @@ public final class CausalPNCounter extends CausalValue<CausalPNCounter, DotFun<B
     return TYPE.empty();
   }
 
-  /** Returns the type of counters in a map, which also restores one from its parts. */
+  /** Returns the type descriptor, used to nest counters in a map and to restore one from its state. */
   public static CausalType<CausalPNCounter> type() {
     return TYPE;
   }
@@ -88,7 +88,7 @@ public final class CausalPNCounter extends CausalValue<CausalPNCounter, DotFun<B
     return with(Contributions.add(causal, replica, Contributions.positive(by).negate()));
   }
 
-  /** Returns the sum of all increments less the sum of all decrements. */
+  /** Returns the sum of all increments minus the sum of all decrements. */
   public BigInteger value() {
     return Contributions.total(store());
   }

@@ -41,10 +41,9 @@ abstract class CausalValue<V extends CausalValue<V, S>, S extends DotStore>
   }
 
   /**
-   * Computes the causal join. O(delta · log n), amortized over the merges of a history. A
-   * single-key delta costs O(1) if it is first merged with the same instance whose mutator made it,
-   * because the mutator has done the work. Until that merge, the delta keeps a reference to that
-   * instance.
+   * Computes the causal join in amortized O(delta · log n). Merging a single-key delta into the
+   * instance that produced it costs O(1), because the mutator has already computed the result.
+   * Until that merge, the delta keeps a reference to that instance.
    */
   @Override
   @SuppressWarnings("unchecked") // V is the class of this.
@@ -53,7 +52,7 @@ abstract class CausalValue<V extends CausalValue<V, S>, S extends DotStore>
     return merged == causal ? (V) this : with(merged);
   }
 
-  /** Returns the delta that removes everything this value has seen. O(n). */
+  /** Returns the delta that removes all observed content. O(n). */
   public final V clear() {
     return with(causal.removal());
   }

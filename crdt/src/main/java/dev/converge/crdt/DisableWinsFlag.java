@@ -6,11 +6,12 @@ import dev.converge.crdt.causal.DotFun;
 import dev.converge.crdt.clock.ReplicaId;
 
 /**
- * A flag that can be switched on and off; of an {@code enable} and a concurrent {@code disable},
- * the {@code disable} wins. Off at first.
+ * A boolean flag in which {@code disable} wins over a concurrent {@code enable}. It is
+ * initially disabled.
  *
- * <p>An {@code RWSet} of one element. Each switch leaves a dot until the next one that has seen it,
- * so there are at most as many as replicas, and nothing needs to be forgotten by hand.
+ * <p>The flag behaves like an {@code RWSet} with one element. Each write keeps a dot until a
+ * later write observes it, so there is at most one dot per replica and no manual cleanup is
+ * needed.
  *
  * <pre>{@code
  * DisableWinsFlag sharing = DisableWinsFlag.empty();
@@ -21,10 +22,10 @@ import dev.converge.crdt.clock.ReplicaId;
  * }</pre>
  *
  * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). With {@code w} concurrent writes, all operations cost O(w). Can
- * live in an {@link ORMap}: removing its key takes away all switches seen there, and an {@code
- * enable} concurrent with that removal shows. See Almeida, Shoker, Baquero, <em>Delta State
- * Replicated Data Types</em> (2018), section 7.
+ * dev.converge.crdt.algebra.Crdt}). With {@code w} concurrent writes, all operations cost O(w).
+ * The flag can be nested in an {@link ORMap}: removing its key removes all observed writes, and
+ * an {@code enable} that is concurrent with the removal survives. See Almeida, Shoker, Baquero,
+ * <em>Delta State Replicated Data Types</em> (2018), section 7.
  */
 public final class DisableWinsFlag extends CausalValue<DisableWinsFlag, DotFun<Boolean>> {
   private static final CausalType<DisableWinsFlag> TYPE =
@@ -35,12 +36,12 @@ public final class DisableWinsFlag extends CausalValue<DisableWinsFlag, DotFun<B
     super(causal);
   }
 
-  /** Returns the initial flag, which is off. */
+  /** Returns the initial flag, which is disabled. */
   public static DisableWinsFlag empty() {
     return TYPE.empty();
   }
 
-  /** Returns the type of flags in a map, which also restores one from its parts. */
+  /** Returns the type descriptor, used to nest flags in a map and to restore one from its state. */
   public static CausalType<DisableWinsFlag> type() {
     return TYPE;
   }
@@ -54,19 +55,17 @@ public final class DisableWinsFlag extends CausalValue<DisableWinsFlag, DotFun<B
     return with(Causal.delta(DotFun.of(causal.next(replica), on), dotsIn(store())));
   }
 
-  /** Returns the delta that switches the flag on, on behalf of {@code replica}. */
+  /** Returns the delta that enables the flag, on behalf of {@code replica}. */
   public DisableWinsFlag enable(ReplicaId replica) {
     return write(replica, true);
   }
 
-  /** Returns the delta that switches the flag off, on behalf of {@code replica}. */
+  /** Returns the delta that disables the flag, on behalf of {@code replica}. */
   public DisableWinsFlag disable(ReplicaId replica) {
     return write(replica, false);
   }
 
-  /**
-   * Returns whether the flag is on: it was enabled, and no concurrent or later write disabled it.
-   */
+  /** Returns whether the flag was enabled and no concurrent or later write disabled it. */
   public boolean isEnabled() {
     return Switches.isOn(store());
   }

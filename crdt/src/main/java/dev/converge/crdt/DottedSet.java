@@ -27,8 +27,8 @@ abstract class DottedSet<E, V extends DottedSet<E, V>> extends CausalValue<V, Do
   }
 
   /**
-   * Returns the delta that adds {@code element}, on behalf of {@code replica}. Adding what is there
-   * already makes it survive removals that have not seen this. O(log n).
+   * Returns the delta that adds {@code element}, on behalf of {@code replica}. Adding an element
+   * that is already present makes it survive concurrent removals. O(log n).
    */
   public final V add(ReplicaId replica, E element) {
     Dot dot = causal.next(replica);
@@ -36,7 +36,7 @@ abstract class DottedSet<E, V extends DottedSet<E, V>> extends CausalValue<V, Do
   }
 
   /**
-   * Returns the delta that adds these elements, on behalf of {@code replica}: one delta for all.
+   * Returns a single delta that adds all of {@code elements}, on behalf of {@code replica}.
    * O(elements · log n).
    */
   public final V addAll(ReplicaId replica, Collection<? extends E> elements) {
@@ -81,7 +81,7 @@ abstract class DottedSet<E, V extends DottedSet<E, V>> extends CausalValue<V, Do
     return elements().stream();
   }
 
-  /** Returns the elements, {@code [a, b]}. */
+  /** Formats the elements as {@code [a, b]}. */
   @Override
   public final String toString() {
     return elements().toString();

@@ -6,11 +6,11 @@ import dev.converge.crdt.causal.DotSet;
 import dev.converge.crdt.clock.ReplicaId;
 
 /**
- * A flag that can be switched on and off; of an {@code enable} and a concurrent {@code disable},
- * the {@code enable} wins. Off at first.
+ * A boolean flag in which {@code enable} wins over a concurrent {@code disable}. It is
+ * initially disabled.
  *
- * <p>An {@code ORSet} of one element. Keeps no tombstones; in an {@link ORMap}, a flag that is off
- * leaves nothing under its key.
+ * <p>The flag behaves like an {@code ORSet} with one element and keeps no tombstones. In an
+ * {@link ORMap}, a disabled flag stores nothing under its key.
  *
  * <pre>{@code
  * EnableWinsFlag flag = EnableWinsFlag.empty();
@@ -21,8 +21,8 @@ import dev.converge.crdt.clock.ReplicaId;
  * }</pre>
  *
  * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). With {@code w} concurrent writes, all operations cost O(w). See
- * Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7.
+ * dev.converge.crdt.algebra.Crdt}). With {@code w} concurrent writes, all operations cost O(w).
+ * See Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7.
  */
 public final class EnableWinsFlag extends CausalValue<EnableWinsFlag, DotSet> {
   private static final CausalType<EnableWinsFlag> TYPE =
@@ -32,12 +32,12 @@ public final class EnableWinsFlag extends CausalValue<EnableWinsFlag, DotSet> {
     super(causal);
   }
 
-  /** Returns the initial flag, which is off. */
+  /** Returns the initial flag, which is disabled. */
   public static EnableWinsFlag empty() {
     return TYPE.empty();
   }
 
-  /** Returns the type of flags in a map, which also restores one from its parts. */
+  /** Returns the type descriptor, used to nest flags in a map and to restore one from its state. */
   public static CausalType<EnableWinsFlag> type() {
     return TYPE;
   }
@@ -47,17 +47,17 @@ public final class EnableWinsFlag extends CausalValue<EnableWinsFlag, DotSet> {
     return new EnableWinsFlag(state);
   }
 
-  /** Returns the delta that switches the flag on, on behalf of {@code replica}. */
+  /** Returns the delta that enables the flag, on behalf of {@code replica}. */
   public EnableWinsFlag enable(ReplicaId replica) {
     return with(Causal.delta(DotSet.of(causal.next(replica)), dotsIn(store())));
   }
 
-  /** Returns the delta that switches the flag off by removing the enables observed here. */
+  /** Returns the delta that disables the flag by removing all observed enables. */
   public EnableWinsFlag disable() {
     return clear();
   }
 
-  /** Returns whether the flag is on. */
+  /** Returns whether the flag is enabled. */
   public boolean isEnabled() {
     return !store().isEmpty();
   }

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A counter that only grows: each replica counts its own increments, and the value is the sum.
+ * A grow-only counter. Each replica counts its own increments, and the value is their sum.
  *
  * <pre>{@code
  * GCounter visits = GCounter.empty();
@@ -20,11 +20,12 @@ import org.jspecify.annotations.Nullable;
  * BigInteger all = onPhone.merge(onLaptop).value();       // 5
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas (see {@link Crdt}). With {@code r} replicas,
- * an increment and the merge of its delta cost O(log r), the value O(r). Exact beyond 64 bits. A
- * replica id must have one writer, whose increments follow each other: of two increments made from
- * the same state under one id, only one counts. See Shapiro et al., <em>A Comprehensive Study of
- * Convergent and Commutative Replicated Data Types</em> (2011), specification 6.
+ * <p>Immutable and thread-safe. Mutators return deltas (see {@link Crdt}). With {@code r}
+ * replicas, an increment and the merge of its delta cost O(log r), and reading the value costs
+ * O(r). Values have arbitrary precision. Each replica id must have a single writer that
+ * increments sequentially: if two increments are derived from the same state under the same id,
+ * only the larger takes effect. See Shapiro et al., <em>A Comprehensive Study of Convergent and
+ * Commutative Replicated Data Types</em> (2011), specification 6.
  */
 public final class GCounter implements Crdt<GCounter> {
   private static final GCounter EMPTY = new GCounter(PersistentMap.empty());
@@ -44,7 +45,7 @@ public final class GCounter implements Crdt<GCounter> {
   /**
    * Creates a counter from its parts.
    *
-   * @param counts by replica, the sum of its increments
+   * @param counts the sum of each replica's increments
    * @throws IllegalArgumentException if a count is not positive
    */
   public static GCounter of(Map<ReplicaId, BigInteger> counts) {
@@ -96,7 +97,7 @@ public final class GCounter implements Crdt<GCounter> {
     return Collections.unmodifiableSortedMap(sorted);
   }
 
-  /** Returns the greater count of each replica. */
+  /** Merges by taking the maximum count of each replica. */
   @Override
   public GCounter merge(GCounter other) {
     PersistentMap<ReplicaId, BigInteger> merged = counts.merge(other.counts, BigInteger::max);

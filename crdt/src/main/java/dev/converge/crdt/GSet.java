@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set that only grows; merging is the union.
+ * A grow-only set. Merging computes the union.
  *
  * <pre>{@code
  * GSet<String> seen = GSet.empty();
@@ -19,11 +19,12 @@ import org.jspecify.annotations.Nullable;
  * boolean known = seen.contains("message-1");             // true
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas (see {@link Crdt}). Adding, asking and
- * merging a delta cost O(delta · log n). See Shapiro et al., <em>A Comprehensive Study of
+ * <p>Immutable and thread-safe. Mutators return deltas (see {@link Crdt}). Adds, lookups and
+ * delta merges cost O(delta · log n). See Shapiro et al., <em>A Comprehensive Study of
  * Convergent and Commutative Replicated Data Types</em> (2011), specification 11.
  *
- * @param <E> the elements: immutable, with {@code equals} and {@code hashCode}
+ * @param <E> the element type, which must be immutable and implement {@code equals} and {@code
+ *     hashCode}
  */
 public final class GSet<E> implements Crdt<GSet<E>>, Iterable<E> {
   private static final GSet<?> EMPTY = new GSet<>(PersistentSet.empty());
@@ -34,7 +35,7 @@ public final class GSet<E> implements Crdt<GSet<E>>, Iterable<E> {
     this.elements = elements;
   }
 
-  /** Returns the set without elements. */
+  /** Returns the empty set. */
   @SuppressWarnings("unchecked") // It holds no element.
   public static <E> GSet<E> empty() {
     return (GSet<E>) EMPTY;
@@ -117,7 +118,7 @@ public final class GSet<E> implements Crdt<GSet<E>>, Iterable<E> {
     return elements.hashCode();
   }
 
-  /** Returns the elements, {@code [a, b]}. */
+  /** Formats the elements as {@code [a, b]}. */
   @Override
   public String toString() {
     return elements.toString();

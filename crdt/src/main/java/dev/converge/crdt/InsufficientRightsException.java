@@ -4,9 +4,9 @@ import dev.converge.crdt.clock.ReplicaId;
 import java.math.BigInteger;
 
 /**
- * A replica wanted to take or hand on more of a {@link BoundedCounter} than it has rights to.
- * Nothing has changed. The caller may take less, wait for a transfer, or ask a replica that has
- * rights for one.
+ * Thrown when a replica tries to decrement or transfer more of a {@link BoundedCounter} than
+ * its rights allow. The counter is unchanged. The caller can use a smaller amount, or retry
+ * after another replica has transferred rights.
  */
 public final class InsufficientRightsException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
@@ -39,7 +39,7 @@ public final class InsufficientRightsException extends IllegalStateException {
     return wanted;
   }
 
-  /** Returns the amount that the replica has rights to. */
+  /** Returns the rights that the replica holds. */
   public BigInteger rights() {
     return rights;
   }

@@ -10,11 +10,12 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 
 /**
- * A set with add and remove in which time decides: an element is in the set if the last write about
- * it, by (hybrid time, replica id), is an add.
+ * A last-writer-wins set. An element is present if its latest write, ordered by hybrid
+ * timestamp and then by replica id, is an add.
  *
- * <p>For presence and likes, where what was done last is what is meant, and nothing depends on it.
- * A clock that runs ahead wins; where that matters, take an {@link ORSet} or an {@link RWSet}.
+ * <p>Use it for non-critical data, such as presence or likes, where the most recent action
+ * should win. A replica whose clock runs ahead wins conflicts; if that is unacceptable, use an
+ * {@link ORSet} or an {@link RWSet}.
  *
  * <pre>{@code
  * LWWElementSet<String> online = LWWElementSet.empty();
@@ -26,21 +27,21 @@ import dev.converge.crdt.clock.ReplicaId;
  * boolean in = left.merge(back).contains("ann");          // true
  * }</pre>
  *
- * <p><b>Removal records.</b> A removal has to be remembered with its time, as an older add may
- * still be under way. The record goes when a later add replaces it, when {@link #clear} or the
- * removal of a key of an {@link ORMap} takes it away, or when {@link #forget} is told that the
- * removal is causally stable. So the set holds, besides its elements, a record of every element
- * that was ever removed and neither added again nor forgotten (more than one only after concurrent
- * removals, at most one for each replica). {@code forget} says what its caller must know; with it,
- * writers must let their clocks observe what they merge, or a write with an older time than a
- * forgotten removal shows.
+ * <p><b>Removal records.</b> The set keeps a timestamped record (tombstone) of each removal,
+ * because an older add may still be in flight. The record is deleted by a later add, by {@link
+ * #clear}, by the removal of an enclosing {@link ORMap} key, or by {@link #forget} once the
+ * removal is causally stable. Until then, the set holds one record for each removed element, or
+ * up to one per replica after concurrent removals. See {@code forget} for its precondition. If
+ * you use it, writers must also have their clocks observe the timestamps that they merge;
+ * otherwise a write that is older than a forgotten removal becomes visible.
  *
  * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). Adding, removing, asking and merging a delta cost O(delta · log
- * n). See Shapiro et al., <em>A Comprehensive Study of Convergent and Commutative Replicated Data
- * Types</em> (2011), section 3.3.3; Kulkarni et al. (2014) for the time.
+ * dev.converge.crdt.algebra.Crdt}). Adds, removals, lookups and delta merges cost O(delta · log
+ * n). See Shapiro et al., <em>A Comprehensive Study of Convergent and Commutative Replicated
+ * Data Types</em> (2011), section 3.3.3; Kulkarni et al. (2014) for hybrid timestamps.
  *
- * @param <E> the elements: immutable, with {@code equals} and {@code hashCode}
+ * @param <E> the element type, which must be immutable and implement {@code equals} and {@code
+ *     hashCode}
  */
 public final class LWWElementSet<E> extends RecordedSet<E, Timestamped<Boolean>, LWWElementSet<E>> {
   private static final CausalType<LWWElementSet<Object>> TYPE =
@@ -59,7 +60,7 @@ public final class LWWElementSet<E> extends RecordedSet<E, Timestamped<Boolean>,
     return LWWElementSet.<E>type().empty();
   }
 
-  /** Returns the type of sets in a map, which also restores one from its parts. */
+  /** Returns the type descriptor, used to nest sets in a map and to restore one from its state. */
   @SuppressWarnings({"unchecked", "rawtypes"}) // It treats all elements alike.
   public static <E> CausalType<LWWElementSet<E>> type() {
     return (CausalType) TYPE;
@@ -108,17 +109,17 @@ public final class LWWElementSet<E> extends RecordedSet<E, Timestamped<Boolean>,
   }
 
   /**
-   * Returns the delta that adds {@code element} at {@code time}, on behalf of {@code replica}. It
-   * shows only if {@code time} is later than what has been written about the element: let the clock
-   * observe that first. O(log n).
+   * Returns the delta that adds {@code element} at {@code time}, on behalf of {@code replica}.
+   * The add wins only if {@code time} is later than the element's previous writes, so have the
+   * clock observe their timestamps first. O(log n).
    */
   public LWWElementSet<E> add(ReplicaId replica, HybridTimestamp time, E element) {
     return write(replica, time, element, true);
   }
 
   /**
-   * Returns the delta that removes {@code element} at {@code time}, on behalf of {@code replica},
-   * whether present or not: it beats all adds that are older. O(log n).
+   * Returns the delta that removes {@code element} at {@code time}, on behalf of {@code replica}.
+   * The removal wins over all older adds, even if the element is currently absent. O(log n).
    */
   public LWWElementSet<E> remove(ReplicaId replica, HybridTimestamp time, E element) {
     return write(replica, time, element, false);

@@ -17,11 +17,12 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * A map of plain values: under each key, the write shows that is last by (hybrid time, replica id).
+ * A last-writer-wins map of plain values. Each key has the value of its latest write, ordered
+ * by hybrid timestamp and then by replica id.
  *
- * <p>Removing a key takes away the writes that are seen here. A write that is concurrent with the
- * removal survives it, whatever its time, so a removed key leaves no record. An {@link ORMap} of
- * {@link CausalLWWRegister}s does the same; this is smaller to use.
+ * <p>Removing a key removes the writes observed locally. A concurrent write survives the
+ * removal regardless of its timestamp, so removed keys leave no tombstones. The map behaves
+ * like an {@link ORMap} of {@link CausalLWWRegister}s, with a simpler API.
  *
  * <pre>{@code
  * LWWMap<String, String> settings = LWWMap.empty();
@@ -34,13 +35,14 @@ import java.util.stream.StreamSupport;
  * }</pre>
  *
  * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). Putting, removing, asking and merging a delta cost O(delta ·
- * log n). Concurrent writes under one key stay side by side, unseen, until the next write or
- * removal, as in {@link CausalLWWRegister}, which says why. See Almeida, Shoker, Baquero, <em>Delta
- * State Replicated Data Types</em> (2018), section 7; Kulkarni et al. (2014) for the time.
+ * dev.converge.crdt.algebra.Crdt}). Puts, removals, lookups and delta merges cost O(delta · log
+ * n). Concurrent writes to a key are retained, hidden, until the next write or removal; {@link
+ * CausalLWWRegister} explains why. See Almeida, Shoker, Baquero, <em>Delta State Replicated
+ * Data Types</em> (2018), section 7; Kulkarni et al. (2014) for hybrid timestamps.
  *
- * @param <K> the keys: immutable, with {@code equals} and {@code hashCode}
- * @param <T> the values: immutable, with {@code equals} by meaning
+ * @param <K> the key type, which must be immutable and implement {@code equals} and {@code
+ *     hashCode}
+ * @param <T> the value type, which must be immutable and implement {@code equals} by value
  */
 public final class LWWMap<K, T> extends CausalValue<LWWMap<K, T>, DotMap<K, DotFun<Timestamped<T>>>>
     implements Iterable<Map.Entry<K, T>> {
@@ -60,7 +62,7 @@ public final class LWWMap<K, T> extends CausalValue<LWWMap<K, T>, DotMap<K, DotF
     return LWWMap.<K, T>type().empty();
   }
 
-  /** Returns the type of maps in a map, which also restores one from its parts. */
+  /** Returns the type descriptor, used to nest maps in a map and to restore one from its state. */
   @SuppressWarnings({"unchecked", "rawtypes"}) // It treats all keys and values alike.
   public static <K, T> CausalType<LWWMap<K, T>> type() {
     return (CausalType) TYPE;
@@ -72,9 +74,9 @@ public final class LWWMap<K, T> extends CausalValue<LWWMap<K, T>, DotMap<K, DotF
   }
 
   /**
-   * Returns the delta that writes {@code value} under {@code key}, on behalf of {@code replica}. It
-   * shows only if {@code time} is later than {@link #time} of the key: let the clock observe that
-   * first. O(log n).
+   * Returns the delta that writes {@code value} under {@code key}, on behalf of {@code replica}.
+   * The write wins only if {@code time} is later than the key's {@link #time}, so have the clock
+   * observe that timestamp first. O(log n).
    */
   public LWWMap<K, T> put(ReplicaId replica, HybridTimestamp time, K key, T value) {
     Dot dot = causal.next(replica);
@@ -89,8 +91,8 @@ public final class LWWMap<K, T> extends CausalValue<LWWMap<K, T>, DotMap<K, DotF
   }
 
   /**
-   * Returns the delta that removes {@code key}: it takes away the writes seen here. The delta is
-   * empty if the key is absent. O(log n).
+   * Returns the delta that removes the observed writes to {@code key}. The delta is empty if the
+   * key is absent. O(log n).
    */
   public LWWMap<K, T> remove(K key) {
     return with(Causal.remove(causal, key));
@@ -108,7 +110,7 @@ public final class LWWMap<K, T> extends CausalValue<LWWMap<K, T>, DotMap<K, DotF
     return last == null ? Optional.empty() : Optional.of(last.getValue().time());
   }
 
-  /** Returns whether there is something under {@code key}. O(log n). */
+  /** Returns whether {@code key} is present. O(log n). */
   public boolean containsKey(K key) {
     return store().containsKey(key);
   }
@@ -144,7 +146,7 @@ public final class LWWMap<K, T> extends CausalValue<LWWMap<K, T>, DotMap<K, DotF
     return stream().iterator();
   }
 
-  /** Calls {@code action} for each key and what shows under it. O(n). */
+  /** Calls {@code action} for each key and its winning value. O(n). */
   public void forEach(BiConsumer<? super K, ? super T> action) {
     stream().forEach(e -> action.accept(e.getKey(), e.getValue()));
   }

@@ -8,11 +8,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A register in which the last write wins: last by (hybrid time, replica id), one total order.
+ * A last-writer-wins register. Writes are totally ordered by hybrid timestamp and then by
+ * replica id.
  *
- * <p>One order for all is what makes it a join. "By vector clock, and by wall clock only if
- * concurrent" is not associative, and replicas that use it part. Concurrent writes that lose are
- * gone; where they must not be, this is the wrong type.
+ * <p>A single total order is what makes the merge a join. Comparing vector clocks first, and
+ * wall-clock time only for concurrent writes, is not associative and lets replicas diverge.
+ * Concurrent writes that lose are discarded; to keep them, use an {@link MVRegister}.
  *
  * <pre>{@code
  * HybridLogicalClock clock = HybridLogicalClock.START.tick(nowMillis);
@@ -24,11 +25,11 @@ import org.jspecify.annotations.Nullable;
  * String shown = title.value().orElse("(untitled)");      // Final
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas (see {@link Crdt}). O(1). See Shapiro et
- * al., <em>A Comprehensive Study of Convergent and Commutative Replicated Data Types</em> (2011),
- * specification 8; Kulkarni et al. (2014) for the time.
+ * <p>Immutable and thread-safe. Mutators return deltas (see {@link Crdt}). All operations are
+ * O(1). See Shapiro et al., <em>A Comprehensive Study of Convergent and Commutative Replicated
+ * Data Types</em> (2011), specification 8; Kulkarni et al. (2014) for hybrid timestamps.
  *
- * @param <T> the value: immutable, with {@code equals} by meaning
+ * @param <T> the value type, which must be immutable and implement {@code equals} by value
  */
 public final class LWWRegister<T> implements Crdt<LWWRegister<T>> {
   private static final LWWRegister<?> EMPTY = new LWWRegister<>(null);
@@ -60,9 +61,9 @@ public final class LWWRegister<T> implements Crdt<LWWRegister<T>> {
   }
 
   /**
-   * Returns the delta that writes {@code value}, on behalf of {@code replica}. It shows only if
-   * {@code time} is later than {@link #time}: let the clock observe that first. A replica must not
-   * write twice at one time.
+   * Returns the delta that writes {@code value}, on behalf of {@code replica}. The write wins
+   * only if {@code time} is later than {@link #time}, so have the clock observe that timestamp
+   * first. A replica must not use the same timestamp for two writes.
    */
   public LWWRegister<T> set(ReplicaId replica, HybridTimestamp time, T value) {
     return of(replica, time, value);
@@ -84,10 +85,10 @@ public final class LWWRegister<T> implements Crdt<LWWRegister<T>> {
   }
 
   /**
-   * Returns the later of the two writes.
+   * Returns the register with the later write.
    *
-   * @throws IllegalStateException if one replica has written two values at one time: neither is the
-   *     last
+   * @throws IllegalStateException if one replica has written two different values with the same
+   *     timestamp
    */
   @Override
   public LWWRegister<T> merge(LWWRegister<T> other) {

@@ -13,11 +13,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A register that loses no concurrent write: writes that have not seen each other stand side by
- * side as <em>siblings</em>, until someone who sees them all writes again.
+ * A multi-value register. Concurrent writes are all kept as <em>siblings</em> until a write
+ * that has observed them replaces them.
  *
- * <p>For values where a person or a rule must choose, not a clock. A write replaces the siblings
- * that its writer has seen, and no others; so the conflict is resolved by writing.
+ * <p>Use it when a user or an application rule should resolve conflicts instead of a clock. A
+ * write replaces only the siblings that its writer has observed, so writing a new value
+ * resolves the conflict.
  *
  * <pre>{@code
  * MVRegister<String> name = MVRegister.empty();
@@ -29,13 +30,13 @@ import java.util.TreeMap;
  * }</pre>
  *
  * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). With {@code w} siblings, all operations cost O(w); {@code w} is
- * at most the number of replicas. Can live in an {@link ORMap}. See DeCandia et al.,
- * <em>Dynamo</em> (2007), section 4.4; Shapiro et al., <em>A Comprehensive Study of Convergent and
- * Commutative Replicated Data Types</em> (2011), specification 10; Almeida, Shoker, Baquero,
- * <em>Delta State Replicated Data Types</em> (2018), section 7.
+ * dev.converge.crdt.algebra.Crdt}). With {@code w} siblings, all operations cost O(w), and
+ * {@code w} is at most the number of replicas. The register can be nested in an {@link ORMap}.
+ * See DeCandia et al., <em>Dynamo</em> (2007), section 4.4; Shapiro et al., <em>A Comprehensive
+ * Study of Convergent and Commutative Replicated Data Types</em> (2011), specification 10;
+ * Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7.
  *
- * @param <T> the value: immutable, with {@code equals} by meaning
+ * @param <T> the value type, which must be immutable and implement {@code equals} by value
  */
 public final class MVRegister<T> extends CausalValue<MVRegister<T>, DotFun<T>> {
   private static final CausalType<MVRegister<Object>> TYPE =
@@ -50,7 +51,7 @@ public final class MVRegister<T> extends CausalValue<MVRegister<T>, DotFun<T>> {
     return MVRegister.<T>type().empty();
   }
 
-  /** Returns the type of registers in a map, which also restores one from its parts. */
+  /** Returns the type descriptor, used to nest registers in a map and to restore one from its state. */
   @SuppressWarnings({"unchecked", "rawtypes"}) // It treats all values alike.
   public static <T> CausalType<MVRegister<T>> type() {
     return (CausalType) TYPE;
@@ -62,8 +63,8 @@ public final class MVRegister<T> extends CausalValue<MVRegister<T>, DotFun<T>> {
   }
 
   /**
-   * Returns the delta that writes {@code value}, on behalf of {@code replica}, over all siblings
-   * that are seen here.
+   * Returns the delta that replaces all observed siblings with {@code value}, on behalf of {@code
+   * replica}.
    */
   public MVRegister<T> set(ReplicaId replica, T value) {
     DotFun<T> write = DotFun.of(causal.next(replica), Objects.requireNonNull(value, "value"));
@@ -82,12 +83,12 @@ public final class MVRegister<T> extends CausalValue<MVRegister<T>, DotFun<T>> {
     return Collections.unmodifiableSet(new LinkedHashSet<>(byDot.values()));
   }
 
-  /** Returns whether there are siblings that differ. */
+  /** Returns whether the register has more than one distinct value. */
   public boolean hasConflict() {
     return values().size() > 1;
   }
 
-  /** Returns the siblings, {@code [Ann, Anne]}. */
+  /** Formats the siblings as {@code [Ann, Anne]}. */
   @Override
   public String toString() {
     return values().toString();

@@ -16,12 +16,12 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * A map of replicated values, which can be nested to any depth.
+ * An observed-remove map of CRDTs, which can be nested to any depth.
  *
- * <p>A key is there as long as something under it is. Removing a key takes away all writes under it
- * that have been seen here; an update that is concurrent with the removal survives it. A removed
- * key leaves no tombstone and can be used again; what was written before the removal and arrives
- * late stays removed. All of it is under one causal context, the map's.
+ * <p>A key is present as long as its value contains a live write. Removing a key removes all
+ * writes to it that have been observed locally; a concurrent update survives. A removed key
+ * leaves no tombstone and can be reused, and a delayed delta for a removed write has no effect.
+ * All values share the map's causal context.
  *
  * <pre>{@code
  * ORMap<String, ORSet<String>> carts = ORMap.empty(ORSet.type());
@@ -29,14 +29,14 @@ import java.util.stream.StreamSupport;
  * carts = carts.merge(carts.remove("cart-17"));
  * }</pre>
  *
- * <p>A map whose values are of different types is an {@code ORMap<K, Variant>}; see {@link
- * Variant}.
+ * <p>To store values of different types, use an {@code ORMap<K, Variant>}; see {@link Variant}.
  *
  * <p>Immutable and thread-safe. Mutators return deltas. See Almeida, Shoker, Baquero, <em>Delta
  * State Replicated Data Types</em> (2018), section 7.
  *
- * @param <K> the keys: immutable, with {@code equals} and {@code hashCode}
- * @param <V> the values
+ * @param <K> the key type, which must be immutable and implement {@code equals} and {@code
+ *     hashCode}
+ * @param <V> the value type
  */
 public final class ORMap<K, V extends CausalCrdt<V>>
     extends CausalValue<ORMap<K, V>, DotMap<K, DotStore>> implements Iterable<Map.Entry<K, V>> {
@@ -52,7 +52,7 @@ public final class ORMap<K, V extends CausalCrdt<V>>
     return ORMap.<K, V>type(valueType).empty();
   }
 
-  /** Returns the type of maps in a map, which also restores one from its parts. */
+  /** Returns the type descriptor, used to nest maps in a map and to restore one from its state. */
   public static <K, V extends CausalCrdt<V>> CausalType<ORMap<K, V>> type(CausalType<V> valueType) {
     return CausalType.of(
         "ormap",
@@ -66,7 +66,7 @@ public final class ORMap<K, V extends CausalCrdt<V>>
     return new ORMap<>(valueType, state);
   }
 
-  /** Returns the value of {@code key}; empty if the key is not there. O(log n). */
+  /** Returns the value of {@code key}; empty if the key is absent. O(log n). */
   public Optional<V> get(K key) {
     return containsKey(key) ? Optional.of(valueOf(key)) : Optional.empty();
   }
@@ -76,13 +76,13 @@ public final class ORMap<K, V extends CausalCrdt<V>>
   }
 
   /**
-   * Returns the delta that changes the value of {@code key}; costs what {@code mutation} costs, and
-   * O(log n).
+   * Returns the delta that changes the value of {@code key}. O(log n) plus the cost of {@code
+   * mutation}.
    *
-   * @param mutation given the value, or the empty one if the key is not there, returns the delta of
-   *     the change. Several changes are one delta after the other, each made from the value with
-   *     the deltas before merged: {@code v -> { var d = v.add(r, 1); return
-   *     d.merge(v.merge(d).add(r, 2)); }}
+   * @param mutation receives the current value, or the empty value if the key is absent, and
+   *     returns a delta. To combine several changes, derive each delta from the value merged with
+   *     the previous deltas: {@code v -> { var d = v.add(r, 1); return d.merge(v.merge(d).add(r,
+   *     2)); }}
    */
   public ORMap<K, V> update(K key, UnaryOperator<V> mutation) {
     V delta = mutation.apply(valueOf(key));
@@ -90,14 +90,14 @@ public final class ORMap<K, V extends CausalCrdt<V>>
   }
 
   /**
-   * Returns the delta that removes {@code key}: it takes away all that is seen under it here. The
-   * delta is empty if the key is absent. O(size of the value · log n).
+   * Returns the delta that removes all observed writes under {@code key}. The delta is empty if
+   * the key is absent. O(size of the value · log n).
    */
   public ORMap<K, V> remove(K key) {
     return with(Causal.remove(causal, key));
   }
 
-  /** Returns whether there is something under {@code key}. O(log n). */
+  /** Returns whether {@code key} is present. O(log n). */
   public boolean containsKey(K key) {
     return store().containsKey(key);
   }
@@ -137,10 +137,10 @@ public final class ORMap<K, V extends CausalCrdt<V>>
   }
 
   /**
-   * Calls {@code action} for each key whose value may differ between this map and {@code other}:
-   * that is added, removed or changed. Parts that both share are skipped, so of a map and its
-   * descendant this costs O(changes · log n), and keys of equal values are told only where the maps
-   * came to be apart.
+   * Calls {@code action} for each key that may have been added, removed or changed between this
+   * map and {@code other}. Shared structure is skipped, so comparing a map with one derived from
+   * it costs O(changes · log n). Keys with equal values may be reported if the maps were built
+   * independently.
    */
   public void forEachChangedKey(ORMap<K, V> other, Consumer<? super K> action) {
     store().forEachChangedKey(other.store(), action);

@@ -10,11 +10,11 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * A set with add and remove in which, of an add and a concurrent remove of one element, the add
- * wins: a removal takes away the adds that it has seen, and no others.
+ * An observed-remove (add-wins) set. A removal affects only the adds that it has observed, so a
+ * concurrent add of the same element wins.
  *
- * <p>For shopping carts, members, tags. Keeps no tombstones: its size is that of its elements, each
- * with a dot for each concurrent add, and of a causal context.
+ * <p>Use it for shopping carts, members or tags. The set keeps no tombstones: it stores its
+ * elements, one dot for each concurrent add, and a causal context.
  *
  * <pre>{@code
  * ORSet<String> tags = ORSet.empty();
@@ -25,10 +25,12 @@ import java.util.List;
  * }</pre>
  *
  * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). See Bieniusa et al., <em>An Optimized Conflict-free Replicated
- * Set</em> (2012); Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018).
+ * dev.converge.crdt.algebra.Crdt}). See Bieniusa et al., <em>An Optimized Conflict-free
+ * Replicated Set</em> (2012); Almeida, Shoker, Baquero, <em>Delta State Replicated Data
+ * Types</em> (2018).
  *
- * @param <E> the elements: immutable, with {@code equals} and {@code hashCode}
+ * @param <E> the element type, which must be immutable and implement {@code equals} and {@code
+ *     hashCode}
  */
 public final class ORSet<E> extends DottedSet<E, ORSet<E>> {
   private static final CausalType<ORSet<Object>> TYPE =
@@ -43,7 +45,7 @@ public final class ORSet<E> extends DottedSet<E, ORSet<E>> {
     return ORSet.<E>type().empty();
   }
 
-  /** Returns the type of sets in a map, which also restores one from its parts. */
+  /** Returns the type descriptor, used to nest sets in a map and to restore one from its state. */
   @SuppressWarnings({"unchecked", "rawtypes"}) // It treats all elements alike.
   public static <E> CausalType<ORSet<E>> type() {
     return (CausalType) TYPE;
@@ -55,14 +57,14 @@ public final class ORSet<E> extends DottedSet<E, ORSet<E>> {
   }
 
   /**
-   * Returns the delta that removes {@code element}: it takes away the adds seen here. The delta is
-   * empty if the element is absent. O(log n).
+   * Returns the delta that removes the observed adds of {@code element}. The delta is empty if
+   * the element is absent. O(log n).
    */
   public ORSet<E> remove(E element) {
     return with(Causal.remove(causal, element));
   }
 
-  /** Returns the delta that removes these elements: one delta for all. O(elements · log n). */
+  /** Returns a single delta that removes all of {@code elements}. O(elements · log n). */
   public ORSet<E> removeAll(Collection<? extends E> elements) {
     List<Dot> dots = new ArrayList<>();
     for (E element : elements) {

@@ -5,7 +5,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import java.math.BigInteger;
 
 /**
- * A counter that goes up and down: two grow-only counters, one of increments and one of decrements.
+ * A counter that supports increments and decrements, implemented as two grow-only counters.
  *
  * <pre>{@code
  * PNCounter votes = PNCounter.empty();
@@ -14,13 +14,13 @@ import java.math.BigInteger;
  * BigInteger sum = votes.merge(up).merge(down).value();   // 2
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas (see {@link Crdt}). Costs are those of
- * {@link GCounter}, and so is the duty: one writer for one replica id. See Shapiro et al., <em>A
- * Comprehensive Study of Convergent and Commutative Replicated Data Types</em> (2011),
- * specification 7.
+ * <p>Immutable and thread-safe. Mutators return deltas (see {@link Crdt}). The costs are those
+ * of {@link GCounter}, and each replica id must likewise have a single writer. See Shapiro et
+ * al., <em>A Comprehensive Study of Convergent and Commutative Replicated Data Types</em>
+ * (2011), specification 7.
  *
- * @param increments how much each replica has added
- * @param decrements how much each replica has taken away
+ * @param increments the total increments of each replica
+ * @param decrements the total decrements of each replica
  */
 public record PNCounter(GCounter increments, GCounter decrements) implements Crdt<PNCounter> {
   private static final PNCounter EMPTY = new PNCounter(GCounter.empty(), GCounter.empty());
@@ -66,7 +66,7 @@ public record PNCounter(GCounter increments, GCounter decrements) implements Crd
     return new PNCounter(GCounter.empty(), decrements.increment(replica, by));
   }
 
-  /** Returns the sum of all increments less the sum of all decrements. */
+  /** Returns the sum of all increments minus the sum of all decrements. */
   public BigInteger value() {
     return increments.value().subtract(decrements.value());
   }

@@ -9,12 +9,12 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 
 /**
- * A set with add and remove in which, of an add and a concurrent remove of one element, the remove
- * wins: an element is in the set if somebody has added it, and nobody removed it without seeing
- * that.
+ * A remove-wins set. A removal wins over a concurrent add of the same element, so an element is
+ * present only if it was added after every removal of it had been observed.
  *
- * <p>For permissions, blocklists and subscriptions, where a wrong "in" is worse than a wrong "out".
- * Of an element that is not here, a removal counts too: it beats adds that it has not seen.
+ * <p>Use it for permissions, blocklists or subscriptions, where wrongly including an element is
+ * worse than wrongly excluding it. Removing an absent element also takes effect against
+ * concurrent adds.
  *
  * <pre>{@code
  * RWSet<String> admins = RWSet.empty();
@@ -24,20 +24,22 @@ import dev.converge.crdt.clock.ReplicaId;
  * boolean in = removed.merge(added).contains("ann");      // false
  * }</pre>
  *
- * <p><b>Removal records.</b> A removal has to be remembered, as an add that it beats may still be
- * under way. The record goes when the element is added again, when {@link #clear} or the removal of
- * a key of an {@link ORMap} takes it away, or when {@link #forget} is told that the removal is
- * causally stable. So the set holds, besides its elements, at most one record for each replica and
- * each element that was ever removed and neither added again nor forgotten; without {@code forget}
- * it grows with every name that was ever removed. {@code forget} says what its caller must know.
+ * <p><b>Removal records.</b> The set keeps a record (tombstone) of each removal, because a
+ * concurrent add may still be in flight. The record is deleted by a later add, by {@link
+ * #clear}, by the removal of an enclosing {@link ORMap} key, or by {@link #forget} once the
+ * removal is causally stable. Until then, the set holds up to one record per replica for each
+ * removed element, so without {@code forget} it grows with every distinct element removed. See
+ * {@code forget} for its precondition.
  *
  * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). Adding, removing, asking and merging a delta cost O(delta · log
+ * dev.converge.crdt.algebra.Crdt}). Adds, removals, lookups and delta merges cost O(delta · log
  * n). See Bieniusa et al., <em>An Optimized Conflict-free Replicated Set</em> (2012); Almeida,
- * Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7; Baquero, Almeida,
- * Shoker, <em>Pure Operation-Based Replicated Data Types</em> (2017) for causal stability.
+ * Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7; Baquero,
+ * Almeida, Shoker, <em>Pure Operation-Based Replicated Data Types</em> (2017) for causal
+ * stability.
  *
- * @param <E> the elements: immutable, with {@code equals} and {@code hashCode}
+ * @param <E> the element type, which must be immutable and implement {@code equals} and {@code
+ *     hashCode}
  */
 public final class RWSet<E> extends RecordedSet<E, Boolean, RWSet<E>> {
   private static final CausalType<RWSet<Object>> TYPE =
@@ -52,7 +54,7 @@ public final class RWSet<E> extends RecordedSet<E, Boolean, RWSet<E>> {
     return RWSet.<E>type().empty();
   }
 
-  /** Returns the type of sets in a map, which also restores one from its parts. */
+  /** Returns the type descriptor, used to nest sets in a map and to restore one from its state. */
   @SuppressWarnings({"unchecked", "rawtypes"}) // It treats all elements alike.
   public static <E> CausalType<RWSet<E>> type() {
     return (CausalType) TYPE;
@@ -91,8 +93,9 @@ public final class RWSet<E> extends RecordedSet<E, Boolean, RWSet<E>> {
   }
 
   /**
-   * Returns the delta that removes {@code element}, on behalf of {@code replica}, whether present
-   * or not: it beats all adds that have not seen it. O(log n).
+   * Returns the delta that removes {@code element}, on behalf of {@code replica}. The removal
+   * wins over all adds that have not observed it, even if the element is currently absent. O(log
+   * n).
    */
   public RWSet<E> remove(ReplicaId replica, E element) {
     return write(replica, element, false);

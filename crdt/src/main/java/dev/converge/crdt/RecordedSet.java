@@ -30,13 +30,13 @@ abstract class RecordedSet<E, W, V extends RecordedSet<E, W, V>>
   abstract boolean isGoneForGood(DotFun<W> writes, CausalContext stable);
 
   /**
-   * Returns the delta that forgets the removal records of elements whose removals are in {@code
-   * stable}, and the older adds which those removals hide. What the set shows stays the same. O(n).
+   * Returns the delta that discards the removal records covered by {@code stable}, together with
+   * the older adds that they hide. The visible elements do not change. O(n).
    *
-   * <p>The caller's duty: {@code stable} may have a dot only if every replica has it, <em>and</em>
-   * everything that any replica wrote before it had it has been merged here. That is so for what is
-   * common to the contexts of whole states that were merged here, one of every other replica whose
-   * writes may still arrive:
+   * <p>The caller must ensure that {@code stable} contains a dot only if every replica has
+   * received it, <em>and</em> all writes that any replica made before receiving it have been
+   * merged into this set. To meet this precondition, merge the full state of every other replica
+   * whose writes may still arrive, and intersect their contexts:
    *
    * <pre>{@code
    * mine = mine.merge(fromLaptop).merge(fromTablet);
@@ -45,8 +45,8 @@ abstract class RecordedSet<E, W, V extends RecordedSet<E, W, V>>
    * mine = mine.merge(mine.forget(CausalContext.of(stable)));
    * }</pre>
    *
-   * <p>If a removal is forgotten too early, replicas still end equal, but an add that the removal
-   * should have beaten, and that comes later, is in the set.
+   * <p>If a removal is forgotten too early, replicas still converge, but a delayed add that
+   * should have lost to the removal becomes visible.
    */
   public final V forget(CausalContext stable) {
     List<Dot> forgotten = new ArrayList<>();
@@ -90,8 +90,8 @@ abstract class RecordedSet<E, W, V extends RecordedSet<E, W, V>>
   }
 
   /**
-   * Returns the elements, unmodifiable and in unspecified order. A view, which costs nothing but
-   * {@link #size}.
+   * Returns an unmodifiable view of the elements, in unspecified order. Creating it costs the
+   * same as {@link #size}.
    */
   public final Set<E> elements() {
     return Views.keys(this::present, size(), this::contains);
@@ -112,7 +112,7 @@ abstract class RecordedSet<E, W, V extends RecordedSet<E, W, V>>
     return elements().stream();
   }
 
-  /** Returns the elements, {@code [a, b]}. */
+  /** Formats the elements as {@code [a, b]}. */
   @Override
   public final String toString() {
     return elements().toString();

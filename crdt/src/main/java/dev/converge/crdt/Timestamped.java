@@ -10,9 +10,9 @@ import java.util.Objects;
  * Timestamped<String> write = new Timestamped<>(new HybridTimestamp(1_000, 0), "Ann");
  * }</pre>
  *
- * @param <T> the value: immutable, with {@code equals} by meaning
- * @param time when it was written
- * @param value what was written
+ * @param <T> the value type, which must be immutable and implement {@code equals} by value
+ * @param time the time of the write
+ * @param value the value written
  */
 public record Timestamped<T>(HybridTimestamp time, T value) {
   public Timestamped {

@@ -19,13 +19,13 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * A value whose type is chosen by whoever writes it first: what a map of values of different types
- * holds.
+ * A value whose CRDT type is chosen by its first writer. It lets a map hold values of different
+ * types.
  *
- * <p>If two replicas choose different types at the same time, both values are kept; all replicas
- * show the same one, that of the smallest creation dot, and the others are shadowed until they are
- * removed. A type that has been chosen leaves a mark (a dot) beside its value, so a set whose
- * elements are all gone is an empty set and not nothing.
+ * <p>If two replicas concurrently choose different types, both values are kept. All replicas
+ * expose the one with the smallest creation dot, and the others are shadowed until they are
+ * removed. Each chosen type is recorded by a marker (a dot) next to its value, so a set whose
+ * elements have all been removed remains an empty set instead of disappearing.
  *
  * <pre>{@code
  * ORMap<String, Variant> data = ORMap.empty(Variant.type());
@@ -33,11 +33,12 @@ import java.util.function.UnaryOperator;
  *     v -> v.update(replica, CausalPNCounter.type(), c -> c.increment(replica, 5))));
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas. With {@code t} types and {@code m} marks
- * (one a type, more only after concurrent creation), its own operations cost O(t + m).
+ * <p>Immutable and thread-safe. Mutators return deltas. With {@code t} types and {@code m}
+ * markers (one per type, or more after concurrent creation), the variant's own operations cost
+ * O(t + m).
  */
 public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>> {
-  /** The key of the marks; no type can have this name. */
+  /** The key under which the type markers are stored. It is reserved and cannot be a type name. */
   public static final String MARKS = "@created";
 
   private static final CausalType<Variant> TYPE =
@@ -53,8 +54,9 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
   }
 
   /**
-   * Returns the type of variants in a map, which also restores one from its parts. It checks the
-   * marks; the values under the names of types are for {@link CausalType#check} of those types.
+   * Returns the type descriptor, used to nest variants in a map and to restore one from its
+   * state. It validates only the markers; validate each value with {@link CausalType#check} of
+   * its type.
    */
   public static CausalType<Variant> type() {
     return TYPE;
@@ -95,10 +97,10 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
   }
 
   /**
-   * Returns the delta that changes the value of {@code type}, and marks the type as chosen if it is
-   * not.
+   * Returns the delta that changes the value of {@code type} and, if necessary, marks the type as
+   * chosen.
    *
-   * @param mutation given the value, or the empty one, returns the delta of the change
+   * @param mutation receives the current or empty value and returns a delta
    */
   public <V extends CausalCrdt<V>> Variant update(
       ReplicaId replica, CausalType<V> type, UnaryOperator<V> mutation) {
@@ -113,14 +115,17 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
     return mark.merge(with(Causal.nested(marked.causal, type.name(), delta.causal())));
   }
 
-  /** Returns the delta that marks {@code type} as chosen: an empty value of that type. */
+  /**
+   * Returns the delta that marks {@code type} as chosen, which creates an empty value of that
+   * type.
+   */
   public Variant mark(ReplicaId replica, CausalType<?> type) {
     Shapes.require(!type.name().equals(MARKS), () -> "no type can be named " + MARKS);
     DotStore mark = DotFun.of(causal.next(replica), type.name());
     return with(Causal.delta(DotMap.of(MARKS, mark), List.of()));
   }
 
-  /** Returns the delta that removes the value of {@code type}, as far as it is seen here. */
+  /** Returns the delta that removes the observed value and markers of {@code type}. */
   public Variant remove(CausalType<?> type) {
     List<Dot> dots = new ArrayList<>();
     marks()
@@ -138,7 +143,7 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
   }
 
   /**
-   * Returns the value of {@code type}, shown or shadowed; empty if that type has not been chosen.
+   * Returns the value of {@code type}, even if shadowed; empty if that type has not been chosen.
    */
   public <V extends CausalCrdt<V>> Optional<V> get(CausalType<V> type) {
     return isMarked(type.name()) || store().containsKey(type.name())
@@ -147,7 +152,8 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
   }
 
   /**
-   * Returns whether that type has been chosen once, and no other. O(1), where {@link #types} sorts.
+   * Returns whether {@code type} is the only type and has exactly one marker. O(1), unlike {@link
+   * #types}.
    */
   public boolean isOnly(CausalType<?> type) {
     DotStore marks = store().get(MARKS);
@@ -157,12 +163,14 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
         && store().keyCount() == (store().containsKey(type.name()) ? 2 : 1);
   }
 
-  /** Returns the name of the type that all replicas show; empty if there is none. */
+  /**
+   * Returns the name of the visible type, which is the same on all replicas; empty if unwritten.
+   */
   public Optional<String> shown() {
     return types().stream().findFirst();
   }
 
-  /** Returns the names of the chosen types: first the one shown, then the shadowed ones. */
+  /** Returns the names of the chosen types: first the visible one, then the shadowed ones. */
   public List<String> types() {
     TreeMap<String, Dot> creation = new TreeMap<>();
     marks().forEach((dot, name) -> creation.merge(name, dot, Variant::smaller));
@@ -185,7 +193,7 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
     return a.compareTo(b) <= 0 ? a : b;
   }
 
-  /** Formats each type as {@code type=store}, the shown one first. */
+  /** Formats each type as {@code type=store}, starting with the visible one. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();

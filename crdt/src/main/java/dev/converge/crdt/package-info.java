@@ -1,15 +1,17 @@
 /**
- * Conflict-free replicated data types: immutable values whose {@code merge} is a join, so replicas
- * that have seen the same operations, in whatever order and however often, hold equal values.
+ * Conflict-free replicated data types (CRDTs): immutable values whose {@code merge} is a join.
+ * Replicas that have received the same operations hold equal values, regardless of order and
+ * duplication.
  *
- * <p>Most users need one of the types here and {@link dev.converge.crdt.clock.ReplicaId} to say who
- * writes. Inside an {@link dev.converge.crdt.ORMap} live the types with a {@code type()}, which can
- * be removed and used again; {@link dev.converge.crdt.GCounter}, {@link
- * dev.converge.crdt.PNCounter}, {@link dev.converge.crdt.GSet} and {@link
- * dev.converge.crdt.LWWRegister} have a causal twin for that, and {@link
- * dev.converge.crdt.BoundedCounter} stands alone. Clocks are in {@link dev.converge.crdt.clock},
- * lists and text in {@link dev.converge.crdt.sequence}; {@link dev.converge.crdt.binary} and {@code
- * dev.converge.crdt.json} write and read all of them.
+ * <p>Most applications need only one of these types and a {@link
+ * dev.converge.crdt.clock.ReplicaId} that identifies the writer. Types with a {@code type()}
+ * method can be nested in an {@link dev.converge.crdt.ORMap}, where they can be removed and
+ * recreated. {@link dev.converge.crdt.GCounter}, {@link dev.converge.crdt.PNCounter}, {@link
+ * dev.converge.crdt.GSet} and {@link dev.converge.crdt.LWWRegister} have {@code Causal}
+ * counterparts for this purpose; {@link dev.converge.crdt.BoundedCounter} cannot be nested.
+ * Clocks are in {@link dev.converge.crdt.clock}, lists and text are in {@link
+ * dev.converge.crdt.sequence}, and serialization is in {@link dev.converge.crdt.binary} and
+ * {@code dev.converge.crdt.json}.
  */
 @NullMarked
 package dev.converge.crdt;

@@ -11,8 +11,9 @@ import org.apache.pekko.actor.Extension;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The codecs that a system can read values by. It knows all that {@code Codecs} can put together;
- * those of one's own are added when the system starts, before others send such values. Thread-safe.
+ * The codecs with which an actor system deserializes values. All codecs that {@code Codecs} can
+ * compose are built in. Register custom codecs at startup, before other nodes send values that
+ * need them. Thread-safe.
  */
 public final class CodecRegistry implements Extension {
   private static final Id ID = new Id();
@@ -33,7 +34,7 @@ public final class CodecRegistry implements Extension {
     return ID.get(system);
   }
 
-  /** Adds a codec under its name, in place of one that had that. */
+  /** Registers a codec under its name, replacing any codec with the same name. */
   public <V extends Crdt<V>> CodecRegistry add(CrdtCodec<V> codec) {
     byName.put(codec.name(), codec);
     return this;

@@ -15,8 +15,8 @@ import org.apache.pekko.cluster.ddata.ReplicatedDelta;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value of {@code converge-crdt} as Pekko's Replicator takes it. Between nodes go the deltas of
- * its mutators, and now and then all of it.
+ * Adapts a {@code converge-crdt} value to the Replicator of Pekko Distributed Data. Nodes
+ * exchange the deltas returned by mutators, and occasionally the full state.
  *
  * <pre>{@code
  * Key<ReplicatedValue<ORSet<String>>> tags = ReplicatedValue.key("tags");
@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  *     ActorRef.noSender());
  * }</pre>
  *
- * <p>Nothing is pruned when a node leaves the cluster: what it wrote stays under its name.
+ * <p>Nothing is pruned when a node leaves the cluster; its writes remain under its replica id.
  * Immutable and thread-safe.
  *
- * @param <V> the type of the value
+ * @param <V> the CRDT type
  */
 public final class ReplicatedValue<V extends Crdt<V>>
     extends AbstractDeltaReplicatedData<ReplicatedValue<V>, ReplicatedValue<V>>
@@ -64,8 +64,8 @@ public final class ReplicatedValue<V extends Crdt<V>>
   /**
    * Wraps an initial value, usually the empty one.
    *
-   * @param codec its form between nodes. Other nodes know all those of {@code Codecs} by name;
-   *     others are to be {@linkplain CodecRegistry#add added} there
+   * @param codec the codec for replication. Codecs from {@code Codecs} are resolved by name;
+   *     custom codecs must be {@linkplain CodecRegistry#add registered} on every node
    */
   public static <V extends Crdt<V>> ReplicatedValue<V> of(V value, CrdtCodec<V> codec) {
     return new ReplicatedValue<>(value, codec, null);
@@ -89,9 +89,9 @@ public final class ReplicatedValue<V extends Crdt<V>>
   }
 
   /**
-   * Changes the value.
+   * Returns a copy with a mutation applied.
    *
-   * @param mutator gives a delta, as the mutators of all types do; it is called once
+   * @param mutator receives the current value and returns a delta; called once
    */
   public ReplicatedValue<V> update(UnaryOperator<V> mutator) {
     V change = mutator.apply(value);

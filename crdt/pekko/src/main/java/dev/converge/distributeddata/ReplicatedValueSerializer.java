@@ -8,8 +8,9 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
- * The form of a {@link ReplicatedValue} between nodes and on disk: that of its codec, whose name is
- * the manifest. Pekko makes it, by this artifact's {@code reference.conf}.
+ * Serializes a {@link ReplicatedValue} for replication and durable storage, using the value's
+ * codec and the codec's name as the manifest. This artifact's {@code reference.conf} registers
+ * it with Pekko.
  */
 public final class ReplicatedValueSerializer extends SerializerWithStringManifest {
   /** Never changes: it is part of what is stored. */

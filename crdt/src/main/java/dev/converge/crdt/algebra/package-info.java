@@ -1,4 +1,7 @@
-/** The one law that everything replicated here obeys: {@link dev.converge.crdt.algebra.Crdt}. */
+/**
+ * The merge contract that all replicated types implement: {@link
+ * dev.converge.crdt.algebra.Crdt}.
+ */
 @NullMarked
 package dev.converge.crdt.algebra;
 

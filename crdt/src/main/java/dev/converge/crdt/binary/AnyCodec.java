@@ -11,11 +11,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values of several types, each with the number of its type before it.
+ * A codec for values of several types, each prefixed with a type number.
  *
- * <p>Knows strings (0), longs (1), big integers (2), booleans (3), doubles (4), integers of 32 bits
- * (5), UUIDs (6), {@link Bytes} (7) and {@link Timestamped} values of these (8), and the types that
- * were added to it, from 16 on. No class name is read from bytes. Immutable and thread-safe.
+ * <p>It supports strings (0), longs (1), big integers (2), booleans (3), doubles (4), 32-bit
+ * integers (5), UUIDs (6), {@link Bytes} (7) and {@link Timestamped} values of these (8).
+ * Custom types are numbered from 16. Class names are never read from the input. Immutable and
+ * thread-safe.
  */
 public final class AnyCodec implements ElementCodec<Object> {
   private static final int OF_TIME = 8;
@@ -51,11 +52,13 @@ public final class AnyCodec implements ElementCodec<Object> {
   }
 
   /**
-   * Returns a codec that knows one more type.
+   * Returns a codec that also supports a custom type.
    *
-   * @param number 16 to 127; it never changes and is never given to another type
+   * @param number the type number, from 16 to 127. It must never change or be reused for another
+   *     type
    * @param type the exact class of the values
-   * @throws IllegalArgumentException if the number is out of range, or number or class are taken
+   * @throws IllegalArgumentException if the number is out of range, or the number or class is
+   *     already registered
    */
   public <E> AnyCodec with(int number, Class<E> type, ElementCodec<E> codec) {
     if (number < FIRST_OWN || number >= MAX_TYPES) {
@@ -101,7 +104,7 @@ public final class AnyCodec implements ElementCodec<Object> {
     return readAll(in, 1).get(0);
   }
 
-  /** Writes the numbers of the types, then the values of each type by number. */
+  /** Writes the type numbers, followed by the values grouped by type number. */
   @Override
   public void writeAll(BinaryWriter out, List<?> values) {
     @Nullable List<Object>[] byType = columns();

@@ -7,11 +7,11 @@ import java.math.BigInteger;
 import java.util.Arrays;
 
 /**
- * Reads what a {@link BinaryWriter} wrote, from bytes that may have been made to do harm.
+ * Reads the output of a {@link BinaryWriter} from untrusted input.
  *
- * <p>Every method throws {@link DecodingException}, and nothing else, if the bytes are not what it
- * reads: cut off, in another spelling than the writer's, or beyond a limit. Nothing is allocated on
- * the word of a count that the bytes left could not hold. Not thread-safe.
+ * <p>If the input is truncated, is not canonically encoded or exceeds a limit, every method
+ * throws a {@link DecodingException} and no other exception. Counts are checked against the
+ * remaining input before memory is allocated. Not thread-safe.
  */
 public final class BinaryReader {
   private final byte[] bytes;
@@ -20,18 +20,19 @@ public final class BinaryReader {
   private int position;
   private int depth;
 
-  /** Reads all of {@code bytes}, which must not change meanwhile. */
+  /** Creates a reader for {@code bytes}, which must not be modified while the reader is in use. */
   public BinaryReader(byte[] bytes, DecodingLimits limits) {
     this(bytes, 0, bytes.length, limits);
   }
 
   /**
-   * Reads a part of {@code bytes}, which must not change meanwhile.
+   * Creates a reader for a range of {@code bytes}, which must not be modified while the reader is
+   * in use.
    *
-   * @param from the first byte
-   * @param to one past the last
-   * @throws DecodingException if the part is longer than the limits allow
-   * @throws IndexOutOfBoundsException if there is no such part
+   * @param from the start offset, inclusive
+   * @param to the end offset, exclusive
+   * @throws DecodingException if the range is longer than the limits allow
+   * @throws IndexOutOfBoundsException if the range is not within the array
    */
   public BinaryReader(byte[] bytes, int from, int to, DecodingLimits limits) {
     if (from < 0 || to < from || to > bytes.length) {
@@ -66,14 +67,14 @@ public final class BinaryReader {
     return new DecodingException(what, position);
   }
 
-  /** Checks that nothing is left. */
+  /** Checks that all input has been consumed. */
   public void expectEnd() {
     if (position != end) {
       throw malformed(remaining() + " bytes too many");
     }
   }
 
-  /** Goes one level down in something nested; to be followed by {@link #leave}. */
+  /** Enters a nesting level and checks the depth limit. Must be paired with {@link #leave}. */
   public void enter() {
     if (++depth > limits.maxDepth()) {
       throw malformed("nested deeper than the " + limits.maxDepth() + " levels that are allowed");
@@ -97,7 +98,7 @@ public final class BinaryReader {
     return bytes[position++] & 0xFF;
   }
 
-  /** Reads one byte that is 1 or 0. */
+  /** Reads a boolean, encoded as one byte with the value 1 or 0. */
   public boolean readBoolean() {
     int value = readByte();
     if (value > 1) {
@@ -106,7 +107,9 @@ public final class BinaryReader {
     return value == 1;
   }
 
-  /** Reads an unsigned 64-bit integer; values from 2<sup>63</sup> on come out negative. */
+  /**
+   * Reads an unsigned 64-bit varint. Values of 2<sup>63</sup> and above are returned as negative.
+   */
   public long readVarint() {
     // Nearly all are below 128.
     if (position < end && bytes[position] >= 0) {
@@ -130,7 +133,7 @@ public final class BinaryReader {
     throw malformed("a number of more than 64 bits");
   }
 
-  /** Reads a whole number, 0 to 2<sup>63</sup>−1. */
+  /** Reads a varint from 0 to 2<sup>63</sup>−1. */
   public long readNatural() {
     long value = readVarint();
     if (value < 0) {
@@ -139,7 +142,7 @@ public final class BinaryReader {
     return value;
   }
 
-  /** Reads a whole number, 0 to {@code max}. */
+  /** Reads a varint from 0 to {@code max}. */
   public int readInt(int max) {
     long value = readVarint();
     if (value < 0 || value > max) {
@@ -150,15 +153,15 @@ public final class BinaryReader {
   }
 
   /**
-   * Reads an item count, and checks it against the limits and the remaining bytes.
+   * Reads an item count and checks it against the limits and the remaining input.
    *
-   * @param bytesEach the fewest bytes that one of them takes, at least 1
+   * @param bytesEach the minimum encoded size of an item, at least 1
    */
   public int readCount(int bytesEach) {
     return checkCount(readVarint(), bytesEach);
   }
 
-  /** Checks a count that was read or worked out some other way, as {@link #readCount} does. */
+  /** Applies the checks of {@link #readCount} to a count obtained in another way. */
   public int checkCount(long count, int bytesEach) {
     if (count < 0 || count > limits.maxElements()) {
       throw malformed(
@@ -173,28 +176,28 @@ public final class BinaryReader {
     return (int) count;
   }
 
-  /** Reads a signed integer. */
+  /** Reads a zigzag-encoded signed integer. */
   public long readZigZag() {
     long value = readVarint();
     return (value >>> 1) ^ -(value & 1);
   }
 
-  /** Reads two bytes, highest first: 0 to 65,535. */
+  /** Reads an unsigned 16-bit big-endian integer. */
   public int readFixed16() {
     return readByte() << 8 | readByte();
   }
 
-  /** Reads four bytes, highest first. */
+  /** Reads a 32-bit big-endian integer. */
   public int readFixed32() {
     return readFixed16() << 16 | readFixed16();
   }
 
-  /** Reads what {@link BinaryWriter#writeBytes32} wrote. */
+  /** Reads a byte array written by {@link BinaryWriter#writeBytes32}. */
   public byte[] readBytes32() {
     return readRaw(checkLength(Integer.toUnsignedLong(readFixed32())));
   }
 
-  /** Reads eight bytes, highest first. */
+  /** Reads a 64-bit big-endian integer. */
   public long readLong() {
     require(8);
     long value = 0;
@@ -214,7 +217,7 @@ public final class BinaryReader {
     return value;
   }
 
-  /** Reads {@code length} bytes, copied. */
+  /** Reads {@code length} bytes into a new array. */
   public byte[] readRaw(int length) {
     require(length);
     byte[] raw = Arrays.copyOfRange(bytes, position, position + length);
@@ -244,7 +247,7 @@ public final class BinaryReader {
     return all;
   }
 
-  /** Goes over {@code length} bytes and returns a reader of just these, as deep as this one. */
+  /** Skips {@code length} bytes and returns a reader for them, at the same nesting depth. */
   public BinaryReader slice(int length) {
     require(length);
     BinaryReader slice = new BinaryReader(bytes, position, position + length, limits);
@@ -279,7 +282,7 @@ public final class BinaryReader {
     return readRaw(readLength());
   }
 
-  /** Reads a whole number of any size. */
+  /** Reads an arbitrary-precision integer. */
   public BigInteger readBigInteger() {
     byte[] magnitude = readBytes();
     if (magnitude.length == 0) {
@@ -297,7 +300,7 @@ public final class BinaryReader {
     return readUtf8(readLength());
   }
 
-  /** Reads what {@link BinaryWriter#writeModifiedUtf8} wrote. */
+  /** Reads a string written by {@link BinaryWriter#writeModifiedUtf8}. */
   public String readModifiedUtf8() {
     int start = position;
     int length = checkLength(readFixed16());
@@ -321,14 +324,16 @@ public final class BinaryReader {
   /**
    * Reads numbers written by {@link BinaryWriter#writeRuns}.
    *
-   * @param count how many; the caller has bounded it, because a run of any length takes two bytes
+   * @param count the number of values. The caller must limit it, because a few bytes can encode a
+   *     very long run
    */
   public long[] readRuns(int count) {
     return Runs.read(this, count).spread(count);
   }
 
   /**
-   * Reads numbers written by {@link BinaryWriter#writeSteps}; the caller has bounded their count.
+   * Reads numbers written by {@link BinaryWriter#writeSteps}. The caller must limit {@code
+   * count}.
    */
   public long[] readSteps(int count) {
     long[] numbers = readRuns(count);

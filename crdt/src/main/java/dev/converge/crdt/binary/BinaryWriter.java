@@ -4,7 +4,8 @@ import java.math.BigInteger;
 import java.util.Arrays;
 
 /**
- * Bytes that grow: the primitives of the binary format, each with one spelling.
+ * A growable buffer that writes the primitives of the binary format in their canonical
+ * encoding.
  *
  * <p>Not thread-safe. Every method costs O(bytes written).
  */
@@ -20,7 +21,7 @@ public final class BinaryWriter {
   /**
    * Creates an empty writer.
    *
-   * @param capacity how many are expected; it grows beyond
+   * @param capacity the initial capacity in bytes
    */
   public BinaryWriter(int capacity) {
     this.buffer = new byte[Math.max(16, capacity)];
@@ -36,7 +37,7 @@ public final class BinaryWriter {
     size = length;
   }
 
-  /** Returns a copy of what has been written. */
+  /** Returns a copy of the bytes written. */
   public byte[] toByteArray() {
     return Arrays.copyOf(buffer, size);
   }
@@ -54,7 +55,7 @@ public final class BinaryWriter {
     }
   }
 
-  /** Writes one byte: the lowest eight bits. */
+  /** Writes the low eight bits as one byte. */
   public BinaryWriter writeByte(int value) {
     ensure(1);
     buffer[size++] = (byte) value;
@@ -66,7 +67,7 @@ public final class BinaryWriter {
     return writeByte(value ? 1 : 0);
   }
 
-  /** Writes an unsigned integer, 7 bits a byte, lowest first: 1 to 10 bytes. */
+  /** Writes an unsigned varint of 1 to 10 bytes: 7 bits per byte, least significant first. */
   public BinaryWriter writeVarint(long value) {
     ensure(10);
     long rest = value;
@@ -78,27 +79,29 @@ public final class BinaryWriter {
     return this;
   }
 
-  /** Writes a signed integer, small ones in few bytes: 0, -1, 1, -2 ... become 0, 1, 2, 3 ... */
+  /**
+   * Writes a signed integer as a zigzag varint, which maps 0, -1, 1, -2 to 0, 1, 2, 3, and so on.
+   */
   public BinaryWriter writeZigZag(long value) {
     return writeVarint((value << 1) ^ (value >> 63));
   }
 
-  /** Writes the lowest 16 bits in two bytes, highest first. */
+  /** Writes the low 16 bits in big-endian order. */
   public BinaryWriter writeFixed16(int value) {
     return writeByte(value >>> 8).writeByte(value);
   }
 
-  /** Writes four bytes, highest first. */
+  /** Writes a 32-bit big-endian integer. */
   public BinaryWriter writeFixed32(int value) {
     return writeFixed16(value >>> 16).writeFixed16(value);
   }
 
-  /** Writes the length in four bytes, then the bytes. */
+  /** Writes a byte array with a four-byte length prefix. */
   public BinaryWriter writeBytes32(byte[] bytes) {
     return writeFixed32(bytes.length).writeRaw(bytes, 0, bytes.length);
   }
 
-  /** Writes eight bytes, highest first. */
+  /** Writes a 64-bit big-endian integer. */
   public BinaryWriter writeLong(long value) {
     ensure(8);
     for (int shift = 56; shift >= 0; shift -= 8) {
@@ -107,7 +110,7 @@ public final class BinaryWriter {
     return this;
   }
 
-  /** Writes eight bytes: the bits of the number, every NaN as the one canonical NaN. */
+  /** Writes a 64-bit floating-point number. Every NaN is written as the canonical NaN. */
   public BinaryWriter writeDouble(double value) {
     return writeLong(Double.doubleToLongBits(value));
   }
@@ -125,23 +128,24 @@ public final class BinaryWriter {
     return writeRaw(other.buffer, 0, other.size);
   }
 
-  /** Writes the length, and the bytes. */
+  /** Writes a byte array with a varint length prefix. */
   public BinaryWriter writeBytes(byte[] bytes) {
     writeVarint(bytes.length);
     return writeRaw(bytes, 0, bytes.length);
   }
 
   /**
-   * Writes a whole number of any size: length, and the shortest two's complement, highest byte
-   * first.
+   * Writes an arbitrary-precision integer as its length and its shortest big-endian two's
+   * complement.
    */
   public BinaryWriter writeBigInteger(BigInteger value) {
     return writeBytes(value.toByteArray());
   }
 
   /**
-   * Writes the length in bytes, and UTF-8. An unpaired surrogate, which UTF-8 cannot represent, is
-   * written in three bytes like any other character of its range, so that no text is lost.
+   * Writes a string as UTF-8, prefixed with its length in bytes. An unpaired surrogate, which
+   * UTF-8 cannot represent, is written in three bytes like any other character of its range, so
+   * that every string round-trips.
    */
   public BinaryWriter writeString(String text) {
     int length = text.length();
@@ -158,10 +162,10 @@ public final class BinaryWriter {
   }
 
   /**
-   * Writes a text as {@link java.io.DataOutput#writeUTF} does, for released formats that have it
-   * so. New formats use {@link #writeString}.
+   * Writes a string like {@link java.io.DataOutput#writeUTF}, for compatibility with released
+   * formats. New formats use {@link #writeString}.
    *
-   * @throws IllegalArgumentException if the text takes more than 65,535 bytes
+   * @throws IllegalArgumentException if the encoded string exceeds 65,535 bytes
    */
   public BinaryWriter writeModifiedUtf8(String text) {
     int start = size;
@@ -209,8 +213,8 @@ public final class BinaryWriter {
   }
 
   /**
-   * Writes numbers as runs of equal ones: pairs (zig-zag number, length of the run) that cover them
-   * all; their count is not written. A run is as long as it can be.
+   * Writes numbers with run-length encoding, as pairs of a zigzag value and a run length. Runs
+   * are maximal, and {@code count} itself is not written.
    */
   public BinaryWriter writeRuns(long[] numbers, int count) {
     int i = 0;
@@ -227,8 +231,8 @@ public final class BinaryWriter {
   }
 
   /**
-   * Writes numbers as runs in which each differs from the one before by the same step: 1, 2, 3, ...
-   * is one run. As {@link #writeRuns} of the steps; the first one's step is from 0.
+   * Writes the differences between consecutive numbers with {@link #writeRuns}, so that 1, 2, 3,
+   * ... is one run. The first difference is relative to 0.
    */
   public BinaryWriter writeSteps(long[] numbers, int count) {
     long[] steps = new long[count];

@@ -6,9 +6,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes as a value, with {@code equals} by content: what a {@code byte[]} lacks to be an element.
+ * An immutable byte array with {@code equals} by content. Use it instead of {@code byte[]} as a
+ * CRDT element.
  *
- * <p>Immutable and thread-safe. Ordered as unsigned bytes.
+ * <p>Thread-safe. Ordered lexicographically by unsigned bytes.
  */
 public final class Bytes implements Comparable<Bytes> {
   private final byte[] bytes;

@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The binary form of a causal type, which can also stand in a map, under the map's one context.
+ * A codec for a causal type, usable on its own or for values nested in a map, which share the
+ * map's causal context.
  *
- * @param <V> the type
+ * @param <V> the CRDT type
  */
 public final class CausalCodec<V extends CausalCrdt<V>> extends CrdtCodec<V> {
   private final String name;
@@ -31,9 +32,9 @@ public final class CausalCodec<V extends CausalCrdt<V>> extends CrdtCodec<V> {
   /**
    * Creates a codec for {@code type}.
    *
-   * @param name the type in the words of the format, with its parameters; it never changes
-   * @param type what restores a value, and checks what was read
-   * @param store the form of its store
+   * @param name the type's name in the format, including its parameters; it must never change
+   * @param type the descriptor that validates and restores decoded values
+   * @param store the codec for the type's dot store
    */
   @SuppressWarnings("unchecked") // What the type makes has that shape, and restore checks it.
   public static <V extends CausalCrdt<V>> CausalCodec<V> of(

@@ -24,14 +24,15 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /**
- * The codecs of all types, put together as the types are: {@code orMap(string(), orSet(string()))}.
+ * Factory methods for the built-in codecs, which compose like the types they encode: {@code
+ * orMap(string(), orSet(string()))}.
  *
- * <p>Those of plain values come first, then those of replicated types.
+ * <p>The codecs for plain values are listed first, followed by those for CRDTs.
  */
 public final class Codecs {
   private Codecs() {}
 
-  /** Returns the codec for text. */
+  /** Returns the codec for strings. */
   public static ElementCodec<String> string() {
     return StringCodec.INSTANCE;
   }
@@ -46,7 +47,7 @@ public final class Codecs {
     return ElementCodecs.INTEGER;
   }
 
-  /** Returns the codec for integers of any size. */
+  /** Returns the codec for arbitrary-precision integers. */
   public static ElementCodec<BigInteger> integer() {
     return ElementCodecs.BIG_INTEGER;
   }
@@ -56,7 +57,7 @@ public final class Codecs {
     return ElementCodecs.BOOLEAN;
   }
 
-  /** Returns the codec for floating-point numbers of 64 bits. */
+  /** Returns the codec for 64-bit floating-point numbers. */
   public static ElementCodec<Double> float64() {
     return ElementCodecs.DOUBLE;
   }
@@ -72,20 +73,21 @@ public final class Codecs {
   }
 
   /**
-   * Returns the codec for values of any of these types, each with the number of its type; knows
-   * more by {@code with}.
+   * Returns the codec for values of any built-in plain type. Add types with {@link
+   * AnyCodec#with}.
    */
   public static AnyCodec any() {
     return AnyCodec.BUILT_IN;
   }
 
   /**
-   * Returns the codec for values of a class of your own, written as those of another.
+   * Returns a codec for a custom class that converts values to and from another type.
    *
-   * @param name the type in the words of the format; it never changes
-   * @param base how they are written
-   * @param to from your class; gives equal values for equal ones
-   * @param from to your class; throws any {@code RuntimeException} for what {@code to} never gives
+   * @param name the type's name in the format; it must never change
+   * @param base the codec for the converted values
+   * @param to converts from the custom class; must return equal results for equal values
+   * @param from converts to the custom class; must throw a {@code RuntimeException} for any value
+   *     that {@code to} never returns
    */
   public static <A, B> ElementCodec<B> as(
       String name, ElementCodec<A> base, Function<B, A> to, Function<A, B> from) {
@@ -186,7 +188,7 @@ public final class Codecs {
         StoreCodec.map(key, StoreCodec.values(ElementCodecs.timestamped(value))));
   }
 
-  /** Returns the codec for {@link ORMap}, of values of one type. */
+  /** Returns the codec for an {@link ORMap} whose values all have the same type. */
   public static <K, V extends CausalCrdt<V>> CausalCodec<ORMap<K, V>> orMap(
       ElementCodec<K> key, CausalCodec<V> value) {
     return CausalCodec.of(
@@ -197,7 +199,7 @@ public final class Codecs {
 
   /**
    * Returns the codec for {@link Variant}. The encoding is self-describing, so values of unknown
-   * types pass through. Their elements must be of types that {@code any} knows.
+   * CRDT types are preserved. Their elements must be of types that {@code any} supports.
    */
   public static CausalCodec<Variant> variant(AnyCodec any) {
     return CausalCodec.of(

@@ -3,15 +3,15 @@ package dev.converge.crdt.binary;
 import java.util.Objects;
 
 /**
- * The binary form of one type.
+ * A binary codec for one CRDT type.
  *
- * <p>{@link #encode} and {@link #decode} are for bytes that stand alone, in a file or a message:
- * they begin with a header that says the format, its version and the type, and are compressed if
- * that makes them smaller. {@link #write} and {@link #read} are the bare value, for whoever has a
- * frame of their own around it. Equal values have equal bytes (compressed ones as long as one
- * version of zlib made them). Implementations are immutable and thread-safe.
+ * <p>Use {@link #encode} and {@link #decode} for standalone data, such as a file or a message.
+ * Their encoding starts with a header that identifies the format, its version and the type, and
+ * is compressed if that reduces its size. Use {@link #write} and {@link #read} to embed the
+ * bare value in your own framing. Equal values have identical encodings; with compression, this
+ * requires the same zlib version. Implementations are immutable and thread-safe.
  *
- * @param <T> the type
+ * @param <T> the CRDT type
  */
 public abstract class CrdtCodec<T> {
   /** Allows subclasses, including codecs for types defined elsewhere. */
@@ -20,13 +20,13 @@ public abstract class CrdtCodec<T> {
   /** Returns the type's name in the format, such as {@code orset<string>}; it never changes. */
   public abstract String name();
 
-  /** Writes the bare value, in an order that depends on nothing but the value. */
+  /** Writes the value without a header. The output depends only on the value. */
   public abstract void write(BinaryWriter out, T value);
 
   /**
-   * Reads what {@link #write} wrote, and nothing else.
+   * Reads a value written by {@link #write}.
    *
-   * @throws DecodingException if the bytes are not that
+   * @throws DecodingException if the input is not a valid encoding
    */
   public abstract T read(BinaryReader in);
 
@@ -48,10 +48,10 @@ public abstract class CrdtCodec<T> {
   }
 
   /**
-   * Reads what {@link #encode} made. O(n).
+   * Decodes the output of {@link #encode}. O(n).
    *
-   * @throws DecodingException if the bytes are anything else: of another type, of a newer version,
-   *     damaged, made to do harm, beyond the limits
+   * @throws DecodingException if the input is malformed, has another type or a newer format
+   *     version, or exceeds the limits
    */
   public final T decode(byte[] bytes, DecodingLimits limits) {
     Objects.requireNonNull(bytes, "bytes");

@@ -3,11 +3,13 @@ package dev.converge.crdt.binary;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes (or the JSON) are not a value of the type that was asked for: cut off, damaged, made to
- * do harm, of a newer version, of another type, beyond a limit, or a value that contradicts itself.
+ * Thrown when binary or JSON input is not a valid value of the requested type. The input may be
+ * truncated, corrupt, malicious, inconsistent, of another type, of a newer format version, or
+ * over a limit.
  *
- * <p>The only exception a decoder throws, whatever it is given. The message says what is wrong and
- * where. Nothing has been merged; the caller drops the input and may ask for it again.
+ * <p>Decoders throw no other exception, whatever the input. The message describes the error and
+ * its location. Nothing has been merged, so the caller can discard the input and request it
+ * again.
  */
 public final class DecodingException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -20,8 +22,8 @@ public final class DecodingException extends RuntimeException {
   /**
    * Creates an exception without an offset.
    *
-   * @param message what is wrong
-   * @param cause what found it, or null
+   * @param message the description of the error
+   * @param cause the underlying exception, or null
    */
   public DecodingException(String message, @Nullable Throwable cause) {
     super(message, cause);
@@ -31,9 +33,9 @@ public final class DecodingException extends RuntimeException {
   /**
    * Creates an exception for an error at {@code offset}.
    *
-   * @param message what is wrong
-   * @param offset the byte at which it was noticed: from the start of the input, or of the
-   *     decompressed part where the message says so
+   * @param message the description of the error
+   * @param offset the byte offset at which the error was detected, relative to the input or, if
+   *     the message says so, to the decompressed data
    */
   public DecodingException(String message, int offset) {
     super(message + " (at byte " + offset + ")");

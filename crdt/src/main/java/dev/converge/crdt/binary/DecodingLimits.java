@@ -3,22 +3,21 @@ package dev.converge.crdt.binary;
 /**
  * Limits on the memory and stack that decoding untrusted bytes may use.
  *
- * <p>Memory is bounded by more than these: a count is believed only as far as there are bytes left
- * that could hold so many, so a small input makes a small value whatever it claims. Immutable and
- * thread-safe.
+ * <p>In addition to these limits, every count is checked against the remaining input, so that a
+ * forged count cannot cause a large allocation. Immutable and thread-safe.
  *
- * @param maxBytes how long an input may be, after decompression too
- * @param maxDepth how deep maps may be nested
- * @param maxElements how many elements, keys, dots or replicas one collection may have; it also
- *     bounds the dots of a causal context that have arrived out of order
- * @param maxStringBytes how long one string or byte array may be, in bytes
+ * @param maxBytes the maximum input size, before and after decompression
+ * @param maxDepth the maximum nesting depth of maps
+ * @param maxElements the maximum number of elements, keys, dots or replicas in one collection.
+ *     It also limits the out-of-order dots of a causal context
+ * @param maxStringBytes the maximum size of a string or byte array, in bytes
  */
 public record DecodingLimits(int maxBytes, int maxDepth, int maxElements, int maxStringBytes) {
-  /** 256 MiB, 32 levels, 4 million elements, strings of 16 MiB. */
+  /** The defaults: 256 MiB of input, 32 levels, 4 million elements and strings of 16 MiB. */
   public static final DecodingLimits DEFAULT =
       new DecodingLimits(256 << 20, 32, 4_000_000, 16 << 20);
 
-  /** Limits of size that the input's own length sets: for flat formats that are read whole. */
+  /** Limits sizes only by the length of the input. For flat formats that are read completely. */
   public static final DecodingLimits INPUT_SIZE =
       new DecodingLimits(Integer.MAX_VALUE, DEFAULT.maxDepth, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
@@ -41,22 +40,22 @@ public record DecodingLimits(int maxBytes, int maxDepth, int maxElements, int ma
     }
   }
 
-  /** Returns a copy with another {@link #maxBytes}. */
+  /** Returns a copy with a different {@link #maxBytes}. */
   public DecodingLimits withMaxBytes(int bytes) {
     return new DecodingLimits(bytes, maxDepth, maxElements, maxStringBytes);
   }
 
-  /** Returns a copy with another {@link #maxDepth}. */
+  /** Returns a copy with a different {@link #maxDepth}. */
   public DecodingLimits withMaxDepth(int depth) {
     return new DecodingLimits(maxBytes, depth, maxElements, maxStringBytes);
   }
 
-  /** Returns a copy with another {@link #maxElements}. */
+  /** Returns a copy with a different {@link #maxElements}. */
   public DecodingLimits withMaxElements(int elements) {
     return new DecodingLimits(maxBytes, maxDepth, elements, maxStringBytes);
   }
 
-  /** Returns a copy with another {@link #maxStringBytes}. */
+  /** Returns a copy with a different {@link #maxStringBytes}. */
   public DecodingLimits withMaxStringBytes(int bytes) {
     return new DecodingLimits(maxBytes, maxDepth, maxElements, bytes);
   }

@@ -5,25 +5,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The binary form of what stands in a set, under a key or in a register: a plain immutable value.
+ * A binary codec for plain immutable values, such as set elements, map keys and register
+ * values.
  *
- * <p>One of your own writes the parts of your class and reads them in the same order; {@link #read}
- * must refuse what {@link #write} never writes (any {@code RuntimeException} will do), and equal
- * values must be written alike. Implementations are immutable and thread-safe.
+ * <p>A custom codec writes the fields of its class and reads them in the same order. It must
+ * encode equal values identically, and {@link #read} must throw a {@code RuntimeException} for
+ * input that {@link #write} never produces. Implementations are immutable and thread-safe.
  *
- * @param <E> the values: immutable, with {@code equals} and {@code hashCode}
+ * @param <E> the element type, which must be immutable and implement {@code equals} and {@code
+ *     hashCode}
  */
 public interface ElementCodec<E> {
   /** Returns the type's name in the format, such as {@code string}; it never changes. */
   String name();
 
-  /** Writes one value: one byte at least. */
+  /** Writes one value, using at least one byte. */
   void write(BinaryWriter out, E value);
 
   /**
-   * Reads what {@link #write} wrote, and nothing else.
+   * Reads a value written by {@link #write}.
    *
-   * @throws DecodingException if the bytes are not that
+   * @throws DecodingException if the input is not a valid encoding
    */
   E read(BinaryReader in);
 
@@ -39,7 +41,9 @@ public interface ElementCodec<E> {
     return ByteArrays.compareUnsigned(first.buffer(), first.size(), second.buffer(), second.size());
   }
 
-  /** Writes many values, whose number is known to the reader. Later ones may lean on earlier. */
+  /**
+   * Writes a list of values without its length. A value may be encoded relative to earlier ones.
+   */
   default void writeAll(BinaryWriter out, List<? extends E> values) {
     for (E value : values) {
       write(out, value);
@@ -47,9 +51,9 @@ public interface ElementCodec<E> {
   }
 
   /**
-   * Reads what {@link #writeAll} wrote.
+   * Reads values written by {@link #writeAll}.
    *
-   * @param count how many values
+   * @param count the number of values
    */
   default List<E> readAll(BinaryReader in, int count) {
     in.checkCount(count, 1);

@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The binary form of a dot store, from which the form of a causal type is put together: {@code
- * map(string(), dots())} is that of an observed-remove set of strings.
+ * A binary codec for a dot store, the building block of codecs for causal types. For example,
+ * {@code map(string(), dots())} encodes the store of an observed-remove set of strings.
  *
  * <p>Immutable and thread-safe.
  *
@@ -30,15 +30,15 @@ public abstract class StoreCodec<S extends DotStore> {
     return new DotFunCodec<>(value);
   }
 
-  /** Stores by key. */
+  /** Returns the codec for a map from keys to stores. */
   public static <K, S extends DotStore> StoreCodec<DotMap<K, S>> map(
       ElementCodec<K> key, StoreCodec<? extends S> store) {
     return new DotMapCodec<>(key, store);
   }
 
   /**
-   * Stores of any shape, described by themselves, whose keys and values are of the types that
-   * {@code any} knows: for what only passes through.
+   * Returns a self-describing codec for stores of any shape, whose keys and values must be of
+   * types that {@code any} supports. Use it to relay data without knowing its CRDT type.
    */
   public static StoreCodec<DotStore> selfDescribing(AnyCodec any) {
     return new SelfDescribingCodec(any);

@@ -1,12 +1,12 @@
 /**
- * The compact binary form of every type: one spelling for each value, safe to read from strangers.
+ * A compact, canonical binary encoding for all types that is safe to decode from untrusted
+ * sources.
  *
- * <p>Whoever writes or reads a value needs a {@link dev.converge.crdt.binary.CrdtCodec}; whoever
- * writes a codec of their own builds it on {@link dev.converge.crdt.binary.BinaryWriter} and {@link
- * dev.converge.crdt.binary.BinaryReader}. A decoder given anything else than what an encoder wrote
- * throws {@link dev.converge.crdt.binary.DecodingException}, within {@link
- * dev.converge.crdt.binary.DecodingLimits}, and does nothing worse. The format is described in
- * {@code docs/formats.md}.
+ * <p>Use a {@link dev.converge.crdt.binary.CrdtCodec} to encode and decode values. Build custom
+ * codecs on {@link dev.converge.crdt.binary.BinaryWriter} and {@link
+ * dev.converge.crdt.binary.BinaryReader}. For any invalid input, a decoder throws a {@link
+ * dev.converge.crdt.binary.DecodingException} and stays within its {@link
+ * dev.converge.crdt.binary.DecodingLimits}. The format is specified in {@code docs/formats.md}.
  */
 @NullMarked
 package dev.converge.crdt.binary;

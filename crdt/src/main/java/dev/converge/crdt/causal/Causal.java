@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A causal state: a store of live dots and a causal context that contains all of them.
  *
- * <p>The state of every observed-remove type, and its deltas too. A delta that writes has a new dot
- * in both parts; a delta that removes has the removed dots in its context only. Immutable and
- * thread-safe. Merging costs O(delta · log n), where the delta is the smaller argument's context or
- * the difference of the two, whichever is less. See Almeida, Shoker, Baquero, <em>Delta State
- * Replicated Data Types</em> (2018), section 7.
+ * <p>This class represents both the states and the deltas of all observed-remove types. A write
+ * delta has a new dot in its store and its context; a removal delta has the removed dots in its
+ * context only. Immutable and thread-safe. Merging costs O(delta · log n), where delta is the
+ * size of the smaller context or of the difference between the two states, whichever is less.
+ * See Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7.
  *
  * <pre>{@code
  * Causal<DotSet> flag = Causal.empty(DotSet.none());
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * boolean alive = off.merge(on).store().contains(dot);    // false: seen, and gone
  * }</pre>
  *
- * @param <S> the store
+ * @param <S> the store type
  */
 public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
   /** Invariant: every dot of it is in {@link #context}. */
@@ -72,8 +72,8 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
   }
 
   /**
-   * Creates a value from its parts. O(r · log n) if {@code store} is a map of which the context's
-   * vector has seen all, else O(dots of the store · log r).
+   * Creates a state from its parts. O(r · log n) if {@code store} is a map whose dots are all
+   * covered by the context's version vector, otherwise O(dots of the store · log r).
    *
    * @throws IllegalArgumentException if a dot of the store is not in the context
    */
@@ -91,7 +91,7 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
     }
   }
 
-  /** Creates a delta of {@code store}, whose context is its dots and {@code replaced}. */
+  /** Creates a delta whose context consists of the dots of {@code store} and {@code replaced}. */
   public static <S extends DotStore> Causal<S> delta(S store, Collection<Dot> replaced) {
     if (store.isEmpty() && replaced instanceof List<Dot> one && one.size() == 1) {
       return new Causal<>(store, CausalContext.ofDots(one.get(0)));
@@ -131,12 +131,12 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
     return store;
   }
 
-  /** Returns the dots seen. */
+  /** Returns the causal context: all observed dots. */
   public CausalContext context() {
     return context;
   }
 
-  /** Returns the dot that {@code replica} would mint next. */
+  /** Returns the next dot of {@code replica}. */
   public Dot next(ReplicaId replica) {
     return context.next(replica);
   }
@@ -145,9 +145,9 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
    * Returns the causal join.
    *
    * @throws IllegalArgumentException if the stores have different shapes
-   * @throws DotConflictException if a dot is found that has different contents on both sides; found
-   *     are those of a small delta, and in bulk merges those that are met and, as keys of a map,
-   *     differ in their hash codes
+   * @throws DotConflictException if the same dot has different contents in the two states.
+   *     Detection covers the dots of a small delta. A bulk merge checks only the dots that it
+   *     visits, and compares map keys by hash code
    */
   @Override
   public Causal<S> merge(Causal<S> other) {
@@ -165,7 +165,7 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
   }
 
   /**
-   * Returns the delta that removes all that is alive: the dots seen, and nothing in the store.
+   * Returns the delta that removes all live dots. It has them in its context and an empty store.
    * O(n).
    */
   public Causal<S> removal() {
@@ -175,9 +175,9 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
   }
 
   /**
-   * Makes the delta that writes {@code value} under the new {@code dot} in place of {@code
-   * replaced}. Merging it into {@code state} itself takes O(1), also inside maps. O(replaced · log
-   * n).
+   * Returns the delta that writes {@code value} under the new {@code dot} and removes {@code
+   * replaced}. O(replaced · log n). Merging it into the same {@code state} instance costs O(1),
+   * even inside maps.
    */
   public static <V> Causal<DotFun<V>> write(
       Causal<DotFun<V>> state, Dot dot, V value, List<Dot> replaced) {
@@ -196,8 +196,8 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
   /**
    * Returns the value of {@code map} under {@code key}, with the map's causal context. O(log n).
    *
-   * @param shape any store of the shape that is there, or would be there
-   * @throws IllegalArgumentException if the store there has another shape
+   * @param shape any store with the expected shape
+   * @throws IllegalArgumentException if the store under {@code key} has a different shape
    */
   @SuppressWarnings("unchecked") // The shapes are equal.
   public static <K, S extends DotStore> Causal<S> at(
@@ -211,12 +211,12 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
   }
 
   /**
-   * Returns the delta of a map whose value at {@code key} changes by {@code delta}.
+   * Returns the map delta that applies {@code delta} to the value under {@code key}.
    *
-   * <p>A map has one context for all its keys, so a context too wide would remove what stands under
-   * other keys. Whatever {@code delta} has seen is therefore cut down to the dots under this key
-   * and those that are new to the map: a caller who returns the whole new value in place of a delta
-   * loses speed, not data.
+   * <p>All keys of a map share one context, so a delta with too large a context would remove data
+   * under other keys. The context of {@code delta} is therefore restricted to the dots under this
+   * key and the dots that are new to the map. Passing the full new value instead of a delta is
+   * slower, but safe.
    */
   public static <K, T extends DotStore> Causal<DotMap<K, T>> nested(
       Causal<DotMap<K, T>> map, K key, Causal<? extends T> delta) {
@@ -224,16 +224,16 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
   }
 
   /**
-   * Returns the delta that writes {@code store} under {@code key} of {@code map}, in place of all
-   * that is there. O(log n), and O(dots there).
+   * Returns the delta that replaces everything under {@code key} of {@code map} with {@code
+   * store}. O(log n) plus O(replaced dots).
    *
-   * <p>Where that is easy, the delta brings along what {@code map} comes to by it, so that to merge
-   * it with that very object costs O(1). It lets go of it with that merge; until then it keeps
-   * {@code map} alive.
+   * <p>Where possible, the delta caches the resulting map, so that merging it into the same
+   * {@code map} instance costs O(1). Until that merge, the delta keeps a reference to {@code
+   * map}.
    *
-   * @param dot the only one in {@code store}
-   * @throws IllegalArgumentException if {@code store} has other dots, or another shape than what is
-   *     there
+   * @param dot the only dot in {@code store}
+   * @throws IllegalArgumentException if {@code store} has other dots, or its shape differs from
+   *     that of the existing store
    */
   public static <K, T extends DotStore> Causal<DotMap<K, T>> put(
       Causal<DotMap<K, T>> map, K key, T store, Dot dot) {
@@ -241,13 +241,13 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
   }
 
   /**
-   * Returns the delta that writes {@code store} under {@code key} of {@code map}, in place of some
-   * of what is there. O(log n), and O(replaced).
+   * Returns the delta that replaces some of the dots under {@code key} of {@code map} with {@code
+   * store}. O(log n) plus O(replaced).
    *
-   * @param dot the only one in {@code store}
-   * @param replaced the dots that it replaces
-   * @throws IllegalArgumentException if {@code store} has other dots, or another shape than what is
-   *     there
+   * @param dot the only dot in {@code store}
+   * @param replaced the dots to replace
+   * @throws IllegalArgumentException if {@code store} has other dots, or its shape differs from
+   *     that of the existing store
    */
   public static <K, T extends DotStore> Causal<DotMap<K, T>> put(
       Causal<DotMap<K, T>> map, K key, T store, Dot dot, List<Dot> replaced) {
@@ -255,9 +255,8 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
   }
 
   /**
-   * Returns the delta that removes what is under {@code key} of {@code map}; an empty one if
-   * nothing is. O(log n), and O(dots there). Like the delta of a write, it carries the resulting
-   * map.
+   * Returns the delta that removes {@code key} from {@code map}; it is empty if the key is
+   * absent. O(log n) plus O(removed dots). Like a write delta, it caches the resulting map.
    */
   public static <K, T extends DotStore> Causal<DotMap<K, T>> remove(
       Causal<DotMap<K, T>> map, K key) {

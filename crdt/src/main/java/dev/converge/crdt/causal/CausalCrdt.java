@@ -3,7 +3,8 @@ package dev.converge.crdt.causal;
 import dev.converge.crdt.algebra.Crdt;
 
 /**
- * A type whose state is a {@link Causal}, so that it can live in a map under the map's one context.
+ * A CRDT whose state is a {@link Causal}, so that it can be nested in a map and share the map's
+ * causal context.
  *
  * <pre>{@code
  * CausalCrdt<?> value = ORSet.<String>empty().add(phone, "milk");

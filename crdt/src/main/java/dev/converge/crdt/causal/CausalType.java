@@ -31,13 +31,14 @@ public final class CausalType<V extends CausalCrdt<V>> {
   }
 
   /**
-   * Describes a type.
+   * Creates a type descriptor.
    *
-   * @param name a short name that never changes: it may be written to disk and sent to others
-   * @param shape any store of the shape that the type has
-   * @param wrap makes a value of a state that is known to be right; O(1)
-   * @param check throws an {@code IllegalArgumentException} that says what is wrong if a store of
-   *     the shape, come from outside, cannot be one of this type
+   * @param name a short name that must never change, because it may be stored and sent to other
+   *     replicas
+   * @param shape any store with the shape of this type
+   * @param wrap creates a value from a valid state, in O(1)
+   * @param check validates an untrusted store of this shape, and throws an {@code
+   *     IllegalArgumentException} with the reason if it is invalid for this type
    */
   @SuppressWarnings("unchecked") // restore and at check the shape, and check what it holds.
   public static <S extends DotStore, V extends CausalCrdt<V>> CausalType<V> of(
@@ -50,7 +51,7 @@ public final class CausalType<V extends CausalCrdt<V>> {
     return name;
   }
 
-  /** Returns the store without dots. */
+  /** Returns the empty store of this type's shape. */
   public DotStore shape() {
     return shape;
   }
@@ -61,9 +62,9 @@ public final class CausalType<V extends CausalCrdt<V>> {
   }
 
   /**
-   * Validates an external state and builds a value from it. O(n).
+   * Validates an untrusted state and builds a value from it. O(n).
    *
-   * @throws IllegalArgumentException if the state cannot be one of this type; says why
+   * @throws IllegalArgumentException if the state is invalid for this type
    */
   public V restore(Causal<?> state) {
     check(state.store());
@@ -80,9 +81,9 @@ public final class CausalType<V extends CausalCrdt<V>> {
   }
 
   /**
-   * Checks a store that came from outside. O(n).
+   * Validates an untrusted store. O(n).
    *
-   * @throws IllegalArgumentException if the store cannot be one of this type; says why
+   * @throws IllegalArgumentException if the store is invalid for this type
    */
   public void check(DotStore store) {
     if (store.shape() != shape.shape()) {
@@ -98,10 +99,10 @@ public final class CausalType<V extends CausalCrdt<V>> {
   }
 
   /**
-   * Returns the value under {@code key} of {@code map}; the empty value, which has seen all that
-   * the map has, if there is none. O(log n).
+   * Returns the value under {@code key} of {@code map}. If the key is absent, returns the empty
+   * value with the map's causal context. O(log n).
    *
-   * @throws IllegalArgumentException if what is there has another shape
+   * @throws IllegalArgumentException if the store under {@code key} has a different shape
    */
   public <K> V at(Causal<DotMap<K, DotStore>> map, K key) {
     return wrap.apply(Causal.at(map, key, shape));

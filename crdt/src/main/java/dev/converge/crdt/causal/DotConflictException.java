@@ -3,9 +3,9 @@ package dev.converge.crdt.causal;
 import dev.converge.crdt.clock.Dot;
 
 /**
- * One dot was found with two different contents, so two writers used one replica id, or a replica
- * lost its memory and kept its id. The states are not merged. The writer must get a new
- * incarnation; which of the contents to keep is for a person to decide.
+ * Thrown when the same dot has two different contents. Either two writers shared a replica id,
+ * or a replica lost its state and kept its id. The states are not merged. Give the writer a new
+ * incarnation, and decide manually which content to keep.
  */
 public final class DotConflictException extends IllegalStateException {
   private static final long serialVersionUID = 1L;

@@ -11,14 +11,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dots that are alive, each with what its write said. A dot's value never changes.
+ * A dot store that maps each live dot to the value written. The value of a dot never changes.
  *
  * <pre>{@code
  * DotFun<String> writes = DotFun.of(Dot.of(phone, 1), "Ann");
  * boolean alive = writes.contains(Dot.of(phone, 1));      // true
  * }</pre>
  *
- * @param <V> what a write says: immutable, with {@code equals} by meaning
+ * @param <V> the value type, which must be immutable and implement {@code equals} by value
  */
 public final class DotFun<V> extends DotStore implements Iterable<Map.Entry<Dot, V>> {
   private static final DotFun<?> EMPTY = new DotFun<>(PersistentMap.empty());
@@ -45,19 +45,19 @@ public final class DotFun<V> extends DotStore implements Iterable<Map.Entry<Dot,
     return values.isEmpty() ? none() : new DotFun<>(PersistentMap.copyOf(values));
   }
 
-  /** Returns a builder for a large store: O(dots), with little garbage. */
+  /** Returns a builder for a large store: O(dots), with little allocation. */
   public static <V> Builder<V> builder() {
     return new Builder<>();
   }
 
-  /** Collects the dots of one store. Not thread-safe; of no more use after {@link #build}. */
+  /** A builder for a store. Not thread-safe, and not reusable after {@link #build}. */
   public static final class Builder<V> {
     private final PersistentMap.Builder<Dot, V> values = PersistentMap.builder();
     private int count;
 
     private Builder() {}
 
-    /** Adds a dot with what its write said. */
+    /** Adds a dot and its value. */
     public Builder<V> put(Dot dot, V value) {
       values.put(dot, value);
       count++;
@@ -65,9 +65,9 @@ public final class DotFun<V> extends DotStore implements Iterable<Map.Entry<Dot,
     }
 
     /**
-     * Returns the store of the dots put.
+     * Builds the store.
      *
-     * @throws IllegalArgumentException if a dot came twice
+     * @throws IllegalArgumentException if a dot was added twice
      */
     public DotFun<V> build() {
       PersistentMap<Dot, V> built = values.build();
@@ -78,12 +78,12 @@ public final class DotFun<V> extends DotStore implements Iterable<Map.Entry<Dot,
     }
   }
 
-  /** Returns the value written at {@code dot}; null if the dot is not alive. */
+  /** Returns the value written at {@code dot}; null if the dot is not live. */
   public @Nullable V get(Dot dot) {
     return values.get(dot);
   }
 
-  /** Calls {@code action} for each dot and its value, in no order. */
+  /** Calls {@code action} for each dot and its value, in unspecified order. */
   public void forEach(BiConsumer<? super Dot, ? super V> action) {
     values.forEach(action);
   }

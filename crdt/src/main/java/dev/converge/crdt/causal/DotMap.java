@@ -15,23 +15,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores by key; a key is there as long as a dot under it is alive. With {@code S = DotStore}, each
- * key can have a store of a shape of its own.
+ * A dot store that maps keys to nested stores. A key is present as long as its store has a live
+ * dot. With {@code S = DotStore}, each key can have a store of a different shape.
  *
- * <p>Beside the stores by key it keeps the key of each dot, so that a context that has seen a dot
- * leads to it without a search: that is what makes the merge of a delta O(delta · log n). This
- * index lags behind by up to {@value #MOST_LAG} changes, so that most writes need not touch it: who
- * needs it brings it up to date, and the map keeps that. So O(log n) for one write holds over the
- * writes of a history; a single one costs at most {@value #MOST_LAG} times as much. A map of few
- * dots, as most deltas are, has no index: its stores are soon looked through.
+ * <p>The map also keeps an index from dots to keys, which lets it merge a delta in O(delta ·
+ * log n). The index is updated lazily and lags by up to {@value #MOST_LAG} changes, so most
+ * writes do not touch it. The O(log n) cost of a write is therefore amortized, and a single
+ * write can cost up to {@value #MOST_LAG} times as much. Maps with few dots, which include most
+ * deltas, have no index and are scanned instead.
  *
  * <pre>{@code
  * DotMap<String, DotSet> elements = DotMap.of("milk", DotSet.of(Dot.of(phone, 1)));
  * boolean in = elements.containsKey("milk");              // true
  * }</pre>
  *
- * @param <K> the keys, with {@code equals} and {@code hashCode} that never change
- * @param <S> the stores
+ * @param <K> the key type, whose {@code equals} and {@code hashCode} must be stable
+ * @param <S> the type of the nested stores
  */
 public final class DotMap<K, S extends DotStore> extends DotStore
     implements Iterable<Map.Entry<K, S>> {
@@ -81,7 +80,7 @@ public final class DotMap<K, S extends DotStore> extends DotStore
   /**
    * Returns a map of the given entries, omitting empty stores. O(dots).
    *
-   * @throws IllegalArgumentException if a dot stands under two keys
+   * @throws IllegalArgumentException if a dot appears under two keys
    */
   public static <K, S extends DotStore> DotMap<K, S> of(Map<K, S> stores) {
     Builder<K, S> builder = builder();
@@ -90,13 +89,13 @@ public final class DotMap<K, S extends DotStore> extends DotStore
   }
 
   /**
-   * Returns a map of each key to the store at the same index. O(dots), with the least garbage where
-   * each store has one dot and they are in order.
+   * Returns a map from each key to the store at the same index. O(dots). Allocation is lowest if
+   * each store has one dot and the dots are sorted.
    *
-   * @param keys none of them twice
-   * @param stores as many, none of them empty
-   * @throws IllegalArgumentException if a key comes twice, a dot stands under two keys, a store is
-   *     empty, or the lists differ in length
+   * @param keys distinct keys
+   * @param stores one non-empty store for each key
+   * @throws IllegalArgumentException if a key is duplicated, a dot appears under two keys, a
+   *     store is empty, or the lists differ in length
    */
   public static <K, S extends DotStore> DotMap<K, S> ofLists(List<K> keys, List<S> stores) {
     int count = keys.size();
@@ -146,12 +145,12 @@ public final class DotMap<K, S extends DotStore> extends DotStore
     return map.size() == keys.size() ? of(map, null, dots.size()) : null;
   }
 
-  /** Returns a builder for a large map: O(dots), with little garbage. */
+  /** Returns a builder for a large map: O(dots), with little allocation. */
   public static <K, S extends DotStore> Builder<K, S> builder() {
     return new Builder<>();
   }
 
-  /** Collects the keys of one map. Not thread-safe; of no more use after {@link #build}. */
+  /** A builder for a map. Not thread-safe, and not reusable after {@link #build}. */
   public static final class Builder<K, S extends DotStore> {
     private final PersistentMap.Builder<K, S> stores = PersistentMap.builder();
     private final DotIndexBuilder<K> index = new DotIndexBuilder<>();
@@ -160,7 +159,7 @@ public final class DotMap<K, S extends DotStore> extends DotStore
 
     private Builder() {}
 
-    /** Adds a key with its store; an empty store is left out. */
+    /** Adds a key and its store. An empty store is ignored. */
     public Builder<K, S> put(K key, S store) {
       int size = store.size();
       if (size > 0) {
@@ -173,10 +172,10 @@ public final class DotMap<K, S extends DotStore> extends DotStore
     }
 
     /**
-     * Returns the map of the keys put. O(dots).
+     * Builds the map. O(dots).
      *
-     * @throws IllegalArgumentException if a key came twice, or a dot stands under two keys
-     * @throws IllegalStateException if it was built before
+     * @throws IllegalArgumentException if a key was added twice, or a dot appears under two keys
+     * @throws IllegalStateException if this method was already called
      */
     public DotMap<K, S> build() {
       PersistentMap<K, S> built = stores.build();
@@ -194,7 +193,7 @@ public final class DotMap<K, S extends DotStore> extends DotStore
     return stores.get(key);
   }
 
-  /** Returns the key under which {@code dot} is alive; null if it is not. O(log n). */
+  /** Returns the key whose store contains {@code dot}; null if the dot is not live. O(log n). */
   public @Nullable K keyOf(Dot dot) {
     DotIndex<K> present = index;
     if (present == null) {
@@ -246,7 +245,7 @@ public final class DotMap<K, S extends DotStore> extends DotStore
     return Math.min(MOST_LAG, 16 + size / 512);
   }
 
-  /** Returns whether a dot under {@code key} is alive. O(log n). */
+  /** Returns whether {@code key} has a live dot. O(log n). */
   public boolean containsKey(K key) {
     return stores.containsKey(key);
   }
@@ -262,15 +261,15 @@ public final class DotMap<K, S extends DotStore> extends DotStore
     return stores.iterator();
   }
 
-  /** Calls {@code action} for each key and its store, in no order. */
+  /** Calls {@code action} for each key and its store, in unspecified order. */
   public void forEach(BiConsumer<? super K, ? super S> action) {
     stores.forEach(action);
   }
 
   /**
-   * Calls {@code action} for each key whose store is not the same object on both sides (it may be
-   * equal, where the maps came to be apart). Parts that both share are skipped, so of a map and its
-   * descendant this costs what they differ in.
+   * Calls {@code action} for each key whose store is not the same instance in both maps. The
+   * stores may still be equal if the maps were built independently. Shared structure is skipped,
+   * so comparing a map with one derived from it takes time proportional to the changes.
    */
   public void forEachChangedKey(DotMap<K, S> other, Consumer<? super K> action) {
     stores.forEachDifference(other.stores, (key, mine, theirs) -> action.accept(key));

@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of dots that are alive, and nothing else about them.
+ * A dot store that is a plain set of live dots.
  *
- * <p>Nearly all elements of a set have one dot, so a set of one is the dot's parts and nothing else
- * (24 bytes): that decides what a large set weighs.
+ * <p>Most set elements have exactly one dot, so a single-dot store is optimized for size (24
+ * bytes). It dominates the memory usage of large sets.
  *
  * <pre>{@code
  * DotSet dots = DotSet.of(Dot.of(phone, 1), Dot.of(laptop, 1));
@@ -40,10 +40,10 @@ public abstract sealed class DotSet extends DotStore {
   }
 
   /**
-   * Returns the dot {@code (replica, sequence)}. It keeps the given id instance, so pass one object
-   * for one replica.
+   * Returns a store with the dot {@code (replica, sequence)}. The store references the given id
+   * instance, so reuse one instance per replica to save memory.
    *
-   * @throws IllegalArgumentException if the sequence number is below 1
+   * @throws IllegalArgumentException if the sequence number is less than 1
    */
   public static DotSet of(ReplicaId replica, long sequence) {
     if (sequence < 1) {

@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The live dots of a causal value: a {@link DotSet}, a {@link DotFun} with a value for each dot, or
- * a {@link DotMap} of stores by key.
+ * The live dots of a causal value: a {@link DotSet}, a {@link DotFun} with a value for each
+ * dot, or a {@link DotMap} of stores by key.
  *
- * <p>The causal join of stores {@code s}, {@code t} with contexts {@code c}, {@code d} keeps the
- * dots that are in both, those of {@code s} that {@code d} has not seen, and those of {@code t}
- * that {@code c} has not seen. (Almeida, Shoker, Baquero 2018, section 7.)
+ * <p>The causal join of stores {@code s} and {@code t} with contexts {@code c} and {@code d}
+ * keeps the dots that are in both stores, the dots of {@code s} that are not in {@code d}, and
+ * the dots of {@code t} that are not in {@code c} (Almeida, Shoker, Baquero 2018, section 7).
  *
- * <p>Immutable and thread-safe. A store's <em>shape</em> is its class and, for a map, what its
- * values are; only stores of one shape are joined.
+ * <p>Immutable and thread-safe. The <em>shape</em> of a store is its class and, for a map, the
+ * shape of its values. Only stores of the same shape can be joined.
  *
  * <pre>{@code
  * DotStore store = carts.causal().store();
@@ -37,20 +37,23 @@ public abstract sealed class DotStore permits DotSet, DotFun, DotMap {
     return size() == 0;
   }
 
-  /** Returns whether {@code dot} is alive. O(log n). */
+  /** Returns whether {@code dot} is live. O(log n). */
   public abstract boolean contains(Dot dot);
 
-  /** Calls {@code action} for each dot, in no order. O(n). */
+  /** Calls {@code action} for each dot, in unspecified order. O(n). */
   public abstract void forEachDot(Consumer<? super Dot> action);
 
-  /** Takes a dot by its parts. */
+  /** A callback that receives a dot as its replica and sequence number. */
   @FunctionalInterface
   public interface DotParts {
     /** Receives the dot {@code (replica, sequence)}. */
     void accept(ReplicaId replica, long sequence);
   }
 
-  /** Calls {@code action} for each dot, in no order, and makes no object for the only dot. O(n). */
+  /**
+   * Calls {@code action} for each dot, in unspecified order, without allocating a {@link Dot} for
+   * a single-dot store. O(n).
+   */
   public void forEachDotParts(DotParts action) {
     forEachDot(dot -> action.accept(dot.replica(), dot.sequence()));
   }
@@ -68,7 +71,7 @@ public abstract sealed class DotStore permits DotSet, DotFun, DotMap {
     return false;
   }
 
-  /** Returns the store of this shape without dots. */
+  /** Returns the empty store of this shape. */
   public abstract DotStore empty();
 
   /** Returns the class that identifies stores of this shape. */

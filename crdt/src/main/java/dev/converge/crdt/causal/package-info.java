@@ -1,12 +1,13 @@
 /**
- * The causal core of the observed-remove types: what is alive is a store of dots, what has been
- * seen is a causal context; a dot that has been seen and is not in the store was removed. So no
- * removal leaves a tombstone.
+ * The causal core of the observed-remove types. A state consists of a store of live dots and a
+ * causal context of all observed dots. A dot that is in the context but not in the store has
+ * been removed, so removals need no tombstones.
  *
- * <p>Most users need the types of {@link dev.converge.crdt} that are built on it. Whoever writes a
- * type of their own starts at {@link dev.converge.crdt.causal.Causal}; whoever writes a codec reads
- * {@link dev.converge.crdt.causal.Causal#store} and {@link dev.converge.crdt.causal.Causal#context}
- * and rebuilds with {@link dev.converge.crdt.causal.CausalType#restore}.
+ * <p>Most applications use the types in {@link dev.converge.crdt}, which build on this package.
+ * To implement a custom type, start with {@link dev.converge.crdt.causal.Causal}. To implement
+ * a codec, encode {@link dev.converge.crdt.causal.Causal#store} and {@link
+ * dev.converge.crdt.causal.Causal#context}, and rebuild the value with {@link
+ * dev.converge.crdt.causal.CausalType#restore}.
  */
 @NullMarked
 package dev.converge.crdt.causal;

@@ -10,14 +10,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of dots: a version vector for what is contiguous, plus a cloud of dots beyond it.
+ * A set of dots, stored as a version vector for the contiguous dots and a <em>cloud</em> of the
+ * remaining dots.
  *
- * <p>Kept in normal form: a dot of the cloud that continues the vector is taken into it, so equal
- * sets are equal values. Immutable and thread-safe. With {@code r} replicas and {@code c} dots in
- * the cloud, {@link #contains}, {@link #next} and {@link #with} cost O(log r + log c) (and O(r) for
- * an array of numbers to copy); {@link #merge} costs that for each dot in the cloud of the
- * argument, so a delta's small context is merged cheaply into a large one. See Almeida, Shoker,
- * Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7.
+ * <p>The representation is normalized: a cloud dot that directly follows the vector moves into
+ * it, so equal sets are equal values. Immutable and thread-safe. With {@code r} replicas and
+ * {@code c} dots in the cloud, {@link #contains}, {@link #next} and {@link #with} cost O(log r
+ * + log c), plus O(r) to copy an array on update. {@link #merge} has that cost for each dot in
+ * the argument's cloud, so merging the small context of a delta into a large one is cheap. See
+ * Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7.
  *
  * <pre>{@code
  * CausalContext seen = CausalContext.ofDots(Dot.of(phone, 1), Dot.of(phone, 3));
@@ -44,12 +45,12 @@ public final class CausalContext implements Crdt<CausalContext> {
     return EMPTY;
   }
 
-  /** Returns all dots that {@code vector} has seen. */
+  /** Returns a context of all dots that {@code vector} covers. */
   public static CausalContext of(VersionVector vector) {
     return vector.isEmpty() ? EMPTY : new CausalContext(vector, Cloud.EMPTY);
   }
 
-  /** Returns all dots that {@code vector} has seen, and those of {@code cloud}. */
+  /** Returns a context of all dots that {@code vector} covers and all dots in {@code cloud}. */
   public static CausalContext of(VersionVector vector, Collection<Dot> cloud) {
     CausalContext context = of(vector);
     for (Dot dot : cloud) {
@@ -80,15 +81,18 @@ public final class CausalContext implements Crdt<CausalContext> {
     return contains(dot.replica(), dot.sequence());
   }
 
-  /** Returns whether the dot of these parts is in the set; {@code sequence} is at least 1. */
+  /**
+   * Returns whether the set contains the dot {@code (replica, sequence)}, where {@code sequence}
+   * is at least 1.
+   */
   public boolean contains(ReplicaId replica, long sequence) {
     return sequence <= vector.get(replica) || cloud.contains(replica, sequence);
   }
 
   /**
-   * Returns whether all dots of {@code replica} from {@code first} to {@code last} are in the set;
-   * true if there are none. Costs O(log n) where the vector has them, else a step for each 64 of
-   * those that it has not, up to the first that is missing.
+   * Returns whether the set contains all dots of {@code replica} from {@code first} to {@code
+   * last}; true for an empty range. O(log n) if the vector covers the range, otherwise one step
+   * per 64 uncovered dots, up to the first missing one.
    */
   public boolean containsRange(ReplicaId replica, long first, long last) {
     long from = Math.max(first, vector.get(replica) + 1);
@@ -96,17 +100,16 @@ public final class CausalContext implements Crdt<CausalContext> {
   }
 
   /**
-   * Returns the dot that {@code replica} would mint next: one beyond every dot of its that is in
-   * the set.
+   * Returns the next dot of {@code replica}, which follows its highest dot in the set.
    *
-   * @throws ArithmeticException if there is none, after 2<sup>63</sup>−1 dots
+   * @throws ArithmeticException if the sequence number would exceed 2<sup>63</sup>−1
    */
   public Dot next(ReplicaId replica) {
     long beyond = cloud.max(replica);
     return beyond == 0 ? vector.next(replica) : new Dot(replica, Math.addExact(beyond, 1));
   }
 
-  /** Returns the set with {@code dot}. */
+  /** Returns this set with {@code dot} added. */
   public CausalContext with(Dot dot) {
     long sequence = dot.sequence();
     long last = vector.get(dot.replica());
@@ -122,10 +125,10 @@ public final class CausalContext implements Crdt<CausalContext> {
   }
 
   /**
-   * Returns the set with all dots of {@code replica} from {@code first} to {@code last}. O((last −
-   * first) / 64 · log n), and O(log n) where they continue the vector.
+   * Returns this set with all dots of {@code replica} from {@code first} to {@code last} added.
+   * O((last − first) / 64 · log n), or O(log n) if the range extends the vector.
    *
-   * @throws IllegalArgumentException if {@code first} is below 1, or above {@code last}
+   * @throws IllegalArgumentException if {@code first} is less than 1 or greater than {@code last}
    */
   public CausalContext withRange(ReplicaId replica, long first, long last) {
     if (first < 1 || first > last) {
@@ -220,7 +223,7 @@ public final class CausalContext implements Crdt<CausalContext> {
     return covered ? Causality.BEFORE : Causality.CONCURRENT;
   }
 
-  /** Returns whether the set has no dot. */
+  /** Returns whether the set is empty. */
   public boolean isEmpty() {
     return vector.isEmpty() && cloud.isEmpty();
   }
@@ -239,7 +242,7 @@ public final class CausalContext implements Crdt<CausalContext> {
     return a > Long.MAX_VALUE - b ? Long.MAX_VALUE : a + b;
   }
 
-  /** Returns the dot if the set has just one, else null. O(1). */
+  /** Returns the only dot, or null if the set does not have exactly one. O(1). */
   public @Nullable Dot only() {
     if (vector.isEmpty()) {
       return cloud.only();
@@ -247,7 +250,10 @@ public final class CausalContext implements Crdt<CausalContext> {
     return cloud.isEmpty() ? vector.only() : null;
   }
 
-  /** Calls {@code action} for each dot. O({@link #size}): ask that first if it may be large. */
+  /**
+   * Calls {@code action} for each dot. The cost is linear in {@link #size}, which can be very
+   * large.
+   */
   public void forEach(Consumer<? super Dot> action) {
     if (vector.isEmpty()) {
       cloud.forEach(action);
@@ -285,9 +291,9 @@ public final class CausalContext implements Crdt<CausalContext> {
   }
 
   /**
-   * Calls {@code action} for each longest run of dots: first those of the vector, one a replica,
-   * then those of the cloud, in which the runs of a replica ascend. Equal sets have the same runs.
-   * Costs a step for each run, and for each 64 dots of the cloud.
+   * Calls {@code action} for each maximal run of consecutive dots: first the runs of the vector,
+   * one per replica, then those of the cloud, in ascending order per replica. Equal sets have the
+   * same runs. Costs one step per run and per 64 dots of the cloud.
    */
   public void forEachRun(RunConsumer action) {
     vector.forEach((replica, last) -> action.accept(replica, 1, last));
@@ -295,9 +301,9 @@ public final class CausalContext implements Crdt<CausalContext> {
   }
 
   /**
-   * Calls {@code action} for each dot that is in {@code other} too. Costs a step for each of those,
-   * for each run of this set, and for each dot that is between the vector of {@code other} and the
-   * highest dot of its cloud.
+   * Calls {@code action} for each dot that is also in {@code other}. Costs one step per common
+   * dot, per run of this set, and per dot between the vector of {@code other} and the highest dot
+   * of its cloud.
    */
   public void forEachCommon(CausalContext other, Consumer<? super Dot> action) {
     forEachRun(

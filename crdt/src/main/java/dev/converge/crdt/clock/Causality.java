@@ -9,12 +9,12 @@ package dev.converge.crdt.clock;
  * }</pre>
  */
 public enum Causality {
-  /** Both have seen the same. */
+  /** Both have observed the same writes. */
   EQUAL,
-  /** The other has seen all of this, and more. */
+  /** This happened before the other: the other has observed a strict superset of its writes. */
   BEFORE,
-  /** This has seen all of the other, and more. */
+  /** This happened after the other: it has observed a strict superset of the other's writes. */
   AFTER,
-  /** Each has seen something the other has not. */
+  /** Each has observed a write that the other has not. */
   CONCURRENT
 }

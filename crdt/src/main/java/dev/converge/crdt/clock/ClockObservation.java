@@ -1,12 +1,12 @@
 package dev.converge.crdt.clock;
 
 /**
- * The result of a {@link HybridLogicalClock} observing a remote time: the updated clock, and how
- * far the remote time is ahead of the wall clock.
+ * The result of a {@link HybridLogicalClock} observing a remote timestamp: the updated clock,
+ * and how far the timestamp is ahead of the local wall clock.
  *
- * <p>A remote time far ahead is a fault of some clock. What to do about it is the caller's choice.
- * A <em>replica</em> must take in what others have acknowledged, or it would part from them; it
- * keeps the clock, and tells somebody:
+ * <p>A timestamp far in the future indicates clock skew, and the caller decides how to handle
+ * it. A <em>replica</em> must accept writes that other replicas have acknowledged, or it would
+ * diverge. It keeps the updated clock and reports the skew:
  *
  * <pre>{@code
  * ClockObservation seen = clock.observe(remote, nowMillis, 500);
@@ -16,8 +16,8 @@ package dev.converge.crdt.clock;
  * }
  * }</pre>
  *
- * <p>A <em>gateway</em>, which nobody depends on yet, may refuse a device whose clock is wrong, and
- * keep its own clock as it was:
+ * <p>A <em>gateway</em> has not yet acknowledged the write, so it can reject a device with a
+ * skewed clock and leave its own clock unchanged:
  *
  * <pre>{@code
  * ClockObservation offered = clock.observe(remote, nowMillis, 500);
@@ -30,16 +30,16 @@ package dev.converge.crdt.clock;
  *
  * <p>Immutable and thread-safe.
  *
- * @param clock the clock after it has seen the remote time
- * @param aheadMillis by how many milliseconds the remote time is ahead of the wall clock; 0 if it
- *     is not
- * @param boundMillis how many would have been all right
+ * @param clock the clock after observing the remote timestamp
+ * @param aheadMillis the milliseconds by which the remote timestamp is ahead of the wall clock,
+ *     or 0
+ * @param boundMillis the tolerated skew in milliseconds
  */
 public record ClockObservation(HybridLogicalClock clock, long aheadMillis, long boundMillis) {
   /**
    * Rejects negative durations.
    *
-   * @throws IllegalArgumentException if one is negative
+   * @throws IllegalArgumentException if a duration is negative
    */
   public ClockObservation {
     if (aheadMillis < 0 || boundMillis < 0) {

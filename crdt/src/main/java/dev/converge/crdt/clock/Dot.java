@@ -4,10 +4,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unique name of one write: the replica that made it and its sequence number there, from 1.
+ * The unique id of a write: the replica that made it and a per-replica sequence number.
  *
- * <p>Immutable and thread-safe. Ordered by replica, then sequence number. See Almeida et al.,
- * <em>Scalable and Accurate Causality Tracking for Eventually Consistent Stores</em> (DAIS 2014).
+ * <p>Immutable and thread-safe. Ordered by replica, then by sequence number. See Almeida et
+ * al., <em>Scalable and Accurate Causality Tracking for Eventually Consistent Stores</em> (DAIS
+ * 2014).
  *
  * <pre>{@code
  * Dot dot = Dot.of(phone, 7);
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * @param replica the writer
- * @param sequence the writer's count of writes, from 1
+ * @param sequence the sequence number of the write, starting at 1
  */
 public record Dot(ReplicaId replica, long sequence) implements Comparable<Dot> {
   /**
@@ -60,9 +61,9 @@ public record Dot(ReplicaId replica, long sequence) implements Comparable<Dot> {
   }
 
   /**
-   * Reads what {@link #toString} wrote, and nothing else: equal dots have one spelling.
+   * Parses the format of {@link #toString}. Only the canonical form is accepted.
    *
-   * @throws IllegalArgumentException if the text is not a dot
+   * @throws IllegalArgumentException if the string is not a valid dot
    */
   public static Dot parse(String text) {
     int colon = text.lastIndexOf(':');

@@ -1,12 +1,12 @@
 package dev.converge.crdt.clock;
 
 /**
- * A hybrid logical clock as a value: the last reading, from which the next is made.
+ * An immutable hybrid logical clock, represented by its latest timestamp.
  *
- * <p>Never goes back, stays close to the wall clock, and grows along causality: a reading made
- * after {@link #observe} is later than everything observed. Immutable and thread-safe; whoever
- * shares one between threads keeps it in an {@code AtomicReference}. All operations are O(1). See
- * Kulkarni et al. (2014), algorithm 1.
+ * <p>The clock never goes backwards, stays close to wall-clock time, and respects causality: a
+ * timestamp issued after {@link #observe} is later than every observed timestamp. Thread-safe;
+ * to share a clock between threads, keep it in an {@code AtomicReference}. All operations are
+ * O(1). See Kulkarni et al. (2014), algorithm 1.
  *
  * <pre>{@code
  * HybridLogicalClock clock = HybridLogicalClock.START.tick(nowMillis);
@@ -15,18 +15,19 @@ package dev.converge.crdt.clock;
  * boolean later = there.last().compareTo(sent) > 0;       // true
  * }</pre>
  *
- * @param last the last reading given or observed
+ * @param last the latest timestamp issued or observed
  */
 public record HybridLogicalClock(HybridTimestamp last) {
-  /** A clock that has given and seen nothing. */
+  /** The initial clock, which has not issued or observed any timestamp. */
   public static final HybridLogicalClock START = new HybridLogicalClock(HybridTimestamp.ZERO);
 
   /**
-   * Returns the clock after one more reading at wall time {@code nowMillis}; the reading is {@link
-   * #last}.
+   * Returns the clock after issuing a timestamp at wall-clock time {@code nowMillis}. The new
+   * timestamp is {@link #last} of the result.
    *
-   * @param nowMillis milliseconds since the epoch, at most {@link HybridTimestamp#MAX_MILLIS}
-   * @throws IllegalArgumentException if {@code nowMillis} is beyond its range
+   * @param nowMillis milliseconds since the Unix epoch, at most {@link
+   *     HybridTimestamp#MAX_MILLIS}
+   * @throws IllegalArgumentException if {@code nowMillis} is out of range
    */
   public HybridLogicalClock tick(long nowMillis) {
     return new HybridLogicalClock(
@@ -34,21 +35,20 @@ public record HybridLogicalClock(HybridTimestamp last) {
   }
 
   /**
-   * Returns the clock after it has seen a remote reading. A remote time is always accepted; {@link
-   * #observe(HybridTimestamp, long, long)} also reports whether it is too far ahead of the local
-   * wall clock.
+   * Returns the clock after observing a remote timestamp. The timestamp is always accepted;
+   * {@link #observe(HybridTimestamp, long, long)} also reports whether it is too far ahead of the
+   * local wall clock.
    */
   public HybridLogicalClock observe(HybridTimestamp remote) {
     return remote.compareTo(last) > 0 ? new HybridLogicalClock(remote) : this;
   }
 
   /**
-   * Works like {@link #observe(HybridTimestamp)}, and reports whether the remote time is further
-   * ahead of the wall clock than it should be; {@link ClockObservation} shows what a caller can do
-   * about it.
+   * Works like {@link #observe(HybridTimestamp)}, and also reports whether the remote timestamp
+   * is too far ahead of the wall clock. See {@link ClockObservation} for ways to handle that.
    *
-   * @param nowMillis milliseconds since the epoch, not negative
-   * @param boundMillis how far ahead a remote clock may be, not negative
+   * @param nowMillis milliseconds since the Unix epoch
+   * @param boundMillis the tolerated skew in milliseconds
    * @throws IllegalArgumentException if {@code nowMillis} or {@code boundMillis} is negative
    */
   public ClockObservation observe(HybridTimestamp remote, long nowMillis, long boundMillis) {

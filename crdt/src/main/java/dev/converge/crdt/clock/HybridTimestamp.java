@@ -1,10 +1,10 @@
 package dev.converge.crdt.clock;
 
 /**
- * A reading of a hybrid logical clock: wall-clock milliseconds and a counter that orders readings
- * within one.
+ * A timestamp of a hybrid logical clock: wall-clock milliseconds and a counter that orders
+ * timestamps within the same millisecond.
  *
- * <p>Immutable and thread-safe. Ordered by milliseconds, then counter. See Kulkarni et al.,
+ * <p>Immutable and thread-safe. Ordered by milliseconds, then by counter. See Kulkarni et al.,
  * <em>Logical Physical Clocks and Consistent Snapshots in Globally Distributed Databases</em>
  * (2014).
  *
@@ -13,8 +13,8 @@ package dev.converge.crdt.clock;
  * HybridTimestamp same = HybridTimestamp.ofPacked(time.packed());
  * }</pre>
  *
- * @param millis milliseconds since the epoch, 0 to 2<sup>47</sup>−1 (the year 6429)
- * @param counter 0 to 65,535
+ * @param millis milliseconds since the Unix epoch, from 0 to 2<sup>47</sup>−1 (the year 6429)
+ * @param counter the logical counter, from 0 to 65,535
  */
 public record HybridTimestamp(long millis, int counter) implements Comparable<HybridTimestamp> {
   /** The largest {@code counter}. */
@@ -41,9 +41,9 @@ public record HybridTimestamp(long millis, int counter) implements Comparable<Hy
   }
 
   /**
-   * Returns the reading that comes right after this one.
+   * Returns the smallest timestamp that is later than this one.
    *
-   * @throws IllegalStateException if this is the last one there is
+   * @throws IllegalStateException if this is the maximum timestamp
    */
   public HybridTimestamp next() {
     if (millis == MAX_MILLIS && counter == MAX_COUNTER) {
@@ -55,13 +55,13 @@ public record HybridTimestamp(long millis, int counter) implements Comparable<Hy
         : new HybridTimestamp(millis, counter + 1);
   }
 
-  /** Returns both parts in one long whose order is the order of the readings. */
+  /** Packs the timestamp into a {@code long} that sorts in the same order. */
   public long packed() {
     return millis << 16 | counter;
   }
 
   /**
-   * Reads what {@link #packed} gave.
+   * Unpacks a value returned by {@link #packed}.
    *
    * @throws IllegalArgumentException if {@code packed} is negative
    */

@@ -1,13 +1,14 @@
 package dev.converge.crdt.clock;
 
 /**
- * A Lamport clock as a value: a number that grows along causality and knows no wall time.
+ * An immutable Lamport clock: a logical counter that respects causality and is independent of
+ * wall-clock time.
  *
- * <p>A reading made after {@link #observe} is greater than everything observed, so if one event
- * happened before another, its reading is smaller. The converse does not hold: {@link
- * VersionVector} tells what is concurrent. Two replicas may give one reading; (reading, {@link
- * ReplicaId}) is a total order. Where people should recognise the times, take a {@link
- * HybridLogicalClock}.
+ * <p>A timestamp issued after {@link #observe} is greater than every observed timestamp, so an
+ * event that happened before another has the smaller timestamp. The converse does not hold; use
+ * a {@link VersionVector} to detect concurrency. Two replicas can issue the same timestamp, so
+ * break ties by {@link ReplicaId} for a total order. If timestamps should approximate real
+ * time, use a {@link HybridLogicalClock}.
  *
  * <pre>{@code
  * LamportClock mine = LamportClock.START.tick();          // 1
@@ -16,18 +17,18 @@ package dev.converge.crdt.clock;
  * long answered = theirs.time();                          // 2
  * }</pre>
  *
- * <p>Immutable and thread-safe; whoever shares one between threads keeps it in an {@code
- * AtomicReference}. All operations are O(1). See Lamport, <em>Time, Clocks, and the Ordering of
- * Events in a Distributed System</em> (1978).
+ * <p>Thread-safe; to share a clock between threads, keep it in an {@code AtomicReference}. All
+ * operations are O(1). See Lamport, <em>Time, Clocks, and the Ordering of Events in a
+ * Distributed System</em> (1978).
  *
- * @param time the last reading given or observed; 0 or more
+ * @param time the latest timestamp issued or observed; not negative
  */
 public record LamportClock(long time) implements Comparable<LamportClock> {
-  /** A clock that has given and seen nothing. */
+  /** The initial clock, which has not issued or observed any timestamp. */
   public static final LamportClock START = new LamportClock(0);
 
   /**
-   * Checks the reading.
+   * Validates the timestamp.
    *
    * @throws IllegalArgumentException if {@code time} is negative
    */
@@ -42,9 +43,9 @@ public record LamportClock(long time) implements Comparable<LamportClock> {
   }
 
   /**
-   * Returns the clock after one more reading; the reading is {@link #time}.
+   * Returns the clock after issuing a timestamp, which is {@link #time} of the result.
    *
-   * @throws IllegalStateException if there is none, after 2<sup>63</sup>−1
+   * @throws IllegalStateException if the timestamp would exceed 2<sup>63</sup>−1
    */
   public LamportClock tick() {
     if (time == Long.MAX_VALUE) {
@@ -55,7 +56,7 @@ public record LamportClock(long time) implements Comparable<LamportClock> {
   }
 
   /**
-   * Returns the clock after it has seen a remote reading.
+   * Returns the clock after observing a remote timestamp.
    *
    * @throws IllegalArgumentException if {@code remote} is negative
    */
@@ -69,7 +70,7 @@ public record LamportClock(long time) implements Comparable<LamportClock> {
     return Long.compare(time, other.time);
   }
 
-  /** Returns the last reading. */
+  /** Formats the latest timestamp as a decimal number. */
   @Override
   public String toString() {
     return Long.toString(time);

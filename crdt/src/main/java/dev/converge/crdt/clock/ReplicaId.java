@@ -4,11 +4,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The identity of one writer: a configured name plus the incarnation of its memory.
+ * The identity of a writer: a configured name and an incarnation.
  *
- * <p>The incarnation is created together with the store that remembers which dots were used. A
- * replica whose store is empty is therefore a new writer and can never mint a dot twice. Ordered by
- * name, then incarnation; the order is part of the total order of events, so it must never change.
+ * <p>Create the incarnation together with the storage that records which dots have been used. A
+ * replica that starts with empty storage is then a new writer and never reuses a dot. Ids are
+ * ordered by name, then by incarnation. This order is part of the total order of events and
+ * must never change.
  *
  * <p>Immutable and thread-safe. All operations are O(length of the name).
  *
@@ -17,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * ReplicaId afterReset = new ReplicaId("phone", 2);       // phone~2: another writer
  * }</pre>
  *
- * @param name the configured name, 1 to 64 characters of {@code [A-Za-z0-9._-]}
- * @param incarnation which life of that name, not negative
+ * @param name the configured name, 1 to 64 characters from {@code [A-Za-z0-9._-]}
+ * @param incarnation the generation of that name; not negative
  */
 public record ReplicaId(String name, long incarnation) implements Comparable<ReplicaId> {
-  /** The longest name, in characters. */
+  /** The maximum length of a name, in characters. */
   public static final int MAX_NAME_LENGTH = 64;
 
   /**
@@ -40,12 +41,12 @@ public record ReplicaId(String name, long incarnation) implements Comparable<Rep
     }
   }
 
-  /** Returns the first incarnation of a name: handy where memory is never lost, as in tests. */
+  /** Returns the id with incarnation 0. Use it only where state is never lost, such as in tests. */
   public static ReplicaId of(String name) {
     return new ReplicaId(name, 0);
   }
 
-  /** Returns whether {@code name} can be the name of a replica. */
+  /** Returns whether {@code name} is a valid replica name. */
   public static boolean isValidName(String name) {
     if (name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
       return false;
@@ -96,9 +97,9 @@ public record ReplicaId(String name, long incarnation) implements Comparable<Rep
   }
 
   /**
-   * Reads what {@link #toString} wrote, and nothing else: equal ids have one spelling.
+   * Parses the format of {@link #toString}. Only the canonical form is accepted.
    *
-   * @throws IllegalArgumentException if the text is not a replica id
+   * @throws IllegalArgumentException if the string is not a valid replica id
    */
   public static ReplicaId parse(String text) {
     int tilde = text.indexOf('~');

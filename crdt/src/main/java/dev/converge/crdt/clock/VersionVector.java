@@ -12,12 +12,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Per replica, the highest contiguous sequence number seen: the "vector clock" of many texts.
+ * A version vector, often called a vector clock: the highest contiguous sequence number
+ * observed from each replica.
  *
- * <p>A replica that is absent stands at 0. Immutable and thread-safe. With {@code r} replicas,
- * look-ups cost O(log r), everything else O(r) on two short arrays; what changes nothing makes no
- * garbage. See Parker et al., <em>Detection of Mutual Inconsistency in Distributed Systems</em>
- * (1983).
+ * <p>An absent replica has the value 0. Immutable and thread-safe. With {@code r} replicas,
+ * lookups cost O(log r) and all other operations O(r). Operations that change nothing do not
+ * allocate. See Parker et al., <em>Detection of Mutual Inconsistency in Distributed
+ * Systems</em> (1983).
  *
  * <pre>{@code
  * VersionVector mine = VersionVector.of(Map.of(phone, 3L));
@@ -66,9 +67,9 @@ public final class VersionVector implements Crdt<VersionVector> {
   }
 
   /**
-   * Returns the vector with these {@link #lastDots}, in any order.
+   * Returns the vector with the given {@link #lastDots}, which may be in any order.
    *
-   * @throws IllegalArgumentException if two are of one replica
+   * @throws IllegalArgumentException if two dots belong to the same replica
    */
   public static VersionVector ofLastDots(Collection<Dot> dots) {
     Dot[] sorted = dots.toArray(new Dot[0]);
@@ -114,27 +115,27 @@ public final class VersionVector implements Crdt<VersionVector> {
     return replicas.length == 1 && sequences[0] == 1 ? new Dot(replicas[0], 1) : null;
   }
 
-  /** Returns the highest contiguous sequence number seen of {@code replica}, 0 if none. */
+  /** Returns the highest contiguous sequence number observed from {@code replica}, or 0. */
   public long get(ReplicaId replica) {
     int i = indexOf(replica);
     return i < 0 ? 0 : sequences[i];
   }
 
-  /** Returns whether {@code dot} has been seen. */
+  /** Returns whether this vector covers {@code dot}. */
   public boolean contains(Dot dot) {
     return dot.sequence() <= get(dot.replica());
   }
 
   /**
-   * Returns the dot that {@code replica} would mint next.
+   * Returns the next dot of {@code replica}.
    *
-   * @throws ArithmeticException if there is none, after 2<sup>63</sup>−1 dots
+   * @throws ArithmeticException if the sequence number would exceed 2<sup>63</sup>−1
    */
   public Dot next(ReplicaId replica) {
     return new Dot(replica, Math.addExact(get(replica), 1));
   }
 
-  /** Returns this vector with {@code replica} at least at {@code sequence}. */
+  /** Returns this vector with the entry of {@code replica} raised to at least {@code sequence}. */
   public VersionVector with(ReplicaId replica, long sequence) {
     int i = indexOf(replica);
     if (sequence <= (i < 0 ? 0 : sequences[i])) {
@@ -157,7 +158,7 @@ public final class VersionVector implements Crdt<VersionVector> {
     return new VersionVector(ids, copy);
   }
 
-  /** Returns the least vector that has seen all that either has. */
+  /** Returns the pointwise maximum of the two vectors. */
   @Override
   public VersionVector merge(VersionVector other) {
     if (covers(other)) {
@@ -173,7 +174,7 @@ public final class VersionVector implements Crdt<VersionVector> {
     return merged;
   }
 
-  /** Returns the greatest vector that both have seen. */
+  /** Returns the pointwise minimum of the two vectors. */
   public VersionVector meet(VersionVector other) {
     if (other.covers(this)) {
       return this;
@@ -188,7 +189,7 @@ public final class VersionVector implements Crdt<VersionVector> {
     return ofSorted(least);
   }
 
-  /** Returns whether this has seen all that {@code other} has. */
+  /** Returns whether every entry is at least the corresponding entry of {@code other}. */
   public boolean covers(VersionVector other) {
     if (this == other) {
       return true;
@@ -211,7 +212,7 @@ public final class VersionVector implements Crdt<VersionVector> {
     return covered ? Causality.BEFORE : Causality.CONCURRENT;
   }
 
-  /** Returns whether nothing has been seen. */
+  /** Returns whether the vector has no entries. */
   public boolean isEmpty() {
     return replicas.length == 0;
   }
@@ -219,11 +220,11 @@ public final class VersionVector implements Crdt<VersionVector> {
   /** The callback of {@link #forEach}. */
   @FunctionalInterface
   public interface EntryConsumer {
-    /** Takes one replica and its sequence number, which is above 0. */
+    /** Receives a replica and its sequence number, which is positive. */
     void accept(ReplicaId replica, long sequence);
   }
 
-  /** Calls {@code action} for each entry, by replica; without garbage. */
+  /** Calls {@code action} for each entry, in replica order, without allocating. */
   public void forEach(EntryConsumer action) {
     for (int i = 0; i < replicas.length; i++) {
       action.accept(replicas[i], sequences[i]);
@@ -242,7 +243,7 @@ public final class VersionVector implements Crdt<VersionVector> {
     return dots;
   }
 
-  /** Returns the entries by replica, none of them 0. Unmodifiable; rebuilt on each call. */
+  /** Returns the non-zero entries by replica. Unmodifiable; rebuilt on each call. */
   public SortedMap<ReplicaId, Long> entries() {
     TreeMap<ReplicaId, Long> entries = new TreeMap<>();
     forEach(entries::put);

@@ -1,8 +1,9 @@
 /**
  * Identity, causality and time: replica ids, dots, version vectors, causal contexts and hybrid
- * time.
+ * logical clocks.
  *
- * <p>Everything is immutable and takes time as an argument; nothing here reads a clock.
+ * <p>All classes are immutable. They receive the current time as an argument and never read the
+ * system clock.
  */
 @NullMarked
 package dev.converge.crdt.clock;

@@ -15,7 +15,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /**
- * Values as JSON, without a mapper of one's own and without checked exceptions.
+ * Converts CRDTs to and from JSON, without requiring a custom mapper or throwing checked
+ * exceptions.
  *
  * <pre>{@code
  * CrdtJson json = CrdtJson.create();
@@ -23,7 +24,8 @@ import java.util.Objects;
  * ORSet<String> read = json.read(text, new TypeReference<ORSet<String>>() {});
  * }</pre>
  *
- * <p>Equal values have equal text. Immutable and thread-safe. Both directions cost O(n log n).
+ * <p>Equal values produce identical JSON. Immutable and thread-safe. Reading and writing cost
+ * O(n log n).
  */
 public final class CrdtJson {
   private final JsonMapper mapper;
@@ -45,9 +47,11 @@ public final class CrdtJson {
   }
 
   /**
-   * Creates an instance from the caller's mapper, which may have modules for custom element types.
+   * Creates an instance from the caller's mapper builder, which may have modules for custom
+   * element types.
    *
-   * @param builder made with {@link #factory}, so that the limits hold; must not be used again
+   * @param builder a builder created with {@link #factory}, so that the limits are enforced; it
+   *     must not be reused
    */
   public static CrdtJson with(DecodingLimits limits, JsonMapper.Builder builder) {
     JsonMapper mapper =
@@ -75,9 +79,9 @@ public final class CrdtJson {
   }
 
   /**
-   * Returns the JSON of {@code value}.
+   * Returns {@code value} as JSON.
    *
-   * @throws IllegalArgumentException if Jackson cannot write an element of it
+   * @throws IllegalArgumentException if Jackson cannot serialize one of its elements
    */
   public String write(Crdt<?> value) {
     try {
@@ -97,18 +101,18 @@ public final class CrdtJson {
   }
 
   /**
-   * Reads what {@link #write} wrote; order of fields and white space do not matter.
+   * Parses the output of {@link #write}. Field order and whitespace are ignored.
    *
-   * @throws DecodingException if the text is anything else
+   * @throws DecodingException if the input is not a valid value of the type
    */
   public <T extends Crdt<T>> T read(String text, TypeReference<T> type) {
     return read(text.getBytes(StandardCharsets.UTF_8), type);
   }
 
   /**
-   * Reads what {@link #writeBytes} wrote; order of fields and white space do not matter.
+   * Parses the output of {@link #writeBytes}. Field order and whitespace are ignored.
    *
-   * @throws DecodingException if the bytes are anything else
+   * @throws DecodingException if the input is not a valid value of the type
    */
   public <T extends Crdt<T>> T read(byte[] bytes, TypeReference<T> type) {
     Objects.requireNonNull(type, "type");

@@ -6,7 +6,8 @@ import dev.converge.crdt.binary.DecodingLimits;
 import java.util.Objects;
 
 /**
- * Teaches a Jackson {@code ObjectMapper} the types of {@link dev.converge.crdt}.
+ * A Jackson module that adds support for the types in {@link dev.converge.crdt} to an {@code
+ * ObjectMapper}.
  *
  * <pre>{@code
  * ObjectMapper mapper = JsonMapper.builder().addModule(new CrdtModule()).build();
@@ -14,10 +15,11 @@ import java.util.Objects;
  * ORSet<String> read = mapper.readValue(json, new TypeReference<ORSet<String>>() {});
  * }</pre>
  *
- * <p>Elements, keys and values are written and read by that mapper, as their static types say; no
- * default typing is needed and no class name is read. What is not such a value gives a {@code
- * JsonMappingException} that says what is wrong. Limits on bytes, depth and lengths of strings are
- * those of the mapper's {@code StreamReadConstraints}; {@link CrdtJson} sets them.
+ * <p>The mapper serializes elements, keys and values according to their static types. Default
+ * typing is not needed, and class names are never read from the input. Invalid input causes a
+ * {@code JsonMappingException} that describes the error. The limits on input size, depth and
+ * string length come from the mapper's {@code StreamReadConstraints}; {@link CrdtJson}
+ * configures them.
  */
 public final class CrdtModule extends Module {
   private final DecodingLimits limits;
@@ -30,7 +32,8 @@ public final class CrdtModule extends Module {
   /**
    * Creates an instance with the given decoding limits.
    *
-   * @param limits of which those on elements and on the depth of variants are kept here
+   * @param limits the limits, of which this module enforces the element count and the nesting
+   *     depth of variants
    */
   public CrdtModule(DecodingLimits limits) {
     this.limits = Objects.requireNonNull(limits, "limits");

@@ -1,10 +1,11 @@
 /**
- * The JSON form of every type, for people and for other languages: a Jackson module.
+ * A JSON encoding of all types, for human readers and other languages, implemented as a Jackson
+ * module.
  *
- * <p>Needs {@code jackson-databind} on the class path or module path; nothing else here does. Most
- * users need {@link dev.converge.crdt.json.CrdtJson}; whoever has an {@code ObjectMapper} of their
- * own registers {@link dev.converge.crdt.json.CrdtModule}. The format is described in {@code
- * docs/formats.md}.
+ * <p>This is the only package that requires {@code jackson-databind} on the class path or
+ * module path. Use {@link dev.converge.crdt.json.CrdtJson}, or register {@link
+ * dev.converge.crdt.json.CrdtModule} with your own {@code ObjectMapper}. The format is
+ * specified in {@code docs/formats.md}.
  */
 @NullMarked
 package dev.converge.crdt.json;

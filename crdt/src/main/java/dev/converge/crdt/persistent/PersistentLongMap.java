@@ -6,15 +6,16 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map from numbers that are not negative, whose updates share structure with the
- * original: a radix tree of 32 ways.
+ * An immutable map with non-negative {@code long} keys, implemented as a 32-way radix tree.
+ * Updates share structure with the original.
  *
- * <p>Made for numbers that are given out one after the other, of which many, some or few are left:
- * dense runs take some 4.7 bytes an entry beside the values, numbers far apart some 40; the memory
- * is that of the entries, not of the range. Canonical: maps with equal entries have the same shape.
- * {@link #get}, {@link #put} and {@link #remove} cost O(log<sub>32</sub> range), at most O(log n)
- * where numbers are dense. Null values are refused. Thread-safe. See Okasaki, Gill, <em>Fast
- * Mergeable Integer Maps</em> (1998) for the compressed paths.
+ * <p>The map is designed for sequentially assigned keys, of which any fraction may remain.
+ * Excluding the values, an entry uses about 4.7 bytes in dense runs and about 40 bytes when
+ * keys are sparse; memory usage depends on the number of entries, not on the key range. The
+ * tree is canonical: maps with equal entries have the same shape. {@link #get}, {@link #put}
+ * and {@link #remove} cost O(log<sub>32</sub> range), which is at most O(log n) for dense keys.
+ * Null values are rejected. Thread-safe. See Okasaki, Gill, <em>Fast Mergeable Integer
+ * Maps</em> (1998) for path compression.
  *
  * <pre>{@code
  * PersistentLongMap<String> one = PersistentLongMap.<String>empty().put(1, "a");
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * int size = one.size();                                  // 1: as it was
  * }</pre>
  *
- * @param <V> the values
+ * @param <V> the value type
  */
 @SuppressWarnings("unchecked") // All values are V.
 public final class PersistentLongMap<V> {
@@ -41,7 +42,7 @@ public final class PersistentLongMap<V> {
   /** The callback of {@link #forEach}. */
   @FunctionalInterface
   public interface EntryConsumer<V> {
-    /** Takes one entry. */
+    /** Receives one entry. */
     void accept(long key, V value);
   }
 
@@ -49,26 +50,26 @@ public final class PersistentLongMap<V> {
   @FunctionalInterface
   public interface Difference<V> {
     /**
-     * Takes one key.
+     * Receives one differing key.
      *
      * @param key the key
-     * @param mine its value in the first map, null if it is not there
-     * @param theirs its value in the second map, null if it is not there
+     * @param mine its value in the first map, or null if absent
+     * @param theirs its value in the second map, or null if absent
      */
     void accept(long key, @Nullable V mine, @Nullable V theirs);
   }
 
-  /** Returns the map without entries. */
+  /** Returns the empty map. */
   public static <V> PersistentLongMap<V> empty() {
     return (PersistentLongMap<V>) EMPTY;
   }
 
   /**
-   * Returns the map of these entries. O(n), with no garbage but the map itself.
+   * Builds a map from sorted keys. O(n), without temporary allocations.
    *
-   * @param keys ascending, none of them twice; those from {@code count} on are left out
-   * @param values gives the value for the key at a place
-   * @throws IllegalArgumentException if the keys do not ascend, or are negative
+   * @param keys strictly ascending keys, of which the first {@code count} are used
+   * @param values returns the value for the key at an index
+   * @throws IllegalArgumentException if the keys are negative or not strictly ascending
    */
   public static <V> PersistentLongMap<V> ofAscending(
       long[] keys, IntFunction<? extends V> values, int count) {
@@ -76,12 +77,12 @@ public final class PersistentLongMap<V> {
   }
 
   /**
-   * Returns the map of the entries in a part of two lists. O(n), with no garbage but the map
-   * itself.
+   * Builds a map from the entries at indexes {@code from} to {@code end} (exclusive). O(n),
+   * without temporary allocations.
    *
-   * @param keys ascending in that part, none of them twice
-   * @param values for each key its value, at the same place
-   * @throws IllegalArgumentException if the keys do not ascend, or are negative
+   * @param keys the keys, strictly ascending within that range
+   * @param values the value for each key, at the same index
+   * @throws IllegalArgumentException if the keys are negative or not strictly ascending
    */
   public static <V> PersistentLongMap<V> ofAscending(
       long[] keys, List<? extends V> values, int from, int end) {
@@ -128,8 +129,8 @@ public final class PersistentLongMap<V> {
   }
 
   /**
-   * Returns the map with {@code key} at {@code value}; this map if the same value instance is there
-   * already.
+   * Returns a map in which {@code key} has {@code value}, or this map if the key already has that
+   * instance.
    *
    * @throws IllegalArgumentException if {@code key} is negative
    */
@@ -174,10 +175,11 @@ public final class PersistentLongMap<V> {
   }
 
   /**
-   * Returns the map with these entries, none of which is here; neighbours are put in at once.
+   * Returns a map with additional entries, whose keys must all be absent. Adjacent keys are
+   * inserted in bulk.
    *
-   * @param keys ascending, none of them twice; those from {@code count} on are left out
-   * @param values for each key its value
+   * @param keys strictly ascending keys, of which the first {@code count} are used
+   * @param values the value for each key
    */
   public PersistentLongMap<V> putAscending(long[] keys, Object[] values, int count) {
     PersistentLongMap<V> result = this;
@@ -238,7 +240,7 @@ public final class PersistentLongMap<V> {
     return was == value ? this : new PersistentLongMap<>(changed, present ? size : size + 1);
   }
 
-  /** Returns the map without {@code key}; this map if it is not there. */
+  /** Returns a map without {@code key}, or this map if the key is absent. */
   public PersistentLongMap<V> remove(long key) {
     if (root == null) {
       return this;
@@ -278,10 +280,10 @@ public final class PersistentLongMap<V> {
   }
 
   /**
-   * Returns the map without these keys; this map if none is here. One walk copies a path once for
-   * many.
+   * Returns a map without the given keys, or this map if all are absent. Each affected path is
+   * copied only once.
    *
-   * @param keys ascending
+   * @param keys the keys in ascending order
    */
   public PersistentLongMap<V> removeAscending(long... keys) {
     if (root == null || keys.length == 0) {
@@ -302,9 +304,8 @@ public final class PersistentLongMap<V> {
   }
 
   /**
-   * Calls {@code action} for each key that only one of the maps has, and for each key whose values
-   * are not the same object (they may be equal), by ascending key. Parts that both maps share are
-   * skipped.
+   * Calls {@code action}, in ascending key order, for each key that is in only one map or whose
+   * values are different instances, even if they are equal. Shared structure is skipped.
    */
   public void forEachDifference(PersistentLongMap<V> other, Difference<V> action) {
     if (root != other.root) {
@@ -312,7 +313,7 @@ public final class PersistentLongMap<V> {
     }
   }
 
-  /** Compares the entries. O(n), less what both share. */
+  /** Compares the entries. O(n); shared structure is skipped. */
   @Override
   public boolean equals(@Nullable Object o) {
     if (!(o instanceof PersistentLongMap<?> other) || size != other.size) {

@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * An immutable hash map whose updates share structure with the original.
  *
- * <p>A compressed hash-array mapped prefix tree (CHAMP) whose leaves are buckets of up to eight
- * entries, in canonical form: maps with equal entries have the same shape, whatever updates led to
- * them. {@link #get}, {@link #put} and {@link #remove} cost O(log<sub>32</sub> n) in time and
- * garbage; only keys whose 32 hash bits are all equal share a larger bucket that is searched one by
- * one. An entry takes 14 to 17 bytes beside key and value. Iteration is in no order that a caller
- * can rely on. Null keys and values are refused. Thread-safe. See Steindorfer, Vinju,
- * <em>Optimizing Hash-Array Mapped Tries for Fast and Lean Immutable JVM Collections</em> (OOPSLA
- * 2015).
+ * <p>The map is a compressed hash-array mapped prefix tree (CHAMP) whose leaves are buckets of
+ * up to eight entries. The tree is canonical: maps with equal entries have the same shape,
+ * regardless of their update history. {@link #get}, {@link #put} and {@link #remove} cost
+ * O(log<sub>32</sub> n) in time and allocation. Only keys with identical 32-bit hashes share a
+ * larger bucket, which is searched linearly. An entry uses 14 to 17 bytes in addition to its
+ * key and value. Iteration order is unspecified. Null keys and values are rejected.
+ * Thread-safe. See Steindorfer, Vinju, <em>Optimizing Hash-Array Mapped Tries for Fast and Lean
+ * Immutable JVM Collections</em> (OOPSLA 2015).
  *
  * <pre>{@code
  * PersistentMap<String, Integer> one = PersistentMap.of("a", 1);
@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * int size = one.size();                                  // 1: as it was
  * }</pre>
  *
- * @param <K> the keys, with {@code equals} and {@code hashCode} that never change
- * @param <V> the values
+ * @param <K> the key type, whose {@code equals} and {@code hashCode} must be stable
+ * @param <V> the value type
  */
 public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
   private static final int WIDTH = 2;
@@ -45,28 +45,28 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
   @FunctionalInterface
   public interface Difference<K, V> {
     /**
-     * Takes one key.
+     * Receives one differing key.
      *
      * @param key the key
-     * @param mine its value in the first map, null if it is not there
-     * @param theirs its value in the second map, null if it is not there
+     * @param mine its value in the first map, or null if absent
+     * @param theirs its value in the second map, or null if absent
      */
     void accept(K key, @Nullable V mine, @Nullable V theirs);
   }
 
-  /** Returns the map without entries. */
+  /** Returns the empty map. */
   @SuppressWarnings("unchecked") // It holds neither a key nor a value.
   public static <K, V> PersistentMap<K, V> empty() {
     return (PersistentMap<K, V>) EMPTY;
   }
 
-  /** Returns the map of one entry. */
+  /** Returns a map with one entry. */
   public static <K, V> PersistentMap<K, V> of(K key, V value) {
     Object[] entry = {Objects.requireNonNull(key, "key"), Objects.requireNonNull(value, "value")};
     return new PersistentMap<>(entry);
   }
 
-  /** Returns the entries of {@code map}; O(n). */
+  /** Returns a copy of {@code map}. O(n). */
   public static <K, V> PersistentMap<K, V> copyOf(Map<? extends K, ? extends V> map) {
     Builder<K, V> builder = builder();
     map.forEach(builder::put);
@@ -74,11 +74,10 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
   }
 
   /**
-   * Returns the entries of two lists: each key with the value at its place. O(n), with little
-   * garbage.
+   * Returns a map from each key to the value at the same index. O(n), with little allocation.
    *
-   * @param keys of several that are equal, the last counts
-   * @param values as many
+   * @param keys the keys; for duplicates, the last value wins
+   * @param values one value for each key
    */
   public static <K, V> PersistentMap<K, V> ofLists(List<K> keys, List<V> values) {
     if (keys.size() != values.size()) {
@@ -89,27 +88,27 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
         : new PersistentMap<>(new BulkBuild(WIDTH, Entries.ofLists(keys, values)).build(0));
   }
 
-  /** Returns a builder: O(n) with little garbage, whereas individual puts copy paths. */
+  /** Returns a builder: O(n) with little allocation, whereas individual puts copy paths. */
   public static <K, V> Builder<K, V> builder() {
     return new Builder<>();
   }
 
-  /** Collects the entries of one map. Not thread-safe; of no more use after {@link #build}. */
+  /** A builder for a map. Not thread-safe, and not reusable after {@link #build}. */
   public static final class Builder<K, V> {
     private final EntryList entries = new EntryList(WIDTH);
 
     private Builder() {}
 
-    /** Adds an entry; of several with one key, the last counts. */
+    /** Adds an entry. For duplicate keys, the last value wins. */
     public Builder<K, V> put(K key, V value) {
       entries.add(Objects.requireNonNull(key, "key"), Objects.requireNonNull(value, "value"));
       return this;
     }
 
     /**
-     * Returns the map of the entries put. O(n).
+     * Builds the map. O(n).
      *
-     * @throws IllegalStateException if it was built before
+     * @throws IllegalStateException if this method was already called
      */
     public PersistentMap<K, V> build() {
       Object root = entries.build();
@@ -148,7 +147,7 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
     return (K) Trie.presentKey(root, WIDTH, key);
   }
 
-  /** Returns the key if there is just one, else null. O(1). */
+  /** Returns the only key, or null if the map does not have exactly one. O(1). */
   @SuppressWarnings("unchecked") // All keys are K.
   public @Nullable K onlyKey() {
     return root instanceof Object[] bucket && bucket.length == WIDTH ? (K) bucket[0] : null;
@@ -161,15 +160,18 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
   }
 
   /**
-   * Returns the map with {@code key} at {@code value}; this map if the same value instance is there
-   * already.
+   * Returns a map in which {@code key} has {@code value}, or this map if the key already has that
+   * instance.
    */
   public PersistentMap<K, V> put(K key, V value) {
     Objects.requireNonNull(key, "key");
     return with(Trie.put(root, WIDTH, key, Objects.requireNonNull(value, "value")));
   }
 
-  /** A holder for the value that a put replaced. Not thread-safe; for one put. */
+  /**
+   * A holder for the value that a put replaced. Not thread-safe; use each instance for one put
+   * only.
+   */
   public static final class Previous<V> {
     /** A marker for a put that must not replace a value. */
     static final Previous<Object> KEPT = new Previous<>();
@@ -178,7 +180,7 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
 
     public Previous() {}
 
-    /** Returns the value that was there; null if none was. */
+    /** Returns the previous value, or null if the key was absent. */
     public @Nullable V value() {
       return value;
     }
@@ -202,8 +204,8 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
   }
 
   /**
-   * Returns the map with {@code key} at {@code value}; this map if the key is there, whatever its
-   * value.
+   * Returns a map in which {@code key} has {@code value}, or this map if the key is already
+   * present.
    */
   public PersistentMap<K, V> putIfAbsent(K key, V value) {
     Objects.requireNonNull(key, "key");
@@ -211,7 +213,7 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
     return with(Trie.put(root, WIDTH, key, value, Previous.KEPT));
   }
 
-  /** Returns the map without {@code key}; this map if it is not there. */
+  /** Returns a map without {@code key}, or this map if the key is absent. */
   public PersistentMap<K, V> remove(K key) {
     Object changed = Trie.remove(root, WIDTH, key, Trie.hash(key), 0);
     return changed == Trie.EMPTY ? empty() : with(changed);
@@ -236,9 +238,9 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
   }
 
   /**
-   * Calls {@code action} for each key that only one of the maps has, and for each key whose values
-   * are not the same object (they may be equal). Parts that both maps share are skipped, so this
-   * costs O(n) for strangers and much less for a map and its descendant.
+   * Calls {@code action} for each key that is in only one map or whose values are different
+   * instances, even if they are equal. Shared structure is skipped, so this costs O(n) for
+   * unrelated maps and much less if one is derived from the other.
    */
   @SuppressWarnings("unchecked") // All keys are K, all values V.
   public void forEachDifference(PersistentMap<K, V> other, Difference<K, V> action) {
@@ -251,7 +253,7 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
     Trie.forEach(root, WIDTH, (BiConsumer<Object, Object>) action);
   }
 
-  /** Returns the entries. The iterator does not remove. */
+  /** Returns an iterator over the entries, which does not support removal. */
   @Override
   public Iterator<Map.Entry<K, V>> iterator() {
     return new TrieIterator<>(root, WIDTH) {
@@ -263,7 +265,7 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
     };
   }
 
-  /** Compares the entries. O(n), less what both share. */
+  /** Compares the entries. O(n); shared structure is skipped. */
   @Override
   public boolean equals(@Nullable Object o) {
     return o instanceof PersistentMap<?, ?> other && Trie.equal(root, other.root, WIDTH);

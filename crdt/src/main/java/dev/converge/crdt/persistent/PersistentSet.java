@@ -10,8 +10,8 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable hash set whose updates share structure with the original: a {@link PersistentMap}
- * without values, with the same costs; an element takes 10 to 13 bytes.
+ * An immutable hash set whose updates share structure with the original. It has the same
+ * structure and costs as {@link PersistentMap}, and uses 10 to 13 bytes per element.
  *
  * <pre>{@code
  * PersistentSet<String> one = PersistentSet.<String>empty().add("a");
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * int size = one.size();                                  // 1: as it was
  * }</pre>
  *
- * @param <E> the elements, with {@code equals} and {@code hashCode} that never change
+ * @param <E> the element type, whose {@code equals} and {@code hashCode} must be stable
  */
 public final class PersistentSet<E> implements Iterable<E> {
   private static final int WIDTH = 1;
@@ -32,45 +32,45 @@ public final class PersistentSet<E> implements Iterable<E> {
     this.root = root;
   }
 
-  /** Returns the set without elements. */
+  /** Returns the empty set. */
   @SuppressWarnings("unchecked") // It holds no element.
   public static <E> PersistentSet<E> empty() {
     return (PersistentSet<E>) EMPTY;
   }
 
-  /** Returns the set of one element. */
+  /** Returns a set with one element. */
   public static <E> PersistentSet<E> of(E element) {
     return new PersistentSet<>(new Object[] {Objects.requireNonNull(element, "element")});
   }
 
-  /** Returns the elements given; O(n). */
+  /** Returns a set of the given elements. O(n). */
   public static <E> PersistentSet<E> copyOf(Iterable<? extends E> elements) {
     Builder<E> builder = builder();
     elements.forEach(builder::add);
     return builder.build();
   }
 
-  /** Returns a builder: O(n) with little garbage. */
+  /** Returns a builder: O(n) with little allocation. */
   public static <E> Builder<E> builder() {
     return new Builder<>();
   }
 
-  /** Collects the elements of one set. Not thread-safe; of no more use after {@link #build}. */
+  /** A builder for a set. Not thread-safe, and not reusable after {@link #build}. */
   public static final class Builder<E> {
     private final EntryList entries = new EntryList(WIDTH);
 
     private Builder() {}
 
-    /** Adds an element; one that comes twice counts once. */
+    /** Adds an element. Duplicates are ignored. */
     public Builder<E> add(E element) {
       entries.add(Objects.requireNonNull(element, "element"), element);
       return this;
     }
 
     /**
-     * Returns the set of the elements added. O(n).
+     * Builds the set. O(n).
      *
-     * @throws IllegalStateException if it was built before
+     * @throws IllegalStateException if this method was already called
      */
     public PersistentSet<E> build() {
       Object root = entries.build();
@@ -97,19 +97,20 @@ public final class PersistentSet<E> implements Iterable<E> {
     return Trie.get(root, WIDTH, element) != null;
   }
 
-  /** Returns the set with {@code element}; this set if it is there already. */
+  /** Returns a set with {@code element} added, or this set if it is already present. */
   public PersistentSet<E> add(E element) {
     return with(Trie.put(root, WIDTH, Objects.requireNonNull(element, "element"), element));
   }
 
-  /** Returns the set without {@code element}; this set if it is not there. */
+  /** Returns a set without {@code element}, or this set if it is absent. */
   public PersistentSet<E> remove(E element) {
     Object changed = Trie.remove(root, WIDTH, element, Trie.hash(element), 0);
     return changed == Trie.EMPTY ? empty() : with(changed);
   }
 
   /**
-   * Returns the union; costs as {@link PersistentMap#merge}. This set if it has all of the other's.
+   * Returns the union, or this set if it contains all of {@code other}. The cost is that of
+   * {@link PersistentMap#merge}.
    */
   public PersistentSet<E> union(PersistentSet<E> other) {
     if (other.isEmpty()) {
@@ -119,7 +120,10 @@ public final class PersistentSet<E> implements Iterable<E> {
     return merged == other.root ? other : with(merged);
   }
 
-  /** Calls the action for each element that only one of the sets has; skips what they share. */
+  /**
+   * Calls the matching action for each element that is in only one set. Shared structure is
+   * skipped.
+   */
   @SuppressWarnings("unchecked") // All elements are E.
   public void forEachDifference(
       PersistentSet<E> other, Consumer<? super E> onlyMine, Consumer<? super E> onlyTheirs) {
@@ -141,7 +145,7 @@ public final class PersistentSet<E> implements Iterable<E> {
     Trie.forEach(root, WIDTH, (element, same) -> action.accept((E) element));
   }
 
-  /** Returns the elements. The iterator does not remove. */
+  /** Returns an iterator over the elements, which does not support removal. */
   @Override
   public Iterator<E> iterator() {
     return new TrieIterator<>(root, WIDTH) {

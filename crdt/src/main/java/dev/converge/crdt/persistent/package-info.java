@@ -1,11 +1,10 @@
 /**
- * Persistent hash maps and sets: an update gives a new value that shares all but a path of
+ * Persistent maps and sets. An update returns a new value that shares all but
  * O(log<sub>32</sub> n) nodes with the old one.
  *
- * <p>Two things set them apart from general-purpose libraries: equal contents have equal shapes, so
- * comparing and merging two of them skips every part that they share ({@link
- * dev.converge.crdt.persistent.PersistentMap#forEachDifference}); and there is nothing else in
- * them.
+ * <p>Unlike general-purpose libraries, these collections have a minimal API and a canonical
+ * structure: equal contents have equal shapes, so comparisons and merges skip all shared parts
+ * (see {@link dev.converge.crdt.persistent.PersistentMap#forEachDifference}).
  */
 @NullMarked
 package dev.converge.crdt.persistent;

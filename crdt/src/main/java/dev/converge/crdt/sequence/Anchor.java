@@ -4,14 +4,16 @@ import dev.converge.crdt.clock.Dot;
 import java.util.Optional;
 
 /**
- * A place between two elements, for cursors, selections and comments: it sticks to one side of one
- * element, whatever else is edited, and stays where the element stood when that is deleted.
+ * A stable position between two elements, for cursors, selections and comments. An anchor is
+ * attached to one side of an element and follows it through edits. If the element is deleted,
+ * the anchor stays at its former position.
  *
- * <p>{@link Side#AFTER} an element, what is inserted at the place comes after the anchor; {@link
- * Side#BEFORE} an element, it comes before. {@link #START} and {@link #END} are anchors of the
- * list's ends. {@link #toString} and {@link #parse} give a form to store and send.
+ * <p>Content inserted at the position follows an anchor that is {@link Side#AFTER} an element,
+ * and precedes one that is {@link Side#BEFORE} an element. {@link #START} and {@link #END} are
+ * attached to the ends of the list. Use {@link #toString} and {@link #parse} to store or
+ * transmit an anchor.
  *
- * <p>Immutable and thread-safe. Made and resolved by {@link Text} and {@link RGA}.
+ * <p>Immutable and thread-safe. {@link Text} and {@link RGA} create and resolve anchors.
  *
  * <pre>{@code
  * Text text = Text.empty().insert(phone, 0, "hello");
@@ -20,8 +22,8 @@ import java.util.Optional;
  * int at = text.indexOf(cursor).orElseThrow(); // 7
  * }</pre>
  *
- * @param element the id of the element; empty for an end of the list
- * @param side the side of the element; of the whole list, if there is no element
+ * @param element the id of the element; empty for either end of the list
+ * @param side the side of the element, or of the whole list if {@code element} is empty
  */
 public record Anchor(Optional<Dot> element, Side side) {
   /** The beginning of the list. */
@@ -49,8 +51,8 @@ public record Anchor(Optional<Dot> element, Side side) {
   }
 
   /**
-   * Formats as {@code <node-1:7} before that element, {@code >node-1:7} after it, {@code <} and
-   * {@code >}.
+   * Formats as {@code <node-1:7} (before that element), {@code >node-1:7} (after it), {@code <}
+   * (start) or {@code >} (end).
    */
   @Override
   public String toString() {
@@ -58,9 +60,9 @@ public record Anchor(Optional<Dot> element, Side side) {
   }
 
   /**
-   * Reads what {@link #toString} wrote.
+   * Parses the format of {@link #toString}.
    *
-   * @throws IllegalArgumentException if the text is not an anchor
+   * @throws IllegalArgumentException if the string is not a valid anchor
    */
   public static Anchor parse(String text) {
     if (!text.startsWith("<") && !text.startsWith(">")) {

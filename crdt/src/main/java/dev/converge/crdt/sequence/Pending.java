@@ -6,11 +6,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The part of a state that stays invisible until other deltas arrive: elements whose neighbours at
- * insertion are missing, and deletions of elements that are missing.
+ * The part of a state that stays invisible until other deltas arrive: insertions whose
+ * neighbours are missing, and deletions of missing elements.
  *
- * <p>A delta alone is mostly pending. In a replica's state, something pending that stays says that
- * a delta was lost: ask for it, or for a whole state.
+ * <p>Most of a standalone delta is pending. If changes remain pending in a replica's state, a
+ * delta was lost; request it again, or request the full state.
  *
  * <pre>{@code
  * Text hello = Text.empty().insert(phone, 0, "hello");
@@ -19,9 +19,9 @@ import java.util.TreeSet;
  * boolean all = more.merge(hello).pending().isEmpty(); // true
  * }</pre>
  *
- * @param elements how many elements wait
- * @param deletions how many missing elements are known to be deleted
- * @param missing the neighbours that elements wait for and that are not waiting themselves
+ * @param elements the number of pending elements
+ * @param deletions the number of missing elements that are known to be deleted
+ * @param missing the neighbours that pending elements depend on and that have not arrived
  */
 public record Pending(long elements, long deletions, SortedSet<Dot> missing) {
   /** Makes the set unmodifiable. */

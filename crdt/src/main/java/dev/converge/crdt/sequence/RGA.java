@@ -18,32 +18,34 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replicated growable array: an ordered list in which replicas insert and delete at any place,
- * apart from each other. Merging shows all insertions of all, and nothing that one deleted.
+ * A replicated growable array: an ordered list in which replicas independently insert and
+ * delete at any position. The merged list contains every inserted element that no replica has
+ * deleted.
  *
- * <p><b>Order.</b> Each element remembers between which two it was put. The elements that were put
- * at one place concurrently are ordered as FugueMax orders them (Weidner, Kleppmann, <em>The Art of
- * the Fugue: Minimizing Interleaving in Collaborative Text Editing</em>, 2023/2025), which is
- * proved to be maximally non-interleaving: what one replica typed in a row, forwards or backwards,
- * stays in a row. The order of Roh et al.'s RGA (2011), after which lists of this kind are called,
- * interleaves what is typed backwards.
+ * <p><b>Order.</b> Each element records the two neighbours between which it was inserted.
+ * Concurrent insertions at the same position are ordered by FugueMax (Weidner, Kleppmann,
+ * <em>The Art of the Fugue: Minimizing Interleaving in Collaborative Text Editing</em>,
+ * 2023/2025), which is proven to be maximally non-interleaving: a run that one replica types,
+ * forwards or backwards, stays contiguous. The original RGA of Roh et al. (2011), which gives
+ * this class its name, interleaves runs that are typed backwards.
  *
- * <p><b>What deletion leaves.</b> The content of a deleted element is dropped at once. Its id and
- * place stay: other elements were put beside it, and a delta may still come that puts one there.
- * They are kept as runs: what was typed in a row and deleted in a row is one removal record of some
- * 60 bytes, some 10 when encoded. So the size is bounded by the number of runs ever typed, cut by
- * the insertions and deletions inside them; never by the number of deleted elements, nor by that of
- * what shows. Records are not forgotten even when all replicas have the deletion: elements that
- * stay have them as neighbours, and later ones are ordered by these. Where that is too much, start
- * a new list from the content.
+ * <p><b>Tombstones.</b> Deleting an element discards its content immediately. Its id and
+ * position remain, because existing or future elements may refer to it as a neighbour.
+ * Tombstones are stored as runs: elements that were inserted and deleted consecutively form one
+ * record of about 60 bytes, or about 10 when encoded. Their size therefore depends on the
+ * number of runs ever inserted, including splits caused by edits within them, and not on the
+ * number of deleted or visible elements. Tombstones are never removed, even after all replicas
+ * have received the deletion, because they determine the order of later insertions. To reclaim
+ * the space, create a new list from the content.
  *
- * <p><b>Deltas in any order.</b> An element whose neighbours have not come waits, {@link #pending},
- * and so does a deletion; both are part of the state, so merging stays a join.
+ * <p><b>Out-of-order deltas.</b> An element whose neighbours have not arrived is {@linkplain
+ * #pending pending}, as is the deletion of an element that has not arrived. Both are part of
+ * the state, so merging remains a join.
  *
- * <p><b>Cost.</b> With {@code n} runs: get, insert, delete and the merge of a delta of {@code d}
- * runs O(d · log n) in time and garbage. Immutable and thread-safe; mutators return deltas (see
- * {@link Crdt}). For many edits in a row open a {@link #edit session}: it changes in place what it
- * made.
+ * <p><b>Cost.</b> With {@code n} runs, reading, inserting, deleting and merging a delta of
+ * {@code d} runs cost O(d · log n) in time and allocation. Immutable and thread-safe. Mutators
+ * return deltas (see {@link Crdt}). For many consecutive edits, use a {@linkplain #edit
+ * session}, which edits in place.
  *
  * <pre>{@code
  * RGA<String> list = RGA.empty();
@@ -53,7 +55,8 @@ import org.jspecify.annotations.Nullable;
  * List<String> both = list.merge(onLaptop).elements(); // [bread, eggs]
  * }</pre>
  *
- * @param <E> the elements: immutable, not null, with {@code equals} and {@code hashCode}
+ * @param <E> the element type, which must be immutable and implement {@code equals} and {@code
+ *     hashCode}. Elements must not be null
  */
 public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
   private static final RGA<?> EMPTY = new RGA<>(State.EMPTY_LIST);
@@ -71,18 +74,17 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
   }
 
   /**
-   * Returns the binary codec, using {@code elements} for the elements; equal lists have equal
-   * bytes.
+   * Returns the binary codec, using {@code elements} for the elements; equal lists have identical encodings.
    */
   public static <E> CrdtCodec<RGA<E>> codec(ElementCodec<E> elements) {
     return new RGACodec<>(elements);
   }
 
   /**
-   * Puts together what {@link #parts} took apart, or a decoder has read. O(n log n).
+   * Builds a list from the result of {@link #parts} or from decoded parts. O(n log n).
    *
-   * @throws IllegalArgumentException if an id stands twice, a content is not as long as its run, or
-   *     an element that is to be deleted when it comes is there
+   * @throws IllegalArgumentException if an id is duplicated, the content of a run does not match
+   *     its length, or a pending deletion refers to an element that is present
    */
   public static <E> RGA<E> of(SequenceParts<List<E>> parts) {
     return new RGA<>(PartsOf.<E>list().put(parts));
@@ -91,17 +93,17 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
   /**
    * Returns the delta that inserts {@code element} before the one at {@code index}. O(log n).
    *
-   * @throws IndexOutOfBoundsException if {@code index} is not within 0 and {@link #size}
+   * @throws IndexOutOfBoundsException if {@code index} is negative or greater than {@link #size}
    */
   public RGA<E> insert(ReplicaId replica, int index, E element) {
     return insertAll(replica, index, List.of(element));
   }
 
   /**
-   * Returns the delta that inserts {@code elements}, in a row, before the one at {@code index}.
-   * O(log n + m) for {@code m} elements.
+   * Returns the delta that inserts {@code elements} consecutively at {@code index}. O(log n + m)
+   * for {@code m} elements.
    *
-   * @throws IndexOutOfBoundsException if {@code index} is not within 0 and {@link #size}
+   * @throws IndexOutOfBoundsException if {@code index} is negative or greater than {@link #size}
    */
   public RGA<E> insertAll(ReplicaId replica, int index, Collection<? extends E> elements) {
     Object[] content = contentOf(elements);
@@ -119,16 +121,16 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
   }
 
   /**
-   * Returns the delta that deletes {@code count} elements from {@code index} on: those that stand
-   * there now, and no others that come between. O(log n + runs deleted).
+   * Returns the delta that deletes {@code count} elements starting at {@code index}. Elements
+   * inserted concurrently within the range are kept. O(log n + runs deleted).
    *
-   * @throws IndexOutOfBoundsException if there are not so many
+   * @throws IndexOutOfBoundsException if the range is out of bounds
    */
   public RGA<E> delete(int index, int count) {
     return new RGA<>(Sequences.delete(state, State.EMPTY_LIST, index, count));
   }
 
-  /** Returns a session that edits on behalf of {@code replica}, beginning with this list. O(1). */
+  /** Returns a session that edits on behalf of {@code replica}, starting from this list. O(1). */
   public RGASession<E> edit(ReplicaId replica) {
     return new RGASession<>(state, replica);
   }
@@ -136,7 +138,7 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
   /**
    * Returns the element at {@code index}. O(log n).
    *
-   * @throws IndexOutOfBoundsException if there is none
+   * @throws IndexOutOfBoundsException if {@code index} is out of bounds
    */
   @SuppressWarnings("unchecked") // Only elements come in.
   public E get(int index) {
@@ -224,10 +226,10 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
   }
 
   /**
-   * Returns an anchor at {@code index} that sticks to the element before ({@link
-   * Anchor.Side#BEFORE}) or after it. O(log n).
+   * Returns an anchor at {@code index} that is attached to the preceding element if {@code
+   * stickTo} is {@link Anchor.Side#BEFORE}, and otherwise to the following one. O(log n).
    *
-   * @throws IndexOutOfBoundsException if {@code index} is not within 0 and {@link #size}
+   * @throws IndexOutOfBoundsException if {@code index} is negative or greater than {@link #size}
    */
   public Anchor anchor(int index, Anchor.Side stickTo) {
     return Sequences.anchor(new Editor(state), index, stickTo);
@@ -254,10 +256,11 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
   /**
    * {@inheritDoc}
    *
-   * <p>O(d · log n) for a delta of {@code d} runs; states that come from one share structure, and
-   * what they share is passed over.
+   * <p>O(d · log n) for a delta of {@code d} runs. Structure that the two states share is
+   * skipped.
    *
-   * @throws dev.converge.crdt.causal.DotConflictException if an id is seen to stand for two things
+   * @throws dev.converge.crdt.causal.DotConflictException if the same id identifies two different
+   *     elements
    */
   @Override
   public RGA<E> merge(RGA<E> other) {
@@ -276,7 +279,7 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
     return Comparison.hash(state);
   }
 
-  /** Returns the elements, {@code [a, b]}. O(n). */
+  /** Formats the elements as {@code [a, b]}. O(n). */
   @Override
   public String toString() {
     return elements().toString();

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * Edits an {@link RGA} fast, in place: local edits and the merging of others' deltas. Begins in
- * O(1) and gives an immutable value at any time in O(1); what is shared with values is copied when
- * it is changed first.
+ * A mutable editor for an {@link RGA} that applies local edits and remote deltas in place.
+ * Opening a session and obtaining an immutable value both cost O(1); structure shared with
+ * values is copied on first write.
  *
- * <p>For one thread. While a session is open, nobody else may edit in the name of its replica: they
- * would make the same ids.
+ * <p>Not thread-safe. While a session is open, no other writer may use its replica id, because
+ * both would generate the same element ids.
  *
  * <pre>{@code
  * RGASession<String> session = RGA.<String>empty().edit(phone);
@@ -21,7 +21,8 @@ import java.util.OptionalInt;
  * RGA<String> list = session.value(); // [eggs]
  * }</pre>
  *
- * @param <E> the elements: immutable, not null, with {@code equals} and {@code hashCode}
+ * @param <E> the element type, which must be immutable and implement {@code equals} and {@code
+ *     hashCode}. Elements must not be null
  */
 public final class RGASession<E> {
   private final Session session;
@@ -33,17 +34,16 @@ public final class RGASession<E> {
   /**
    * Inserts {@code element} before the one at {@code index}. O(log n).
    *
-   * @throws IndexOutOfBoundsException if {@code index} is not within 0 and {@link #size}
+   * @throws IndexOutOfBoundsException if {@code index} is negative or greater than {@link #size}
    */
   public void insert(int index, E element) {
     insertAll(index, List.of(element));
   }
 
   /**
-   * Inserts {@code elements}, in a row, before the one at {@code index}. O(log n + m) for {@code m}
-   * elements.
+   * Inserts {@code elements} consecutively at {@code index}. O(log n + m) for {@code m} elements.
    *
-   * @throws IndexOutOfBoundsException if {@code index} is not within 0 and {@link #size}
+   * @throws IndexOutOfBoundsException if {@code index} is negative or greater than {@link #size}
    */
   public void insertAll(int index, Collection<? extends E> elements) {
     Object[] content = RGA.contentOf(elements);
@@ -51,19 +51,20 @@ public final class RGASession<E> {
   }
 
   /**
-   * Deletes {@code count} elements from {@code index} on. O(runs deleted · log n).
+   * Deletes {@code count} elements starting at {@code index}. O(runs deleted · log n).
    *
-   * @throws IndexOutOfBoundsException if there are not so many
+   * @throws IndexOutOfBoundsException if the range is out of bounds
    */
   public void delete(int index, int count) {
     session.delete(index, count);
   }
 
   /**
-   * Takes in what others have done. O(d · log n) for a delta of {@code d} runs.
+   * Merges a remote delta or state. O(d · log n) for a delta of {@code d} runs.
    *
-   * @throws dev.converge.crdt.causal.DotConflictException if an id is seen to stand for two things;
-   *     part of {@code other} may have been taken in: go on from the last {@link #value}
+   * @throws dev.converge.crdt.causal.DotConflictException if the same id identifies two different
+   *     elements. The merge may then be partial, so continue from a {@link #value} obtained
+   *     before the call
    */
   public void merge(RGA<E> other) {
     session.editor.integrate(other.state);
@@ -89,20 +90,20 @@ public final class RGASession<E> {
     return Sequences.indexOf(session.editor, anchor);
   }
 
-  /** Returns the list as it is now. The session can go on. O(1). */
+  /** Returns the current list as an immutable value. The session remains usable. O(1). */
   public RGA<E> value() {
     return new RGA<>(session.editor.state());
   }
 
   /**
-   * Returns one delta for all local edits since the session began, or since the last call. O(edits
-   * · log n) at most: what was inserted in a row is one run.
+   * Returns one delta for all local edits since the previous call or the start of the session. At
+   * most O(edits · log n); consecutive insertions form one run.
    */
   public RGA<E> takeDelta() {
     return new RGA<>(session.takeDelta());
   }
 
-  /** Returns the elements, {@code [a, b]}. O(n). */
+  /** Formats the elements as {@code [a, b]}. O(n). */
   @Override
   public String toString() {
     return subList(0, size()).toString();

@@ -6,10 +6,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that there is to a sequence, for encodings of one's own: its elements in runs, and what was
- * deleted before it came. {@link Text#parts} and {@link RGA#parts} take a value apart, {@link
- * Text#of} and {@link RGA#of} check everything and put one together. The order of the list is not
- * among the parts: it follows from them.
+ * The complete state of a sequence, for custom encodings: its elements in runs, and its pending
+ * deletions. {@link Text#parts} and {@link RGA#parts} decompose a value; {@link Text#of} and
+ * {@link RGA#of} validate the parts and rebuild it. The list order is not stored, because it
+ * can be derived from the parts.
  *
  * <pre>{@code
  * Text text = Text.empty().insert(phone, 0, "hello");
@@ -18,12 +18,13 @@ import org.jspecify.annotations.Nullable;
  * Text again = Text.of(parts);                    // equals text
  * }</pre>
  *
- * <p>Parts of a value are in order, by replica and number, and each run is as long as it can be, so
- * equal values have equal parts. Whoever makes parts may cut runs and order them as they like.
+ * <p>The parts of a value are sorted by replica and sequence number, and each run is maximal,
+ * so equal values have equal parts. When building parts, you may split runs and list them in
+ * any order.
  *
- * @param runs the elements, those that wait for a neighbour included; no id stands in two
- * @param deletions elements that are not here, and are to be deleted when they come
- * @param <C> the content of a run: {@code String}, or {@code List<E>}
+ * @param runs the elements, including pending ones; each id appears only once
+ * @param deletions the deletions of elements that have not arrived yet
+ * @param <C> the content of a run: {@code String} or {@code List<E>}
  */
 public record SequenceParts<C>(List<Run<C>> runs, List<Deletion> deletions) {
   public SequenceParts {
@@ -32,23 +33,23 @@ public record SequenceParts<C>(List<Run<C>> runs, List<Deletion> deletions) {
   }
 
   /**
-   * Elements with consecutive ids of one replica. Each one's left neighbour is the one before it;
-   * the right neighbour is the same for all.
+   * Elements with consecutive ids from one replica. The left neighbour of each element is its
+   * predecessor in the run, and all elements have the same right neighbour.
    *
    * @param first the id of the first element
-   * @param length how many elements, at least 1
-   * @param after the left neighbour of the first, when it was put there; null: it had none
-   * @param before the right neighbour of all; null: they had none
-   * @param content as many elements (of a text: code points) as the run is long; null: all of them
-   *     are deleted
-   * @param <C> {@code String}, or {@code List<E>}
+   * @param length the number of elements, at least 1
+   * @param after the left neighbour of the first element at the time of insertion, or null
+   * @param before the right neighbour of all elements, or null
+   * @param content exactly {@code length} elements or code points, or null if all are deleted
+   * @param <C> {@code String} or {@code List<E>}
    */
   public record Run<C>(
       Dot first, int length, @Nullable Dot after, @Nullable Dot before, @Nullable C content) {
     /**
      * Checks the length.
      *
-     * @throws IllegalArgumentException if it is below 1, or goes beyond the last id
+     * @throws IllegalArgumentException if the length is less than 1 or the sequence numbers
+     *     overflow
      */
     public Run {
       checkRange(first, length);
@@ -68,16 +69,17 @@ public record SequenceParts<C>(List<Run<C>> runs, List<Deletion> deletions) {
   }
 
   /**
-   * Consecutive ids of one replica.
+   * A range of consecutive ids from one replica.
    *
-   * @param first the first one
-   * @param length how many, at least 1
+   * @param first the first id
+   * @param length the number of ids, at least 1
    */
   public record Deletion(Dot first, long length) {
     /**
      * Checks the length.
      *
-     * @throws IllegalArgumentException if it is below 1, or goes beyond the last id
+     * @throws IllegalArgumentException if the length is less than 1 or the sequence numbers
+     *     overflow
      */
     public Deletion {
       checkRange(first, length);

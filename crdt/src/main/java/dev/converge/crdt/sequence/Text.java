@@ -8,16 +8,17 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Text that replicas edit apart; merging shows all insertions of all, and nothing that one deleted.
+ * Collaborative text that replicas edit independently. The merged text contains every inserted
+ * character that no replica has deleted.
  *
- * <p><b>Positions count Unicode code points</b>, not {@code char}s: an element is a code point, so
- * no edit and no merge can cut an emoji in half. For text within the basic plane the two are the
- * same; else {@link String#codePointCount} and {@link String#offsetByCodePoints} convert. A lone
- * surrogate is refused.
+ * <p><b>Positions count Unicode code points</b>, not {@code char}s, so edits and merges never
+ * split a surrogate pair. Within the Basic Multilingual Plane the two are the same; otherwise
+ * convert with {@link String#codePointCount} and {@link String#offsetByCodePoints}. Unpaired
+ * surrogates are rejected.
  *
- * <p>The order, its paper, deletion and what it leaves behind, pending deltas and cost are as
- * {@link RGA} says. Immutable and thread-safe; mutators return deltas (see {@link Crdt}). To type
- * and to merge much, open a {@link #edit session}.
+ * <p>See {@link RGA} for ordering, tombstones, pending deltas and costs. Immutable and
+ * thread-safe. Mutators return deltas (see {@link Crdt}). For many edits or merges, use a
+ * {@linkplain #edit session}.
  *
  * <pre>{@code
  * Text text = Text.empty();
@@ -45,16 +46,17 @@ public final class Text implements Crdt<Text> {
     return EMPTY;
   }
 
-  /** Returns the binary form; equal texts have equal bytes. */
+  /** Returns the binary codec. Equal texts have identical encodings. */
   public static CrdtCodec<Text> codec() {
     return TextCodec.INSTANCE;
   }
 
   /**
-   * Puts together what {@link #parts} took apart, or a decoder has read. O(n log n).
+   * Builds a text from the result of {@link #parts} or from decoded parts. O(n log n).
    *
-   * @throws IllegalArgumentException if an id stands twice, a content is not as long as its run or
-   *     has a lone surrogate, or an element that is to be deleted when it comes is there
+   * @throws IllegalArgumentException if an id is duplicated, the content of a run does not match
+   *     its length or has an unpaired surrogate, or a pending deletion refers to an element that
+   *     is present
    */
   public static Text of(SequenceParts<String> parts) {
     return new Text(PartsOf.TEXT.put(parts));
@@ -64,8 +66,8 @@ public final class Text implements Crdt<Text> {
    * Returns the delta that inserts {@code inserted} before the code point at {@code index}. O(log n
    * + m) for {@code m} code points.
    *
-   * @throws IndexOutOfBoundsException if {@code index} is not within 0 and {@link #length}
-   * @throws IllegalArgumentException if there is a lone surrogate in {@code inserted}
+   * @throws IndexOutOfBoundsException if {@code index} is negative or greater than {@link #length}
+   * @throws IllegalArgumentException if {@code inserted} contains an unpaired surrogate
    */
   public Text insert(ReplicaId replica, int index, String inserted) {
     return new Text(
@@ -74,16 +76,16 @@ public final class Text implements Crdt<Text> {
   }
 
   /**
-   * Returns the delta that deletes {@code count} code points from {@code index} on: those that
-   * stand there now, and no others that come between. O(log n + runs deleted).
+   * Returns the delta that deletes {@code count} code points starting at {@code index}. Text
+   * inserted concurrently within the range is kept. O(log n + runs deleted).
    *
-   * @throws IndexOutOfBoundsException if there are not so many
+   * @throws IndexOutOfBoundsException if the range is out of bounds
    */
   public Text delete(int index, int count) {
     return new Text(Sequences.delete(state, State.EMPTY_TEXT, index, count));
   }
 
-  /** Returns a session that edits on behalf of {@code replica}, beginning with this text. O(1). */
+  /** Returns a session that edits on behalf of {@code replica}, starting from this text. O(1). */
   public TextSession edit(ReplicaId replica) {
     return new TextSession(state, replica);
   }
@@ -101,16 +103,17 @@ public final class Text implements Crdt<Text> {
   /**
    * Returns the code point at {@code index}. O(log n).
    *
-   * @throws IndexOutOfBoundsException if there is none
+   * @throws IndexOutOfBoundsException if {@code index} is out of bounds
    */
   public int codePointAt(int index) {
     return ((String) Sequences.contentAt(state, index)).codePointAt(0);
   }
 
   /**
-   * Returns the code points from {@code from} to {@code to} (exclusive). O(log n + blocks between).
+   * Returns the code points from {@code from} to {@code to} (exclusive). O(log n + blocks in the
+   * range).
    *
-   * @throws IndexOutOfBoundsException if there are not so many
+   * @throws IndexOutOfBoundsException if the range is out of bounds
    */
   public String substring(int from, int to) {
     return substring(new Editor(state), from, to);
@@ -128,10 +131,11 @@ public final class Text implements Crdt<Text> {
   }
 
   /**
-   * Returns an anchor at {@code index} that sticks to the code point before ({@link
-   * Anchor.Side#BEFORE}) or after it. O(log n).
+   * Returns an anchor at {@code index} that is attached to the preceding code point if {@code
+   * stickTo} is {@link Anchor.Side#BEFORE}, and otherwise to the following one. O(log n).
    *
-   * @throws IndexOutOfBoundsException if {@code index} is not within 0 and {@link #length}
+   * @throws IndexOutOfBoundsException if {@code index} is negative or greater than {@link
+   *     #length}
    */
   public Anchor anchor(int index, Anchor.Side stickTo) {
     return Sequences.anchor(new Editor(state), index, stickTo);
@@ -158,10 +162,11 @@ public final class Text implements Crdt<Text> {
   /**
    * {@inheritDoc}
    *
-   * <p>O(d · log n) for a delta of {@code d} runs; states that come from one share structure, and
-   * what they share is passed over.
+   * <p>O(d · log n) for a delta of {@code d} runs. Structure that the two states share is
+   * skipped.
    *
-   * @throws dev.converge.crdt.causal.DotConflictException if an id is seen to stand for two things
+   * @throws dev.converge.crdt.causal.DotConflictException if the same id identifies two different
+   *     elements
    */
   @Override
   public Text merge(Text other) {

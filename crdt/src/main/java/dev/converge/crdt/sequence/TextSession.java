@@ -4,12 +4,12 @@ import dev.converge.crdt.clock.ReplicaId;
 import java.util.OptionalInt;
 
 /**
- * Edits a {@link Text} fast, in place: local edits and the merging of others' deltas. Begins in
- * O(1) and gives an immutable value at any time in O(1); what is shared with values is copied when
- * it is changed first.
+ * A mutable editor for a {@link Text} that applies local edits and remote deltas in place.
+ * Opening a session and obtaining an immutable value both cost O(1); structure shared with
+ * values is copied on first write.
  *
- * <p>For one thread. While a session is open, nobody else may edit in the name of its replica: they
- * would make the same ids. Positions count code points, as in {@link Text}.
+ * <p>Not thread-safe. While a session is open, no other writer may use its replica id, because
+ * both would generate the same element ids. Positions count code points, as in {@link Text}.
  *
  * <pre>{@code
  * TextSession typing = Text.empty().edit(phone);
@@ -27,30 +27,31 @@ public final class TextSession {
   }
 
   /**
-   * Inserts {@code text} before the code point at {@code index}. O(log n), mostly O(1) where typing
-   * stays at one place.
+   * Inserts {@code text} at {@code index}. O(log n), and usually O(1) for consecutive typing.
    *
-   * @throws IndexOutOfBoundsException if {@code index} is not within 0 and {@link #length}
-   * @throws IllegalArgumentException if there is a lone surrogate in {@code text}
+   * @throws IndexOutOfBoundsException if {@code index} is negative or greater than {@link
+   *     #length}
+   * @throws IllegalArgumentException if {@code text} contains an unpaired surrogate
    */
   public void insert(int index, String text) {
     session.insert(index, Text.checkedLength(text), text);
   }
 
   /**
-   * Deletes {@code count} code points from {@code index} on. O(runs deleted · log n).
+   * Deletes {@code count} code points starting at {@code index}. O(runs deleted · log n).
    *
-   * @throws IndexOutOfBoundsException if there are not so many
+   * @throws IndexOutOfBoundsException if the range is out of bounds
    */
   public void delete(int index, int count) {
     session.delete(index, count);
   }
 
   /**
-   * Takes in what others have done. O(d · log n) for a delta of {@code d} runs.
+   * Merges a remote delta or state. O(d · log n) for a delta of {@code d} runs.
    *
-   * @throws dev.converge.crdt.causal.DotConflictException if an id is seen to stand for two things;
-   *     part of {@code other} may have been taken in: go on from the last {@link #value}
+   * @throws dev.converge.crdt.causal.DotConflictException if the same id identifies two different
+   *     elements. The merge may then be partial, so continue from a {@link #value} obtained
+   *     before the call
    */
   public void merge(Text other) {
     session.editor.integrate(other.state);
@@ -76,14 +77,14 @@ public final class TextSession {
     return Sequences.indexOf(session.editor, anchor);
   }
 
-  /** Returns the text as it is now. The session can go on. O(1). */
+  /** Returns the current text as an immutable value. The session remains usable. O(1). */
   public Text value() {
     return new Text(session.editor.state());
   }
 
   /**
-   * Returns one delta for all local edits since the session began, or since the last call. O(edits
-   * · log n) at most: what was typed in a row is one run.
+   * Returns one delta for all local edits since the previous call or the start of the session. At
+   * most O(edits · log n); consecutive insertions form one run.
    */
   public Text takeDelta() {
     return new Text(session.takeDelta());

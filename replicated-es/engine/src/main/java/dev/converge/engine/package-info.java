@@ -1,21 +1,22 @@
 /**
- * The replication engine: from a set of events, however they came, to one state that every replica
- * agrees on. Pure: no threads, clocks or I/O; time, randomness and ids are arguments.
+ * The replication engine, which computes the same state on every replica from the same set of
+ * events, regardless of delivery order. It uses no threads, clocks or I/O; time, randomness and
+ * ids are passed as arguments.
  *
- * <p>Most users need two classes: {@link dev.converge.engine.fold.EntityModel}, which says what
- * events mean, and {@link dev.converge.engine.replica.EntityReplica}, one entity at one replica.
- * The packages, from the ground up:
+ * <p>Most users need two classes: {@link dev.converge.engine.fold.EntityModel}, which defines
+ * the semantics of events, and {@link dev.converge.engine.replica.EntityReplica}, which holds
+ * one entity on one replica. The packages, from the lowest layer up, are:
  *
  * <ul>
- *   <li>{@link dev.converge.engine.event}: what replicates.
- *   <li>{@link dev.converge.engine.conflict}: how concurrent events are judged.
- *   <li>{@link dev.converge.engine.fold}: events to state, in one total order.
- *   <li>{@link dev.converge.engine.view}: values to build states from.
- *   <li>{@link dev.converge.engine.causal}: what must wait for what it depends on.
- *   <li>{@link dev.converge.engine.sync}: what a peer lacks, and what to take from it.
- *   <li>{@link dev.converge.engine.replica}: all of it together.
- *   <li>{@link dev.converge.engine.frontier}: what is final, what everybody has, what may go.
- *   <li>{@link dev.converge.engine.testkit}: tests one's own entities.
+ *   <li>{@link dev.converge.engine.event}: replicated events and their metadata.
+ *   <li>{@link dev.converge.engine.conflict}: conflict resolution.
+ *   <li>{@link dev.converge.engine.fold}: computing state from events in the total order.
+ *   <li>{@link dev.converge.engine.view}: building blocks for entity states.
+ *   <li>{@link dev.converge.engine.causal}: causal delivery.
+ *   <li>{@link dev.converge.engine.sync}: anti-entropy and batch validation.
+ *   <li>{@link dev.converge.engine.replica}: the state machine that combines these layers.
+ *   <li>{@link dev.converge.engine.frontier}: finality, stability and retention.
+ *   <li>{@link dev.converge.engine.testkit}: tools for testing custom entities.
  * </ul>
  */
 @NullMarked

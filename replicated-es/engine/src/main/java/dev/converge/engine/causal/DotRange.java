@@ -3,10 +3,10 @@ package dev.converge.engine.causal;
 import dev.converge.crdt.clock.ReplicaId;
 
 /**
- * Consecutive dots of one replica.
+ * A range of consecutive dots of one replica.
  *
  * @param replica the writer
- * @param first the first sequence number, from 1
+ * @param first the first sequence number, at least 1
  * @param last the last sequence number, inclusive
  */
 public record DotRange(ReplicaId replica, long first, long last) {

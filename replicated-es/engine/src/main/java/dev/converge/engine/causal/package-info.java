@@ -1,6 +1,6 @@
 /**
- * Causal delivery: an event is taken in only after all events that it depends on; until then it
- * waits, in a room with a bound.
+ * Causal delivery: an event is admitted only after all its dependencies, and waits in a bounded
+ * buffer until then.
  */
 @NullMarked
 package dev.converge.engine.causal;

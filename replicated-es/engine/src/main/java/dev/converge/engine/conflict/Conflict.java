@@ -5,65 +5,65 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * A resolver's view of the event that it judges. Valid only during the call to {@link
- * ConflictResolver#decide}; what its methods return may be kept.
+ * The input of a resolver: the event to resolve and its <em>rivals</em>, which are the earlier,
+ * concurrent events that share a conflict key with it. Valid only during the call to {@link
+ * ConflictResolver#decide}; the values that its methods return may be retained.
  *
- * @param <S> the type of states
- * @param <E> the type of payloads
+ * @param <S> the state type
+ * @param <E> the event type
  */
 public interface Conflict<S, E> {
   /**
-   * Returns the state before the event: everything earlier in the total order, as it was decided.
+   * Returns the state before the event: the fold of all earlier events in the total order.
    *
-   * @throws IllegalStateException if the resolver promised not to look: {@link
-   *     ConflictResolver#readsState}
+   * @throws IllegalStateException if {@link ConflictResolver#readsState} returns false
    */
   S state();
 
-  /** Returns the event to judge. It is later in the total order than every rival. */
+  /** Returns the event to resolve. It is later in the total order than every rival. */
   ReplicatedEvent<E> event();
 
   /**
-   * Returns the revision of the entity type that wrote the event to judge; 1 for events from before
-   * the type declared one. A resolver that branches on it keeps its decisions on older events.
+   * Returns the revision of the entity type that wrote the event, or 1 if the type declared none
+   * at the time. Branch on it to keep the decisions on older events unchanged.
    */
   default int revision() {
     return event().fields().revision();
   }
 
   /**
-   * Returns the earlier, concurrent events that share a conflict key with it. Never empty. Looked
-   * up when asked for.
+   * Returns a lazy view of the earlier, concurrent events that share a conflict key with this
+   * one. Never empty.
    */
   Rivals<E> among();
 
   /**
-   * Returns the rivals that share one of {@code keys} with the event. Looked up when asked for.
+   * Returns a lazy view of the rivals that share one of {@code keys} with the event.
    *
-   * @param keys those that are no conflict keys of the event are passed over
+   * @param keys the keys to select; those that are not conflict keys of the event are ignored
    */
   Rivals<E> among(Collection<String> keys);
 
   /**
-   * Returns the earlier, concurrent events that share a conflict key with it, in dot order: by
-   * replica, then sequence number. Never empty. Unmodifiable. Each call costs O(rivals): where
-   * there may be many, {@link #among} offers cheaper queries.
+   * Returns all rivals in dot order: by replica, then by sequence number. The list is
+   * unmodifiable and never empty. Each call costs O(rivals), so prefer {@link #among} if there
+   * may be many.
    */
   default List<Rival<E>> rivals() {
     return among().list();
   }
 
   /**
-   * Returns the first rival in the total order. Costs O(keys · replicas · log n), however many
-   * rivals there are.
+   * Returns the first rival in the total order. Costs O(keys · replicas · log n), regardless of
+   * the number of rivals.
    */
   default Rival<E> earliestRival() {
     return among().earliest().get();
   }
 
   /**
-   * Returns the last rival in the total order, whose effect this event meets. Costs O(keys ·
-   * replicas · log n), however many rivals there are.
+   * Returns the last rival in the total order. Costs O(keys · replicas · log n), regardless of
+   * the number of rivals.
    */
   default Rival<E> latestRival() {
     return among().latest().get();

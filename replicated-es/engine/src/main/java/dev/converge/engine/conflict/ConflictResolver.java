@@ -4,21 +4,22 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides what becomes of events that are concurrent and touch the same thing.
+ * Resolves conflicts between concurrent events that share a conflict key.
  *
- * <p>All methods must be pure: the same answer for the same input, on every replica and at every
- * time, without a clock, randomness or anything from outside. An event is judged when all events
- * before it in the total order have been, and only if it has a rival; without one it applies. A
- * resolver cannot undo what is folded. When an earlier event arrives late, the later ones are
- * judged again.
+ * <p>All methods must be deterministic: they must return the same result for the same input on
+ * every replica and at any time, without using clocks, randomness or external state. Events are
+ * resolved in the total order. The resolver is called only for an event that has a
+ * <em>rival</em>, an earlier concurrent event with a shared key; all other events are applied.
+ * A resolver cannot undo earlier events. When an event arrives late, the events after it are
+ * resolved again.
  *
- * @param <S> the type of states
- * @param <E> the type of payloads
+ * @param <S> the state type
+ * @param <E> the event type
  */
 public interface ConflictResolver<S, E> {
   /**
-   * Returns the names of what the event touches; events conflict only if they share one. Usually
-   * few: the field, the item, the seat. Empty: never in conflict.
+   * Returns the keys of what the event changes, such as a field, an item or a seat. Events
+   * conflict only if they share a key, so an event without keys never conflicts.
    */
   Set<String> conflictKeys(E event);
 
@@ -26,15 +27,15 @@ public interface ConflictResolver<S, E> {
   Decision<E> decide(Conflict<S, E> conflict);
 
   /**
-   * Returns whether events that were discarded still count as rivals of later ones; no, unless
-   * overridden. Events discarded because their origin id had come before never do.
+   * Returns whether discarded events count as rivals of later events. The default is false.
+   * Events discarded as duplicates of an earlier request are never rivals.
    */
   default boolean seesDiscarded() {
     return false;
   }
 
   /**
-   * Returns the kinds of the event, such as "delete" or "create"; usually none or one. {@link
+   * Returns the kinds of the event, such as "delete" or "create"; usually at most one. {@link
    * Rivals#ofKind} selects the rivals of one kind without visiting the others.
    */
   default Set<String> kinds(E event) {
@@ -42,19 +43,19 @@ public interface ConflictResolver<S, E> {
   }
 
   /**
-   * Returns whether {@link #decide} looks at {@link Conflict#state}. A resolver that does not is
-   * asked again only when the rivals of an event have changed, not whenever the state before it
-   * has; if it reads the state anyway, the read throws.
+   * Returns whether {@link #decide} reads {@link Conflict#state}. The default is true. If false,
+   * an event is resolved again only when its rivals change, not whenever the preceding state
+   * changes, and reading the state throws an exception.
    */
   default boolean readsState() {
     return true;
   }
 
   /**
-   * Returns the conflict and the sides that the person saw, if the event is a human decision on an
-   * escalated conflict. Such an event is not handed to {@link #decide}: the fold applies or
-   * discards it by the rules of {@link Escalation}, and the handler gives it the effect that the
-   * person chose.
+   * If the event is a manual resolution of an escalated conflict, returns that conflict and the
+   * sides that the user saw. Such an event is not passed to {@link #decide}. The fold applies or
+   * discards it by the rules of {@link Escalation}, and the event handler implements the user's
+   * choice.
    */
   default Optional<Resolution> resolution(E event) {
     return Optional.empty();

@@ -1,9 +1,9 @@
 package dev.converge.engine.conflict;
 
-/** The policy for two concurrent creations of the same thing. */
+/** The policy for concurrent creations with the same key. */
 public enum CreatePolicy {
-  /** Both take effect, the later one on top of the earlier: the handler adds to what is there. */
+  /** Both creations are applied in the total order, and the event handler merges them. */
   MERGE,
-  /** The first in the total order stands, and later ones are discarded. */
+  /** The first creation in the total order wins, and later ones are discarded. */
   FIRST_WINS
 }

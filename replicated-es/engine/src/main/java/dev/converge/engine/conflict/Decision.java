@@ -6,24 +6,25 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcome of one event in the fold. Compared by value: equal decisions let a re-fold stop
- * early, so a payload in {@link Replace} should have {@code equals}.
+ * The outcome of one event in the fold. Decisions are compared by value, because equal
+ * decisions let a re-fold stop early; the payload of a {@link Replace} should therefore
+ * implement {@code equals}.
  *
- * @param <E> the type of payloads
+ * @param <E> the event type
  */
 public sealed interface Decision<E> {
 
-  /** Takes effect as it is, with nothing to remark. */
+  /** Returns a decision to apply the event unchanged, without a reason. */
   static <E> Decision<E> apply() {
     return new Apply<>(null);
   }
 
-  /** Takes effect as it is, for {@code reason}. */
+  /** Returns a decision to apply the event unchanged, for {@code reason}. */
   static <E> Decision<E> apply(String reason) {
     return new Apply<>(reason);
   }
 
-  /** Has no effect, for {@code reason}. */
+  /** Returns a decision to discard the event, for {@code reason}. */
   static <E> Decision<E> discard(String reason) {
     return new Discard<>(reason);
   }
@@ -33,12 +34,17 @@ public sealed interface Decision<E> {
     return new Replace<>(event, reason);
   }
 
-  /** Takes effect for now, and waits for a person's decision. */
+  /**
+   * Returns a decision to escalate the conflict for manual resolution and apply the event
+   * meanwhile.
+   */
   static <E> Decision<E> escalateAndApply(String reason) {
     return new Escalate<>(reason, true);
   }
 
-  /** Has no effect until a person decides. */
+  /**
+   * Returns a decision to escalate the conflict for manual resolution without applying the event.
+   */
   static <E> Decision<E> escalateAndHold(String reason) {
     return new Escalate<>(reason, false);
   }
@@ -47,17 +53,17 @@ public sealed interface Decision<E> {
   Optional<String> why();
 
   /**
-   * Returns the handler's input: {@code event}, its replacement, or nothing.
+   * Returns the input of the event handler: {@code event}, its replacement, or nothing.
    *
-   * @param event the payload that was judged
+   * @param event the payload to which this decision refers
    */
   Optional<E> effectOf(E event);
 
   /**
-   * The event takes effect as it is.
+   * The event is applied unchanged.
    *
-   * @param reason why, if there is something to say
-   * @param <E> the type of payloads
+   * @param reason an optional human-readable reason
+   * @param <E> the event type
    */
   record Apply<E>(@Nullable String reason) implements Decision<E> {
     @Override
@@ -72,10 +78,10 @@ public sealed interface Decision<E> {
   }
 
   /**
-   * The event has no effect. Events that follow it causally are folded normally.
+   * The event has no effect. Events that causally follow it are folded normally.
    *
-   * @param reason why
-   * @param <E> the type of payloads
+   * @param reason a human-readable reason
+   * @param <E> the event type
    */
   record Discard<E>(String reason) implements Decision<E> {
     public Discard {
@@ -94,12 +100,12 @@ public sealed interface Decision<E> {
   }
 
   /**
-   * Another event takes effect in its place. It keeps the dot and the conflict keys, and is not
-   * judged again.
+   * Another event is applied instead. The replacement keeps the original's dot and conflict keys,
+   * and is not resolved again.
    *
-   * @param event what takes effect
-   * @param reason why
-   * @param <E> the type of payloads
+   * @param event the replacement
+   * @param reason a human-readable reason
+   * @param <E> the event type
    */
   record Replace<E>(E event, String reason) implements Decision<E> {
     public Replace {
@@ -119,11 +125,11 @@ public sealed interface Decision<E> {
   }
 
   /**
-   * A person has to decide.
+   * The conflict is escalated for manual resolution.
    *
-   * @param reason what there is to decide
-   * @param applied whether the event takes effect until then, or is held back
-   * @param <E> the type of payloads
+   * @param reason a human-readable description of the conflict
+   * @param applied whether the event is applied while the conflict is unresolved
+   * @param <E> the event type
    */
   record Escalate<E>(String reason, boolean applied) implements Decision<E> {
     public Escalate {

@@ -14,21 +14,21 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A conflict that was handed to a person. A part of what the fold comes to: equal sets of events
- * give equal escalations.
+ * A conflict that was escalated for manual resolution. Escalations are derived by the fold, so
+ * replicas with the same events have the same escalations.
  *
- * <p>Rules. A {@linkplain Resolution decision} settles, of the sides it names, those that its
- * author had seen. A side that no decision settled is open: one that arrives later reopens the
- * conflict for itself alone. Of two concurrent decisions the first in the total order stands; the
- * other is discarded, and what it alone had seen stays open. A decision that settles nothing, or
- * whose conflict does not exist, is discarded as well.
+ * <p>A {@linkplain Resolution manual resolution} settles the sides that it lists and that its
+ * author had observed. All other sides are open, so a side that arrives later reopens the
+ * conflict for that side only. Of two concurrent resolutions, the first in the total order
+ * wins. The other is discarded, and sides that only it had observed stay open. A resolution is
+ * also discarded if it settles nothing or its conflict does not exist.
  *
  * @param id the dot of the escalated event
- * @param reason why it was escalated
- * @param applied whether the event took effect until the decision
+ * @param reason the reason for the escalation
+ * @param applied whether the event is applied while the conflict is unresolved
  * @param sides the escalated event and its rivals, in dot order
- * @param open the sides that nobody has decided about yet, in dot order; none: settled
- * @param decidedBy the decisions that stand, in the total order
+ * @param open the unresolved sides, in dot order; empty if the conflict is settled
+ * @param decidedBy the accepted resolutions, in the total order
  */
 public record Escalation(
     Dot id,
@@ -39,18 +39,18 @@ public record Escalation(
     List<Dot> decidedBy) {
 
   /**
-   * A decision that stands.
+   * An accepted manual resolution.
    *
-   * @param event the event that says it
-   * @param resolution what it says
+   * @param event the event that contains the resolution
+   * @param resolution the resolution
    */
   public record Standing(ReplicatedEvent<?> event, Resolution resolution) {}
 
   /**
-   * Computes a conflict's status from its sides and the decisions on it.
+   * Computes the status of a conflict from its sides and its resolutions.
    *
-   * @param rivals of the escalated event
-   * @param decisions that stand, in the total order
+   * @param rivals the rivals of the escalated event
+   * @param decisions the accepted resolutions, in the total order
    */
   public static Escalation of(
       Dot id, Decision.Escalate<?> escalate, Collection<Dot> rivals, List<Standing> decisions) {
@@ -61,7 +61,7 @@ public record Escalation(
         .with(decisions);
   }
 
-  /** Applies further standing decisions, in the total order. */
+  /** Returns a copy with further accepted resolutions applied, which must be in the total order. */
   public Escalation with(List<Standing> decisions) {
     if (decisions.isEmpty()) {
       return this;
@@ -82,17 +82,17 @@ public record Escalation(
         Collections.unmodifiableList(by));
   }
 
-  /** Returns whether a side still waits for a person. */
+  /** Returns whether any side is still unresolved. */
   public boolean isOpen() {
     return !open.isEmpty();
   }
 
   /**
-   * Judges an event that is a human decision.
+   * Decides whether to apply or discard a manual resolution.
    *
-   * @param resolution what the event says
-   * @param conflict the conflict that it names, after all events earlier in the total order; null
-   *     if there is none
+   * @param resolution the resolution that the event contains
+   * @param conflict the status of its conflict after all earlier events in the total order, or
+   *     null if there is no such conflict
    */
   public static <E> Decision<E> judge(
       ReplicatedEvent<E> event, Resolution resolution, @Nullable Escalation conflict) {

@@ -10,39 +10,40 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An intended edit to a list whose entries have ids. Immutable if the entries are.
+ * An edit to a list whose entries have ids, expressed as the user's intent. Immutable if the
+ * entries are.
  *
- * @param <T> the type of entries
+ * @param <T> the entry type
  */
 public sealed interface ListEdit<T> {
   /** Returns the entry's id. */
   String id();
 
   /**
-   * Puts an entry in, or, where one with its id is there already, in that one's place.
+   * Inserts an entry, or replaces the entry with the same id in place.
    *
    * @param id the entry's id
    * @param value the entry
-   * @param after the id of the entry that it comes after; null: it comes first. If there is no such
-   *     entry any more, it comes last
-   * @param <T> the type of entries
+   * @param after the id of the preceding entry, or null to insert at the start. If that entry no
+   *     longer exists, the new entry is appended
+   * @param <T> the entry type
    */
   record Put<T>(String id, T value, @Nullable String after) implements ListEdit<T> {}
 
   /**
-   * Takes an entry out.
+   * Removes an entry.
    *
-   * @param id the entry's id; one that is not there is no error
-   * @param <T> the type of entries
+   * @param id the entry's id; an unknown id is ignored
+   * @param <T> the entry type
    */
   record Remove<T>(String id) implements ListEdit<T> {}
 
   /**
-   * Computes the edits that turn one list into another: new and changed entries are put, missing
-   * ones removed. A change of the order alone is no edit. Costs O(n).
+   * Computes the edits that turn one list into another: new and changed entries are put, and
+   * missing ones are removed. Reordering alone produces no edits. Costs O(n).
    *
-   * @param id the id of an entry, unique in each list
-   * @throws IllegalArgumentException if two entries of one list have one id
+   * @param id returns the id of an entry, which must be unique within each list
+   * @throws IllegalArgumentException if a list contains a duplicate id
    */
   static <T> List<ListEdit<T>> between(
       List<T> before, List<T> after, Function<? super T, String> id) {
@@ -77,10 +78,9 @@ public sealed interface ListEdit<T> {
   }
 
   /**
-   * Returns the list after these edits, one after the other; the list given is not changed. Costs
-   * O(n · edits).
+   * Applies the edits in order and returns the result as a new list. Costs O(n · edits).
    *
-   * @param id the id of an entry
+   * @param id returns the id of an entry
    */
   static <T> List<T> apply(
       List<T> list, List<? extends ListEdit<T>> edits, Function<? super T, String> id) {

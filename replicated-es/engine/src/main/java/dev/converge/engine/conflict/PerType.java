@@ -8,9 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Puts together a resolver for each type of event. An event is judged by the first that was given
- * for a type of its own. Events of different types are rivals if they share a conflict key; a
- * resolver that is given for several types, as one object, can tell the kinds of all of them.
+ * A builder that assigns a resolver to each event type. An event is resolved by the first
+ * resolver whose type it matches. Events of different types are rivals if they share a conflict
+ * key. If the same resolver instance is assigned to several types, it can select rivals by kind
+ * across all of them.
  *
  * <pre>{@code
  * Resolvers.<State, Event>perType()
@@ -19,10 +20,10 @@ import java.util.Set;
  *     .otherwise(Resolvers.none());
  * }</pre>
  *
- * <p>Mutable until {@link #otherwise}; not for several threads.
+ * <p>Mutable until {@link #otherwise} is called. Not thread-safe.
  *
- * @param <S> the type of states
- * @param <E> the type of payloads
+ * @param <S> the state type
+ * @param <E> the event type
  */
 public final class PerType<S, E> {
   private final List<Class<? extends E>> types = new ArrayList<>();
@@ -30,7 +31,7 @@ public final class PerType<S, E> {
 
   PerType() {}
 
-  /** Assigns {@code resolver} to events of {@code type} that match no type given before. */
+  /** Assigns {@code resolver} to events of {@code type} that do not match an earlier type. */
   public PerType<S, E> on(Class<? extends E> type, ConflictResolver<S, E> resolver) {
     types.add(type);
     resolvers.add(resolver);
@@ -38,9 +39,9 @@ public final class PerType<S, E> {
   }
 
   /**
-   * Builds the combined resolver, in which {@code resolver} judges all other events.
+   * Builds the combined resolver, with {@code resolver} for all remaining events.
    *
-   * @throws IllegalArgumentException if the resolvers do not agree about {@link
+   * @throws IllegalArgumentException if the resolvers differ in {@link
    *     ConflictResolver#seesDiscarded}
    */
   public ConflictResolver<S, E> otherwise(ConflictResolver<S, E> resolver) {

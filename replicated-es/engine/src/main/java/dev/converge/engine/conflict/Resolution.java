@@ -6,11 +6,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The content of a human decision on an escalated conflict.
+ * A manual resolution of an escalated conflict.
  *
- * @param conflict the conflict's id: the dot of the escalated event
- * @param sides the sides that the person saw and decided between, the conflict's id among them
- *     whether or not it was given. A side that the author's replica did not hold does not count
+ * @param conflict the conflict's id, which is the dot of the escalated event
+ * @param sides the sides that the user chose between; {@code conflict} is always added. Sides
+ *     that the resolving event had not observed are ignored
  */
 public record Resolution(Dot conflict, SortedSet<Dot> sides) {
   /** Copies the sides and adds the conflict's own event to them. */
@@ -20,7 +20,7 @@ public record Resolution(Dot conflict, SortedSet<Dot> sides) {
     sides = Collections.unmodifiableSortedSet(copy);
   }
 
-  /** Returns a decision between these sides. */
+  /** Returns a resolution of the given sides of a conflict. */
   public static Resolution of(Dot conflict, Iterable<Dot> sides) {
     TreeSet<Dot> sorted = new TreeSet<>();
     sides.forEach(sorted::add);

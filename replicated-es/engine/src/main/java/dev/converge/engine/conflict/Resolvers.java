@@ -14,18 +14,19 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolvers for common policies. All are thread-safe, and their reasons are for persons. All but
- * {@link #custom} look at the rivals and not at the state; unless they say otherwise, a judgement
- * costs them O(keys · replicas · log n), however many rivals there are.
+ * Built-in resolvers for common conflict policies. All are thread-safe and produce
+ * human-readable reasons. Except for {@link #custom}, they read only the rivals, not the state.
+ * Unless stated otherwise, a decision costs O(keys · replicas · log n), regardless of the
+ * number of rivals.
  *
- * <p>Which of two events is later is said by the total order. A resolver cannot undo what is
- * folded: it judges the later of two, and the earlier has had its effect. So "stands over" means
- * that the handler lets a write take the place of what was there.
+ * <p>"Earlier" and "later" refer to the total order. A resolver decides on the later event and
+ * cannot undo the earlier one, which has already been applied. For a later write to win, the
+ * event handler must therefore overwrite the earlier value.
  */
 public final class Resolvers {
   private Resolvers() {}
 
-  /** Returns a resolver that sees no conflicts and applies every event. */
+  /** Returns a resolver that detects no conflicts and applies every event. */
   public static <S, E> ConflictResolver<S, E> none() {
     return Keyed.of(
         "none",
@@ -37,11 +38,10 @@ public final class Resolvers {
   }
 
   /**
-   * Returns a resolver that keeps the last, in the total order, of concurrent writes to one key.
-   * For handlers in which a write overwrites what was there: as events are folded in that order,
-   * the later one applies.
+   * Returns a resolver in which the last of concurrent writes to a key wins. It applies all
+   * events in the total order, so the event handler must overwrite the previous value.
    *
-   * @param key names the one thing that an event writes
+   * @param key returns the key that an event writes
    */
   public static <S, E> ConflictResolver<S, E> lastWriterWins(Function<? super E, String> key) {
     return Keyed.of(
@@ -55,20 +55,21 @@ public final class Resolvers {
   }
 
   /**
-   * Returns a resolver that keeps the first, in the total order, of concurrent writes to one key
-   * and discards the others. It suits seats, names and anything else that can be given away once.
+   * Returns a resolver that applies the first of concurrent writes to a key and discards the
+   * others. Use it for seats, user names and other resources that can be claimed only once.
    *
-   * @param key names the one thing that an event claims
+   * @param key returns the key that an event claims
    */
   public static <S, E> ConflictResolver<S, E> firstWriterWins(Function<? super E, String> key) {
     return new FirstWriterWins<>(key);
   }
 
   /**
-   * Writes to different fields are merged; of concurrent writes to one field the last in the total
-   * order stands. For handlers that set exactly the fields of an event and leave the others.
+   * Returns a resolver that merges writes to different fields. Of concurrent writes to the same
+   * field, the last in the total order wins. The event handler must set only the fields of the
+   * event.
    *
-   * @param fields the fields that an event sets, with their values
+   * @param fields returns the fields that an event sets, with their values
    */
   public static <S, E> ConflictResolver<S, E> fieldMerge(
       Function<? super E, ? extends Map<String, ?>> fields) {
@@ -108,14 +109,14 @@ public final class Resolvers {
   }
 
   /**
-   * Returns a resolver that merges by intent: it combines the list edits of both sides and
-   * identifies entries by id, so an entry that both added appears once. An entry that one side
-   * changed while the other removed it stays, with the change. For handlers that do {@link
-   * ListEdit#apply}. Costs O(rivals that touch the same entries), for removals alone.
+   * Returns a resolver that merges concurrent list edits. Entries are identified by id, so an
+   * entry that both sides added appears once. If one side changed an entry and the other removed
+   * it, the changed entry is kept. The event handler must use {@link ListEdit#apply}. An event
+   * with removals costs O(rivals that edit the same entries).
    *
-   * @param list names the list, if an entity has several
-   * @param edits what an event does to the list; none: it does not touch it
-   * @param with the event with these edits in place of its own
+   * @param list the name of the list, which distinguishes it from other lists of the entity
+   * @param edits returns an event's edits; empty if the event does not change the list
+   * @param with returns a copy of an event with its edits replaced
    */
   public static <S, E, T> ConflictResolver<S, E> mergeByIntent(
       String list,
@@ -125,10 +126,10 @@ public final class Resolvers {
   }
 
   /**
-   * Returns a resolver in which an addition beats a concurrent removal of the same element.
+   * Returns a resolver in which an addition wins over a concurrent removal of the same element.
    *
-   * @param element names what is added or removed
-   * @param removes whether an event is a removal; all others are additions
+   * @param element returns the element that an event adds or removes
+   * @param removes tests whether an event is a removal; all other events are additions
    */
   public static <S, E> ConflictResolver<S, E> addWins(
       Function<? super E, String> element, Predicate<? super E> removes) {
@@ -136,10 +137,10 @@ public final class Resolvers {
   }
 
   /**
-   * Returns a resolver in which a removal beats a concurrent addition of the same element.
+   * Returns a resolver in which a removal wins over a concurrent addition of the same element.
    *
-   * @param element names what is added or removed
-   * @param removes whether an event is a removal; all others are additions
+   * @param element returns the element that an event adds or removes
+   * @param removes tests whether an event is a removal; all other events are additions
    */
   public static <S, E> ConflictResolver<S, E> removeWins(
       Function<? super E, String> element, Predicate<? super E> removes) {
@@ -147,11 +148,11 @@ public final class Resolvers {
   }
 
   /**
-   * Judges deletions against concurrent updates of the same thing, and nothing else: join it with a
-   * policy for concurrent updates by {@link #inTurn}.
+   * Returns a resolver for conflicts between a deletion and a concurrent update of the same key.
+   * It handles no other conflicts; use {@link #inTurn} to add a policy for concurrent updates.
    *
-   * @param key names the one thing that an event deletes or updates
-   * @param deletes whether an event is a deletion; all others are updates
+   * @param key returns the key that an event deletes or updates
+   * @param deletes tests whether an event is a deletion; all other events are updates
    */
   public static <S, E> ConflictResolver<S, E> deleteUpdate(
       DeletePolicy policy, Function<? super E, String> key, Predicate<? super E> deletes) {
@@ -159,11 +160,11 @@ public final class Resolvers {
   }
 
   /**
-   * Judges concurrent creations of the same thing, and nothing else: join it with a policy for
-   * updates by {@link #inTurn}.
+   * Returns a resolver for concurrent creations of the same key. It handles no other conflicts;
+   * use {@link #inTurn} to add a policy for updates.
    *
-   * @param key names the one thing that an event creates or changes
-   * @param creates whether an event is a creation
+   * @param key returns the key that an event creates or changes
+   * @param creates tests whether an event is a creation
    */
   public static <S, E> ConflictResolver<S, E> createCreate(
       CreatePolicy policy, Function<? super E, String> key, Predicate<? super E> creates) {
@@ -171,12 +172,13 @@ public final class Resolvers {
   }
 
   /**
-   * Merges concurrent creations of the same thing into one event that takes the place of the later,
-   * and judges nothing else.
+   * Returns a resolver that merges concurrent creations of the same key and replaces the later
+   * one with the result. It handles no other conflicts.
    *
-   * @param key names the one thing that an event creates or changes
-   * @param creates whether an event is a creation
-   * @param merge the earlier creation, as it took effect, and the later one: what takes effect
+   * @param key returns the key that an event creates or changes
+   * @param creates tests whether an event is a creation
+   * @param merge receives the earlier creation, as it was applied, and the later one, and returns
+   *     the event to apply
    */
   public static <S, E> ConflictResolver<S, E> createCreate(
       Function<? super E, String> key, Predicate<? super E> creates, BinaryOperator<E> merge) {
@@ -184,12 +186,12 @@ public final class Resolvers {
   }
 
   /**
-   * Returns a resolver that keeps the highest-priority one of concurrent writes to one key,
-   * whichever came first; ties go to the last in the total order. Costs a factor of the number of
-   * priorities.
+   * Returns a resolver in which, of concurrent writes to a key, the one with the highest priority
+   * wins. Among equal priorities, the last in the total order wins. The cost is proportional to
+   * the number of distinct priorities.
    *
-   * @param key names the one thing that an event writes
-   * @param priority how much an event's write counts: few different numbers
+   * @param key returns the key that an event writes
+   * @param priority returns an event's priority; use only a few distinct values
    */
   public static <S, E> ConflictResolver<S, E> byPriority(
       Function<? super E, String> key, ToIntFunction<? super E> priority) {
@@ -216,11 +218,11 @@ public final class Resolvers {
   }
 
   /**
-   * Returns a resolver that delegates to a function. The function must be pure, and is called again
-   * whenever the state before an event has changed.
+   * Returns a resolver that delegates to a function. The function must be deterministic, and is
+   * called again whenever the state before an event changes.
    *
-   * @param keys names what an event touches
-   * @param judge what becomes of an event
+   * @param keys returns an event's conflict keys
+   * @param judge returns the decision for a conflict
    */
   public static <S, E> ConflictResolver<S, E> custom(
       Function<? super E, Set<String>> keys, Function<Conflict<S, E>, Decision<E>> judge) {
@@ -228,11 +230,11 @@ public final class Resolvers {
   }
 
   /**
-   * Returns a resolver that escalates every conflict to a person. Use {@link #decidedBy} to say
-   * which events are decisions.
+   * Returns a resolver that escalates every conflict for manual resolution. Use {@link
+   * #decidedBy} to declare which events are resolutions.
    *
-   * @param keys names what an event touches
-   * @param applied whether the later event takes effect until then, or is held back
+   * @param keys returns an event's conflict keys
+   * @param applied whether the later event is applied while the conflict is unresolved
    */
   public static <S, E> ConflictResolver<S, E> escalate(
       Function<? super E, Set<String>> keys, boolean applied) {
@@ -254,9 +256,9 @@ public final class Resolvers {
   }
 
   /**
-   * Extends {@code resolver} with human decisions on the conflicts that it escalates.
+   * Extends {@code resolver} to support manual resolution of the conflicts that it escalates.
    *
-   * @param decision what an event says that is such a decision; see {@link
+   * @param decision returns the resolution that an event contains, if any; see {@link
    *     ConflictResolver#resolution}
    */
   public static <S, E> ConflictResolver<S, E> decidedBy(
@@ -265,10 +267,10 @@ public final class Resolvers {
   }
 
   /**
-   * Chains resolvers, each with its own keys: the first that does not merely apply the event
-   * decides. If all apply it, their reasons are joined.
+   * Chains resolvers, each with its own conflict keys. The first decision other than to apply the
+   * event wins. If all resolvers apply the event, their reasons are joined.
    *
-   * @throws IllegalArgumentException if there is none, or they do not agree about {@link
+   * @throws IllegalArgumentException if the list is empty, or the resolvers differ in {@link
    *     ConflictResolver#seesDiscarded}
    */
   public static <S, E> ConflictResolver<S, E> inTurn(List<ConflictResolver<S, E>> resolvers) {
@@ -276,8 +278,9 @@ public final class Resolvers {
   }
 
   /**
-   * Applies a resolver to the events of one subtype, which are rivals of each other alone: {@code
-   * among(Booked.class, firstWriterWins(Booked::seat))}. Join several by {@link #inTurn}.
+   * Restricts a resolver to the events of one subtype, which then conflict only with each other:
+   * {@code among(Booked.class, firstWriterWins(Booked::seat))}. Combine several with {@link
+   * #inTurn}.
    */
   public static <S, E, T extends E> ConflictResolver<S, E> among(
       Class<T> type, ConflictResolver<S, T> resolver) {
@@ -285,8 +288,8 @@ public final class Resolvers {
   }
 
   /**
-   * A resolver for each type of event, where events of different types can be rivals; else see
-   * {@link #among}.
+   * Returns a builder that assigns a resolver to each event type. Use it if events of different
+   * types can conflict; otherwise use {@link #among}.
    */
   public static <S, E> PerType<S, E> perType() {
     return new PerType<>();

@@ -6,12 +6,13 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * An earlier, concurrent event that touches the same thing as the event being judged.
+ * A conflicting event: one that is earlier than the event being resolved, is concurrent with
+ * it, and shares a conflict key.
  *
  * @param event the rival as it was written
- * @param decision what was decided on it
- * @param sharedKeys the conflict keys that both have, sorted
- * @param <E> the type of payloads
+ * @param decision the decision on the rival
+ * @param sharedKeys the conflict keys of both events, sorted
+ * @param <E> the event type
  */
 public record Rival<E>(
     ReplicatedEvent<E> event, Decision<E> decision, SortedSet<String> sharedKeys) {

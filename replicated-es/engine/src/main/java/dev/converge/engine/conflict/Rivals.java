@@ -5,13 +5,14 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * A choice among the rivals of an event, looked up when asked for, so that a resolver pays for what
- * it wants to know and not for how many rivals there are. Valid only during the call to {@link
- * ConflictResolver#decide}; what its methods return may be kept.
+ * A lazy selection of an event's rivals, so that a resolver pays only for the queries that it
+ * makes, regardless of the number of rivals. Valid only during the call to {@link
+ * ConflictResolver#decide}; the values that its methods return may be retained.
  *
- * <p>The costs named below are for n events in memory; discarded ones are skipped 64 at a time.
+ * <p>In the stated costs, n is the number of events in memory. Discarded events are skipped 64
+ * at a time.
  *
- * @param <E> the type of payloads
+ * @param <E> the event type
  */
 public interface Rivals<E> {
   /**

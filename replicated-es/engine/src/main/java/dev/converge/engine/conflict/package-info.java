@@ -1,7 +1,7 @@
 /**
- * Resolution of concurrent events that touch the same thing. They are judged one at a time, in fold
- * order, by a pure function that sees the state so far and the rivals, and gives a human-readable
- * reason.
+ * Conflict resolution for concurrent events that share a conflict key. Events are resolved one
+ * at a time, in the total order, by a deterministic function that receives the preceding state
+ * and the conflicting events (rivals), and returns a decision with a human-readable reason.
  */
 @NullMarked
 package dev.converge.engine.conflict;

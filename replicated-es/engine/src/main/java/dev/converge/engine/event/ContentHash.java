@@ -9,11 +9,11 @@ import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * SHA-256 over an event's metadata and payload. Two events with one dot and different hashes
- * contradict each other; they are reported, never merged.
+ * A SHA-256 hash of an event's metadata and payload. Two events with the same dot and different
+ * hashes contradict each other; they are reported and never merged.
  *
- * <p>The hashed form, all numbers big-endian; version 1 is that of events without {@linkplain
- * EventFields fields}:
+ * <p>The hash input has the following layout, with all numbers in big-endian order. Version 1
+ * is used for events without {@linkplain EventFields fields}.
  *
  * <pre>
  * event    = version:u8 (1)  dot  time:i64  context  schemaVersion:i32  origin  length:i32  payload
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * text     = length:u16 in bytes, then UTF-8
  * </pre>
  *
- * <p>A causal context is in normal form, so equal contexts have one hashed form. Immutable and
+ * <p>Causal contexts are normalized, so equal contexts produce the same input. Immutable and
  * thread-safe.
  */
 public final class ContentHash {
@@ -45,7 +45,7 @@ public final class ContentHash {
   /**
    * Returns the hash of an event without fields. Costs O(replicas + cloud + payload).
    *
-   * @param payload the payload as it is stored and sent
+   * @param payload the serialized payload
    */
   public static ContentHash of(
       Dot dot,
@@ -60,7 +60,7 @@ public final class ContentHash {
   /**
    * Returns the hash of an event with these parts. Costs O(replicas + cloud + fields + payload).
    *
-   * @param payload the payload as it is stored and sent
+   * @param payload the serialized payload
    */
   public static ContentHash of(
       Dot dot,
@@ -103,9 +103,9 @@ public final class ContentHash {
   }
 
   /**
-   * Reads what {@link #hex} gave.
+   * Parses the format of {@link #hex}.
    *
-   * @throws IllegalArgumentException if the text is not 64 hexadecimal digits
+   * @throws IllegalArgumentException if the string is not 64 hexadecimal digits
    */
   public static ContentHash parse(String hex) {
     return ofBytes(Hex.parse(hex));

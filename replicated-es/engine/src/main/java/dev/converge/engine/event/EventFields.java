@@ -12,26 +12,27 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Optional fields of an event, keyed by number. A reader preserves unknown fields byte for byte,
- * and the event's hash covers them, so a later version can add one.
+ * Optional fields of an event, keyed by number. Readers preserve unknown fields byte for byte,
+ * and the event's hash covers them, so later versions can add fields.
  *
  * <table>
- * <caption>The numbers</caption>
- * <tr><td>1</td><td>the {@linkplain #rules rules} of the fold that its author knew, one
- * byte</td></tr>
- * <tr><td>2</td><td>a {@linkplain #commandHash hash} of the command behind it, 8 bytes</td></tr>
- * <tr><td>3</td><td>the name of {@linkplain #author who} asked for it, in UTF-8</td></tr>
- * <tr><td>4</td><td>the {@linkplain #revision revision} of the type that wrote it, 4 bytes</td></tr>
- * <tr><td>5</td><td>the resolver {@linkplain #settings settings} that judge it, one byte</td></tr>
+ *   <caption>Field numbers</caption>
+ *   <tr><td>1</td><td>the newest version of the fold {@linkplain #rules rules} that the writer
+ *       supported, 1 byte</td></tr>
+ *   <tr><td>2</td><td>a {@linkplain #commandHash hash} of the command, 8 bytes</td></tr>
+ *   <tr><td>3</td><td>the name of the {@linkplain #author caller}, in UTF-8</td></tr>
+ *   <tr><td>4</td><td>the {@linkplain #revision revision} of the entity type, 4 bytes</td></tr>
+ *   <tr><td>5</td><td>the code of the resolver {@linkplain #settings settings}, 1
+ *       byte</td></tr>
  * </table>
  *
  * <p>Immutable and thread-safe.
  */
 public final class EventFields {
-  /** No field: the form of events that every version reads. */
+  /** No fields. Every version can read such events. */
   public static final EventFields NONE = new EventFields(Collections.emptySortedMap());
 
-  /** The longest name of an author, in bytes of UTF-8. */
+  /** The maximum length of a caller name, in UTF-8 bytes. */
   public static final int MAX_AUTHOR = 64;
 
   private static final int RULES = 1;
@@ -66,9 +67,9 @@ public final class EventFields {
   /**
    * Returns the fields that this version writes.
    *
-   * @param rules the newest that the author knows, 1 to 255
-   * @param commandHash what {@link #hashOf} gave for the command, if it is to be known again
-   * @throws IllegalArgumentException if the number is out of range
+   * @param rules the newest version of the fold rules that the writer supports, from 1 to 255
+   * @param commandHash the result of {@link #hashOf} for the command, or null to record none
+   * @throws IllegalArgumentException if {@code rules} is out of range
    */
   public static EventFields of(int rules, @Nullable Long commandHash) {
     if (rules < 1 || rules > 255) {
@@ -88,7 +89,8 @@ public final class EventFields {
   /**
    * Wraps decoded fields, taking ownership of the arrays.
    *
-   * @throws IllegalArgumentException if a number is below 1, or a known value has a wrong length
+   * @throws IllegalArgumentException if a field number is less than 1, or a known field has the
+   *     wrong length
    */
   public static EventFields of(Map<Integer, byte[]> values) {
     if (values.isEmpty()) {
@@ -141,9 +143,10 @@ public final class EventFields {
   }
 
   /**
-   * Returns a copy that names the revision of the entity type. Revision 1 takes no field.
+   * Returns a copy with the revision of the entity type. Revision 1 is the default and needs no
+   * field.
    *
-   * @throws IllegalArgumentException if it is below 1
+   * @throws IllegalArgumentException if the revision is less than 1
    */
   public EventFields withRevision(int revision) {
     if (revision < 1) {
@@ -155,10 +158,10 @@ public final class EventFields {
   }
 
   /**
-   * Returns a copy that names the settings of a configurable resolver.
+   * Returns a copy with the settings code of a configurable resolver.
    *
-   * @param code 0 to 255; its meaning is up to the entity type
-   * @throws IllegalArgumentException if it is out of range
+   * @param code a value from 0 to 255, whose meaning is defined by the entity type
+   * @throws IllegalArgumentException if the code is out of range
    */
   public EventFields withSettings(int code) {
     if (code < 0 || code > 255) {
@@ -168,10 +171,10 @@ public final class EventFields {
   }
 
   /**
-   * Returns a copy with the name of the caller who requested the event.
+   * Returns a copy with the name of the caller that sent the command.
    *
    * @param name 1 to {@value #MAX_AUTHOR} bytes of UTF-8
-   * @throws IllegalArgumentException if it is longer, or none
+   * @throws IllegalArgumentException if the name is empty or too long
    */
   public EventFields by(String name) {
     return with(AUTHOR, checkAuthor(name).getBytes(StandardCharsets.UTF_8));
@@ -203,10 +206,7 @@ public final class EventFields {
     return ByteBuffer.wrap(digest.digest(command)).getLong();
   }
 
-  /**
-   * Returns the number of the newest rules of the fold that the event's author knew; 0 if it has
-   * none.
-   */
+  /** Returns the newest version of the fold rules that the writer supported; 0 if not recorded. */
   public int rules() {
     byte[] value = values.get(RULES);
     return value == null ? 0 : Byte.toUnsignedInt(value[0]);
@@ -218,19 +218,19 @@ public final class EventFields {
     return value == null ? null : ByteBuffer.wrap(value).getLong();
   }
 
-  /** Returns the name that the event's requester had at the time; null if unknown. */
+  /** Returns the caller's name at the time of the command; null if unknown. */
   public @Nullable String author() {
     byte[] value = values.get(AUTHOR);
     return value == null ? null : new String(value, StandardCharsets.UTF_8);
   }
 
-  /** Returns the revision of the entity type that wrote the event; 1 if it names none. */
+  /** Returns the revision of the entity type that wrote the event; 1 if not recorded. */
   public int revision() {
     byte[] value = values.get(REVISION);
     return value == null ? 1 : ByteBuffer.wrap(value).getInt();
   }
 
-  /** Returns the code of the resolver settings that judge the event; null if it names none. */
+  /** Returns the code of the resolver settings that apply to the event; null if not recorded. */
   public @Nullable Integer settings() {
     byte[] value = values.get(SETTINGS);
     return value == null ? null : Byte.toUnsignedInt(value[0]);

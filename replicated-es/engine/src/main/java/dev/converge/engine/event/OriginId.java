@@ -8,26 +8,26 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name that a client gave to its request: client or device and its sequence number, or an
- * idempotency key. A request that was sent twice, even to two replicas, has its effect once: of
- * several events with one name only the first in the total order counts.
+ * The id that a client assigned to a request: an idempotency key, or a client or device id with
+ * a sequence number. It deduplicates requests, even if they are sent to different replicas: of
+ * several events with the same id, only the first in the total order takes effect.
  *
- * <p>A request that leads to several events is <em>executed</em> once: each of them has the
- * request's name with a {@linkplain #part mark} of its number and of the execution that it belongs
- * to. The execution of the first of them in the total order counts, whole; the others do not at
- * all. Two replicas may well answer one request differently, as they had seen different things, and
- * half of each answer would be neither.
+ * <p>If a request produces several events, each carries the request id and a {@linkplain #part
+ * suffix} that identifies its position and its <em>execution</em>. Two replicas may execute the
+ * same request with different results, because they had observed different events. Executions
+ * are never mixed: the one whose event is first in the total order takes effect completely, and
+ * the others have no effect.
  *
- * <p>A name of the form {@code ~author.number} is {@linkplain #author numbered}: its author gives
- * each number to one request, so many of them can be remembered as a range.
+ * <p>An id of the form {@code ~author.number} is {@linkplain #author numbered}. Its author uses
+ * each number for one request, so many ids can be stored compactly as a range.
  *
  * <p>Immutable and thread-safe.
  *
- * @param value the request's name, 1 to 256 characters of well-formed Unicode without U+001F; with
- *     a mark behind it for an event of several
+ * @param value the request id, 1 to 256 characters of well-formed Unicode without U+001F,
+ *     followed by a suffix if the request produced several events
  */
 public record OriginId(String value) {
-  /** The longest name of a request, in characters. */
+  /** The maximum length of a request id, in characters. */
   public static final int MAX_LENGTH = 256;
 
   /** The separator before the event's number and before its execution. */
@@ -44,8 +44,8 @@ public record OriginId(String value) {
   /**
    * Validates the id.
    *
-   * @throws IllegalArgumentException if the name is empty, too long, or not well-formed Unicode, or
-   *     what is behind a U+001F is no mark
+   * @throws IllegalArgumentException if the request id is empty, too long or not well-formed
+   *     Unicode, or a U+001F is not followed by a valid suffix
    */
   public OriginId {
     int mark = value.indexOf(MARK);
@@ -67,10 +67,10 @@ public record OriginId(String value) {
   }
 
   /**
-   * Returns the id of one of the events that this request leads to, if it leads to several.
+   * Returns the id of one event of a request that produces several.
    *
-   * @param number of the event, from 1
-   * @param first the dot of the first of them: the name of the execution
+   * @param number the position of the event, starting at 1
+   * @param first the dot of the first event, which identifies the execution
    * @throws IllegalArgumentException if the number is not between 1 and 999,999,999
    */
   public OriginId part(int number, Dot first) {
@@ -78,12 +78,12 @@ public record OriginId(String value) {
   }
 
   /**
-   * Returns the id of one of this request's events: this id if there is only one, else a {@link
-   * #part}.
+   * Returns the id of one of this request's events: this id if there is only one event, otherwise
+   * a {@link #part}.
    *
-   * @param number of the event, from 1
-   * @param of how many there are
-   * @param first the dot of the first of them
+   * @param number the position of the event, starting at 1
+   * @param of the number of events
+   * @param first the dot of the first event
    */
   public OriginId event(int number, int of, Dot first) {
     return of == 1 ? this : part(number, first);
@@ -94,14 +94,14 @@ public record OriginId(String value) {
     return value.indexOf(MARK) >= 0;
   }
 
-  /** Returns the request's own name. */
+  /** Returns the request id without the suffix. */
   public OriginId request() {
     int mark = value.indexOf(MARK);
     return mark < 0 ? this : new OriginId(value.substring(0, mark));
   }
 
   /**
-   * Returns everything before the number in a name of the form {@code ~author.number}; null for any
+   * Returns the part before the number in an id of the form {@code ~author.number}; null for any
    * other form.
    */
   public @Nullable String author() {
@@ -112,9 +112,9 @@ public record OriginId(String value) {
   }
 
   /**
-   * Returns the number that its {@link #author} gave to the request.
+   * Returns the number that the {@link #author} assigned to the request.
    *
-   * @throws IllegalStateException if it has none
+   * @throws IllegalStateException if the id is not numbered
    */
   public long numberByAuthor() {
     if (author() == null) {
@@ -140,7 +140,7 @@ public record OriginId(String value) {
     return mark < 0 ? "" : value.substring(mark + 1);
   }
 
-  /** Returns the name, with the mark in words. */
+  /** Formats the request id, followed by a readable form of the suffix, if any. */
   @Override
   public String toString() {
     if (!isPart()) {

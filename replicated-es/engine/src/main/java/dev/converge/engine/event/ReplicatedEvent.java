@@ -9,21 +9,21 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One event of one entity, as it is stored and sent.
+ * An event of an entity, with the metadata that is stored and replicated with it.
  *
  * <p>Immutable and thread-safe if the payload is.
  *
- * @param dot its unique name within the entity
- * @param time when it was made, by its replica's hybrid logical clock; later than every event in
+ * @param dot the event's unique id within the entity
+ * @param time the hybrid timestamp of its creation, which is later than that of every event in
  *     {@code context} and every earlier event of its replica
- * @param context what it depends on, without itself: the events that its author had seen and took
- *     into account. It need not contain all earlier events of its own replica
- * @param schemaVersion the version of the payload's form, from 1
- * @param originId the name of the request behind it, if it has one
- * @param fields what it says beside these parts
- * @param hash over all other parts; the payload as bytes
- * @param payload what happened
- * @param <E> the type of payloads
+ * @param context the events that its author had observed, excluding the event itself. It need
+ *     not include all earlier events of the same replica
+ * @param schemaVersion the version of the payload's schema, starting at 1
+ * @param originId the id of the request that produced the event, or null
+ * @param fields optional metadata
+ * @param hash the hash of all other parts, using the serialized payload
+ * @param payload the application's event
+ * @param <E> the event type
  */
 public record ReplicatedEvent<E>(
     Dot dot,
@@ -36,8 +36,9 @@ public record ReplicatedEvent<E>(
     E payload) {
 
   /**
-   * The total order in which events are folded: by time, then replica id, then sequence number. It
-   * extends causality, as time grows along it.
+   * The total order in which events are folded: by time, then replica id, then sequence number.
+   * It is consistent with causality, because an event is later than all events that it depends
+   * on.
    */
   public static final Comparator<ReplicatedEvent<?>> TOTAL_ORDER =
       (a, b) -> {
@@ -46,10 +47,10 @@ public record ReplicatedEvent<E>(
       };
 
   /**
-   * Checks what an event alone can show.
+   * Validates the properties that do not depend on other events.
    *
-   * @throws IllegalArgumentException if the schema version is below 1, or the event depends on
-   *     itself or on a later event of its own replica
+   * @throws IllegalArgumentException if the schema version is less than 1, or the event depends
+   *     on itself or on a later event of its own replica
    */
   public ReplicatedEvent {
     Objects.requireNonNull(time, "time");
@@ -92,7 +93,7 @@ public record ReplicatedEvent<E>(
   /**
    * Creates an event and computes its hash.
    *
-   * @param payloadBytes the payload as it is stored and sent
+   * @param payloadBytes the serialized payload
    */
   public static <E> ReplicatedEvent<E> of(
       Dot dot,
@@ -114,31 +115,33 @@ public record ReplicatedEvent<E>(
         payload);
   }
 
-  /** Returns the replica that made the event. */
+  /** Returns the replica that wrote the event. */
   public ReplicaId replica() {
     return dot.replica();
   }
 
-  /** Returns the name that the event's requester had at the time; null if unknown. */
+  /** Returns the caller's name at the time of the command; null if unknown. */
   public @Nullable String by() {
     return fields.author();
   }
 
-  /** Returns whether this event's author had seen {@code other}. */
+  /** Returns whether this event's author had observed {@code other}. */
   public boolean dependsOn(ReplicatedEvent<?> other) {
     return context.contains(other.dot);
   }
 
-  /** Returns whether neither event's author had seen the other: decided by the contexts alone. */
+  /**
+   * Returns whether neither event's author had observed the other, based on their contexts only.
+   */
   public boolean concurrentWith(ReplicatedEvent<?> other) {
     return !dot.equals(other.dot) && !dependsOn(other) && !other.dependsOn(this);
   }
 
   /**
-   * Returns whether the hash matches the event's parts. A receiver checks this before decoding the
-   * payload.
+   * Returns whether the hash matches the event's parts. A receiver checks this before decoding
+   * the payload.
    *
-   * @param payloadBytes the payload as it came
+   * @param payloadBytes the serialized payload as received
    */
   public boolean hasContent(byte[] payloadBytes) {
     return hash.equals(

@@ -7,11 +7,11 @@ import dev.converge.engine.event.ReplicatedEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event that counts for a request.
+ * The event that took effect for a request, recorded for deduplication.
  *
- * @param id the request's name, with the event's mark if it is one of several
- * @param dot the event
- * @param time the event's time, from which the id is remembered
+ * @param id the request id, with the event's suffix if the request produced several events
+ * @param dot the event's dot
+ * @param time the event's time, at which the deduplication window starts
  * @param commandHash a short hash of the request's command, if the event has one
  */
 public record CountedRequest(

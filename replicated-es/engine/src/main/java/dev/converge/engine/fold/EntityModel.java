@@ -3,15 +3,16 @@ package dev.converge.engine.fold;
 import dev.converge.engine.conflict.ConflictResolver;
 
 /**
- * The semantics of an entity's events. All methods are pure: no clock, no randomness, no I/O, and
- * arguments are never changed.
+ * The semantics of an entity's events. All methods must be pure: they must not use clocks,
+ * randomness or I/O, or modify their arguments.
  *
- * <p>{@link #apply} need not commute: events are folded in one total order everywhere. But it must
- * give a state for every event in every state: what a command checked at its replica may no longer
- * hold once concurrent events stand before it.
+ * <p>{@link #apply} need not be commutative, because every replica folds events in the same
+ * total order. However, it must accept every event in every state: a precondition that the
+ * command handler checked may no longer hold once concurrent events are ordered before the
+ * event.
  *
- * @param <S> the type of states: immutable, with {@code equals} by value
- * @param <E> the type of payloads: immutable, with {@code equals} by value
+ * @param <S> the state type, which must be immutable and implement {@code equals} by value
+ * @param <E> the event type, which must be immutable and implement {@code equals} by value
  */
 public interface EntityModel<S, E> {
   /** Returns the state before any event. */
@@ -20,25 +21,25 @@ public interface EntityModel<S, E> {
   /** Returns the state after {@code event}. */
   S apply(S state, E event, EventContext context);
 
-  /** Judges events that are concurrent and touch the same thing. */
+  /** Returns the resolver for concurrent events that share a conflict key. */
   ConflictResolver<S, E> conflicts();
 
   /**
-   * Returns the deduplication window in milliseconds: an event with the origin id of a counted
-   * request is a duplicate if it is at most this much later. The window is measured in event time,
-   * so all replicas decide alike, and it bounds the requests kept in memory and snapshots. It must
-   * be the same on all replicas, and at least as long as a client may wait before retrying. 30 days
-   * unless overridden.
+   * Returns the deduplication window in milliseconds. An event is a duplicate if it has the
+   * origin id of an earlier request and is at most this much later. The window is measured in
+   * event time, so all replicas reach the same decision, and it limits the number of requests
+   * kept in memory and in snapshots. It must be the same on all replicas, and at least as long as
+   * a client may wait before retrying. The default is 30 days.
    */
   default long rememberRequestsMillis() {
     return 30L * 24 * 60 * 60 * 1000;
   }
 
   /**
-   * Promises that {@link #apply} gives equal states in every order and looks at nothing of the
-   * context that depends on other events. Then no event is judged, {@link
-   * EventContext#concurrentWith} is empty, and a late event costs O(1) instead of a re-fold. A
-   * false promise makes replicas differ.
+   * Returns whether {@link #apply} produces equal states for every order of events and uses no
+   * context that depends on other events. If true, the resolver is not called, {@link
+   * EventContext#concurrentWith} is empty, and a late event costs O(1) instead of a re-fold.
+   * Returning true incorrectly makes replicas diverge.
    */
   default boolean commutes() {
     return false;

@@ -14,9 +14,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metadata that a pure handler may read about the event it applies. The same on every replica
- * that holds the same events. Valid only during the call to {@link EntityModel#apply}; what its
- * methods return may be kept.
+ * The metadata that an event handler may read about the event that it applies. It is identical
+ * on all replicas that have the same events. Valid only during the call to {@link
+ * EntityModel#apply}; the values that its methods return may be retained.
  */
 public final class EventContext {
   private final ReplicatedEvent<?> event;
@@ -37,9 +37,9 @@ public final class EventContext {
   }
 
   /**
-   * Returns a context as the fold would give it: for tests of a handler.
+   * Creates a context for testing an event handler.
    *
-   * @param concurrentWith the answer of {@link #concurrentWith}
+   * @param concurrentWith the value that {@link #concurrentWith} returns
    */
   public static EventContext of(
       ReplicatedEvent<?> event, Decision<?> decision, List<Dot> concurrentWith) {
@@ -57,30 +57,30 @@ public final class EventContext {
     return event.time();
   }
 
-  /** Returns the replica that made the event. */
+  /** Returns the replica that wrote the event. */
   public ReplicaId replica() {
     return event.replica();
   }
 
-  /** Returns the events that the author had seen. */
+  /** Returns the events that the author had observed. */
   public CausalContext dependencies() {
     return event.context();
   }
 
-  /** Returns the version of the payload's form. */
+  /** Returns the version of the payload's schema. */
   public int schemaVersion() {
     return event.schemaVersion();
   }
 
   /**
-   * Returns the revision of the entity type that wrote the event; 1 for events from before the type
-   * declared one. A handler that branches on it keeps the effect of older events.
+   * Returns the revision of the entity type that wrote the event, or 1 if the type declared none
+   * at the time. Branch on it to keep the effect of older events unchanged.
    */
   public int revision() {
     return event.fields().revision();
   }
 
-  /** Returns the name of the request behind the event, the same for all events of a request. */
+  /** Returns the id of the request that produced the event, which all its events share. */
   public Optional<OriginId> originId() {
     return Optional.ofNullable(event.originId()).map(OriginId::request);
   }
@@ -91,12 +91,12 @@ public final class EventContext {
   }
 
   /**
-   * Resolves a dot named in the payload to the event that counts: the dot itself, unless it
-   * duplicates a request whose other execution counts and was unknown to the author. The state
-   * holds only dots of events that count, so resolve a payload's dot this way before comparing it.
-   * O(log n).
+   * Maps a dot from the payload to the event that took effect. This is the dot itself, unless
+   * that event duplicates another execution of the same request, which the author had not
+   * observed. The state contains only the dots of events that took effect, so map a dot with this
+   * method before comparing it. O(log n).
    *
-   * @param named an event that this one's author had seen
+   * @param named an event that this event's author had observed
    * @throws IllegalStateException if called after {@link EntityModel#apply} has returned
    */
   public Dot counted(Dot named) {

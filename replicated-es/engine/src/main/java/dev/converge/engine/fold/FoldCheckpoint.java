@@ -9,29 +9,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The folded result of a prefix of an entity's events: everything needed to continue with the rest.
- * Plain data, to be stored. The events that it covers are a prefix of the total order, and of each
- * replica's events.
+ * An entity snapshot: the result of folding a prefix of the events, with everything needed to
+ * fold the rest. It is plain data, intended for storage. The covered events are a prefix of
+ * both the total order and each replica's events.
  *
- * <p>It serves every event that comes later in the total order and has seen what is {@link
- * #dropped}. Immutable, if states and payloads are.
+ * <p>A fold that starts from the snapshot can process any event that is later in the total
+ * order and has observed the {@link #dropped} events. Immutable if states and payloads are.
  *
- * @param state the state after those events
- * @param size how many they are
- * @param time the time of the last of them; zero if there is none
- * @param last the dot of the last of them, null if there is none
- * @param vector their dots
- * @param dropped of these, the dots that nothing is known of any more beside their effect
- * @param kept the others, as far as they can be rivals of events to come, in the total order
- * @param requests the origin ids that an event to come may repeat, or that are remembered with the
- *     events that count for another reason, in the total order
- * @param conflicts those that wait for a person, in the total order, and settled ones that an event
- *     to come may not have seen settled
- * @param repeated of the events that it covers, those that stand for another, as long as an event
- *     to come may have seen them alone
- * @param numbered of other requests that count, the numbers alone: no event to come can repeat them
- * @param <S> the type of states
- * @param <E> the type of payloads
+ * @param state the state after the covered events
+ * @param size the number of covered events
+ * @param time the time of the last covered event, or zero if there is none
+ * @param last the dot of the last covered event, or null if there is none
+ * @param vector the dots of the covered events
+ * @param dropped the covered events of which only the effect on the state remains
+ * @param kept the other covered events that can still be rivals of future events, in the total
+ *     order
+ * @param requests the requests that are remembered together with their events, mainly because a
+ *     future event may duplicate them, in the total order
+ * @param conflicts the open conflicts, in the total order, and the settled conflicts whose
+ *     resolution a future event may not have observed
+ * @param repeated the covered events that duplicate another event, as long as a future event
+ *     may have observed only the duplicate
+ * @param numbered the numbers of the remaining requests, which no future event can duplicate
+ * @param <S> the state type
+ * @param <E> the event type
  */
 public record FoldCheckpoint<S, E>(
     S state,
@@ -46,7 +47,7 @@ public record FoldCheckpoint<S, E>(
     List<RepeatedEvent> repeated,
     NumberedRequests numbered) {
 
-  /** Creates a checkpoint that lists the counted events of every request. */
+  /** Creates a snapshot without numbered requests. */
   public FoldCheckpoint(
       S state,
       long size,
@@ -72,7 +73,7 @@ public record FoldCheckpoint<S, E>(
         NumberedRequests.NONE);
   }
 
-  /** Creates a checkpoint in which no event stands for another. */
+  /** Creates a snapshot without duplicate events or numbered requests. */
   public FoldCheckpoint(
       S state,
       long size,
@@ -87,9 +88,9 @@ public record FoldCheckpoint<S, E>(
   }
 
   /**
-   * Copies the lists, and checks the parts.
+   * Copies the lists and validates the parts.
    *
-   * @throws IllegalArgumentException if it says that more is dropped than it covers
+   * @throws IllegalArgumentException if {@code vector} does not cover {@code dropped}
    */
   public FoldCheckpoint {
     if (!vector.covers(dropped)) {
@@ -102,7 +103,7 @@ public record FoldCheckpoint<S, E>(
     repeated = List.copyOf(repeated);
   }
 
-  /** Returns the checkpoint before any event. */
+  /** Returns the snapshot of an entity without events. */
   public static <S, E> FoldCheckpoint<S, E> empty(EntityModel<S, E> model) {
     return new FoldCheckpoint<>(
         model.emptyState(),
@@ -117,10 +118,10 @@ public record FoldCheckpoint<S, E>(
   }
 
   /**
-   * Returns whether a fold that starts from this gives an event that is not covered its right place
-   * and rivals.
+   * Returns whether a fold that starts from this snapshot can determine the position and rivals
+   * of an event that the snapshot does not cover.
    *
-   * @param floor what every event to come counts as seen
+   * @param floor the events that every future event is considered to have observed
    */
   public boolean serves(ReplicatedEvent<E> event, VersionVector floor) {
     return serves(event.time(), event.dot(), event.context(), floor);

@@ -1,13 +1,15 @@
 package dev.converge.engine.fold;
 
 /**
- * Work that a fold has done since it was made, to see what a late event costs.
+ * Counters of the work that a fold has done since its creation, which show the cost of late
+ * events.
  *
- * @param applied calls of the handler
- * @param judged calls of the resolver
- * @param refolds how often it went back to an earlier place
- * @param earlyStops how often a re-fold ended, or skipped ahead, before the last event
- * @param checkpoints how many states it keeps now
+ * @param applied the number of event handler calls
+ * @param judged the number of resolver calls
+ * @param refolds the number of times that the fold restarted from an earlier position
+ * @param earlyStops the number of times that a re-fold stopped or skipped ahead before the last
+ *     event
+ * @param checkpoints the number of intermediate states currently kept
  */
 public record FoldCounters(
     long applied, long judged, long refolds, long earlyStops, int checkpoints) {}

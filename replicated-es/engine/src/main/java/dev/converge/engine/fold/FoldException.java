@@ -4,9 +4,9 @@ import dev.converge.crdt.clock.Dot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entity's handler or resolver threw, or, in a checked fold, answered differently for the same
- * input. The events stay where they are and nothing is lost, but there is no state to show: it can
- * be read again once corrected code has folded them.
+ * Thrown when an entity's event handler or resolver fails or, in a checked fold, is not
+ * deterministic. No events are lost, but the state cannot be read until corrected code has
+ * folded them.
  */
 public final class FoldException extends RuntimeException {
   private static final long serialVersionUID = 1L;

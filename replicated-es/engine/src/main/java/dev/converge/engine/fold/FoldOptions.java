@@ -5,13 +5,13 @@ import java.util.Objects;
 /**
  * The options of a fold.
  *
- * @param entity names the entity in error messages: type and id
- * @param checked whether every call of the model's handler and resolver is made twice, to report
- *     one that answers differently for the same input or changes its input. Costs twice the calls,
- *     and the hash of the state before and after each: for tests, and to look for a cause
+ * @param entity the entity's type and id, for error messages
+ * @param checked whether to call the event handler and the resolver twice for each event, to
+ *     detect code that is not deterministic or modifies its input. This also hashes the state
+ *     before and after each call, so use it only for testing and debugging
  */
 public record FoldOptions(String entity, boolean checked) {
-  /** No name, not checked. */
+  /** The default options: no entity name and no checks. */
   public static final FoldOptions DEFAULT = new FoldOptions("", false);
 
   public FoldOptions {

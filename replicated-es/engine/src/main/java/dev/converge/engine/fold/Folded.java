@@ -8,15 +8,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One event in its place in the fold, with what became of it.
+ * An event in the fold, with its outcome.
  *
  * @param event the event as it was written
- * @param decision what was decided on it
- * @param concurrentWith the earlier, concurrent events that share a conflict key, in dot order; a
- *     node may abbreviate them if the event missed more than 1,000 events of a replica
- * @param duplicateOf if its origin id had come before: the event that counts in its place
- * @param isFinal whether no event to come can be ordered before it
- * @param <E> the type of payloads
+ * @param decision the decision on the event
+ * @param concurrentWith the earlier, concurrent events that share a conflict key, in dot order.
+ *     A node may abbreviate the list if the event is concurrent with more than 1,000 events of
+ *     one replica
+ * @param duplicateOf the event that took effect instead, if this one duplicates an earlier
+ *     request; otherwise null
+ * @param isFinal whether no future event can be ordered before this one
+ * @param <E> the event type
  */
 public record Folded<E>(
     ReplicatedEvent<E> event,

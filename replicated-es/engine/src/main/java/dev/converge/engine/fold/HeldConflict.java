@@ -6,12 +6,12 @@ import dev.converge.engine.conflict.Escalation;
 import java.util.List;
 
 /**
- * A conflict that was handed to a person and whose event has left memory. Its sides cannot change
- * any more; they are held, to be shown and decided on, until somebody has.
+ * An escalated conflict whose event has been released from memory. Its sides can no longer
+ * change, and are retained until the conflict is resolved.
  *
- * @param escalation as it stands after all events that have left memory
- * @param sides the events of its sides, in dot order; none if it is settled
- * @param <E> the type of payloads
+ * @param escalation the status of the conflict after all released events
+ * @param sides the events of its sides, in dot order; empty if the conflict is settled
+ * @param <E> the event type
  */
 public record HeldConflict<E>(Escalation escalation, List<Judged<E>> sides) {
   public HeldConflict {

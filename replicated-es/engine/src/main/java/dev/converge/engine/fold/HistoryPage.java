@@ -3,12 +3,12 @@ package dev.converge.engine.fold;
 import java.util.List;
 
 /**
- * A part of an entity's history.
+ * A page of an entity's history.
  *
- * @param events in the order of the fold
- * @param from the position of the first of them, from 0
- * @param total how many events the history has
- * @param <E> the type of payloads
+ * @param events the events in the total order
+ * @param from the zero-based position of the first event
+ * @param total the number of events in the history
+ * @param <E> the event type
  */
 public record HistoryPage<E>(List<Folded<E>> events, int from, int total) {
   /** Returns the position of the first event after this page. */

@@ -21,22 +21,23 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The fold of a growing set of events: the answers of {@link NaiveFold}, without starting from the
- * beginning each time. Single-threaded, mutable.
+ * An incremental fold of a growing set of events. It produces the same results as {@link
+ * NaiveFold} without starting from the beginning each time. Mutable and not thread-safe.
  *
- * <p>An event later than all others costs one call of the handler. A late one goes to its place,
- * and the fold is redone from the nearest checkpoint before it; a whole batch is put in first and
- * folded once. A re-fold ends early at a checkpoint whose state came out as before, and goes on
- * only at the next event that could see a difference: one that is new, or shares a conflict key
- * with an event whose decision is new. With n events held and d of them later than a late one, that
- * costs at most 1.25 · d + 16 calls of the handler and O(n) moves of references. A model that
- * {@linkplain EntityModel#commutes commutes} is not folded again at all, unless an origin id moved.
+ * <p>An event that is later than all others costs one event handler call. A late event is
+ * inserted at its position, and the fold is recomputed from the nearest preceding intermediate
+ * state; a batch is inserted completely and then folded once. When a re-fold reaches an
+ * intermediate state that is unchanged, it skips to the next event that may be affected: one
+ * that is new, or that shares a conflict key with an event whose decision changed. With n
+ * events in memory, of which d follow the late event, this costs at most 1.25 · d + 16 handler
+ * calls and O(n) reference moves. A model that {@linkplain EntityModel#commutes commutes} needs
+ * no re-fold, unless a different event now takes effect for an origin id.
  *
- * <p>Memory: all events that were not {@linkplain #release released}, and O(log n) states; of those
- * released, what {@link FoldCheckpoint} lists.
+ * <p>The fold keeps all events that have not been {@linkplain #release released}, O(log n)
+ * states, and the contents of a {@link FoldCheckpoint} for the released events.
  *
- * @param <S> the type of states
- * @param <E> the type of payloads
+ * @param <S> the state type
+ * @param <E> the event type
  */
 public final class IndexedFold<S, E> {
   private final EntityModel<S, E> model;
@@ -56,17 +57,17 @@ public final class IndexedFold<S, E> {
   private HybridTimestamp finalTime = HybridTimestamp.ZERO;
   private final List<Dot> tooLate = new ArrayList<>();
 
-  /** Creates a fold of no events. */
+  /** Creates an empty fold. */
   public IndexedFold(EntityModel<S, E> model) {
     this(model, FoldOptions.DEFAULT);
   }
 
-  /** Creates a fold of no events. */
+  /** Creates an empty fold. */
   public IndexedFold(EntityModel<S, E> model, FoldOptions options) {
     this(model, options, FoldCheckpoint.empty(model));
   }
 
-  /** Creates a fold that goes on from a checkpoint. */
+  /** Creates a fold that starts from a snapshot. */
   public IndexedFold(EntityModel<S, E> model, FoldOptions options, FoldCheckpoint<S, E> start) {
     this.model = model;
     this.options = options;
@@ -87,14 +88,15 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Takes in a whole batch, then folds once. Events held already, or released, are passed over. If
-   * the handler or the resolver throws, the events are held all the same, and {@link #state} says
-   * so.
+   * Inserts a batch and then folds once. Events that are already present or released are ignored.
+   * If the event handler or the resolver throws, the events are still inserted, and {@link
+   * #state} reports the failure.
    *
-   * @param batch in any order; with what is held, it has everything that it depends on, and later
-   *     events of a replica have later times. None that {@linkplain #needsTail needs} more than is
-   *     in memory, or what it lacks is gone for good
-   * @throws IllegalArgumentException if an event contradicts one that is held; nothing is changed
+   * @param batch events in any order. Their dependencies must be in the batch or in the fold, and
+   *     each replica's events must have increasing times. No event may {@linkplain #needsTail
+   *     need} events that have left memory, unless those are permanently unavailable
+   * @throws IllegalArgumentException if an event contradicts an existing one; the fold is then
+   *     unchanged
    */
   public void insert(Collection<ReplicatedEvent<E>> batch) {
     if (batch.size() != 1 || !append(batch.iterator().next())) {
@@ -151,13 +153,12 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Returns whether an event, not held yet, could meet something that was dropped from memory: its
-   * place is before what was released, or its context is ignorant of an event that was dropped.
-   * Then it must not be inserted before a fold {@linkplain #from from an older checkpoint} has
-   * taken the place of this one. Costs O(replicas + cloud), and a call of the resolver for the
-   * event's keys.
+   * Returns whether a new event may depend for its outcome on events that have left memory,
+   * because it is ordered before a released event or has not observed a dropped one. If so,
+   * replace this fold with one {@linkplain #from from an older snapshot} before inserting it.
+   * Costs O(replicas + cloud) and one resolver call for the event's keys.
    *
-   * @param floor what every event to come counts as seen
+   * @param floor the events that every future event is considered to have observed
    */
   public boolean needsTail(ReplicatedEvent<E> event, VersionVector floor) {
     if (released.isEmpty()) {
@@ -180,7 +181,7 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Returns whether an own event with this context could meet something that was dropped from
+   * Returns whether a local event with this context may conflict with events that have left
    * memory.
    */
   public boolean needsTail(CausalContext context, VersionVector floor) {
@@ -188,24 +189,26 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Lets final events that every replica has leave memory: their effect stays, and of themselves
-   * only what {@link FoldCheckpoint} lists. Answers stay those of a fold that keeps all, except
-   * that {@link #history} and {@link #find(Dot)} no longer reach them. Costs O(events held), and at
-   * most one call of the handler for each event released.
+   * Releases from memory the final events that every replica has stored. Only their effect and
+   * the data in {@link FoldCheckpoint} remain. Results do not change, except that {@link
+   * #history} and {@link #find(Dot)} no longer return these events. Costs O(events in memory) and
+   * at most one event handler call per released event.
    *
-   * @param stable the events that every replica has
-   * @param others the contexts of events that are on their way into this fold
-   * @throws FoldException if the handler or the resolver threw; nothing is released then
+   * @param stable the events that every replica has stored
+   * @param others the contexts of the events that are about to be inserted
+   * @throws FoldException if the event handler or the resolver has failed; nothing is released
+   *     then
    */
   public void release(VersionVector stable, Collection<CausalContext> others) {
     release(stable, others, VersionVector.empty());
   }
 
   /**
-   * Works like {@link #release(VersionVector, Collection)}, and also forgets a duplicate's original
-   * once every context has it, and a numbered request's event once the request cannot be repeated.
+   * Works like {@link #release(VersionVector, Collection)}, and also discards the link from a
+   * duplicate to its original once every context includes it, and the event of a numbered request
+   * once the request can no longer be duplicated.
    *
-   * @param floor what every event to come counts as seen
+   * @param floor the events that every future event is considered to have observed
    */
   public void release(VersionVector stable, Collection<CausalContext> others, VersionVector floor) {
     tail.requireFolded();
@@ -254,10 +257,11 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Keeps only the numbers of the released, numbered requests up to a time, without waiting for the
-   * floor. Costs O(numbered requests that are remembered in full) when the time has changed.
+   * Compacts the released, numbered requests up to a time to their numbers, without waiting for
+   * the floor. If the time has changed, this costs O(numbered requests that are stored in full).
    *
-   * @param time no event that this fold lacks repeats a request that counted at or before it
+   * @param time a time such that no event missing from this fold duplicates a request that took
+   *     effect at or before it
    */
   public void settleRequests(HybridTimestamp time) {
     if (origins.hasNumbered()) {
@@ -284,7 +288,7 @@ public final class IndexedFold<S, E> {
     return seen;
   }
 
-  /** Returns a checkpoint of the released events, for storage. Costs O(what it lists). */
+  /** Returns a snapshot of the released events, for storage. Costs O(size of the snapshot). */
   public FoldCheckpoint<S, E> checkpoint() {
     return released.checkpoint(
         tail.base(),
@@ -294,7 +298,7 @@ public final class IndexedFold<S, E> {
         origins.settled());
   }
 
-  /** Returns those of the events that need an older checkpoint than {@code start}. */
+  /** Returns those of the events that need a snapshot older than {@code start}. */
   public List<ReplicatedEvent<E>> unservedBy(
       FoldCheckpoint<S, E> start, Collection<ReplicatedEvent<E>> events) {
     IndexedFold<S, E> fold = new IndexedFold<>(model, options, start);
@@ -305,12 +309,13 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Returns a fold of the same events that starts earlier, so that more of them are in memory.
+   * Returns a fold of the same events that starts from an older snapshot, so that more events are
+   * in memory.
    *
-   * @param older a checkpoint from before this fold's, that {@linkplain FoldCheckpoint#serves
+   * @param older a snapshot older than this fold's, which {@linkplain FoldCheckpoint#serves
    *     serves} each of the events
-   * @param events all after that checkpoint that this fold has had, in any order; those that the
-   *     checkpoint covers are passed over
+   * @param events all events of this fold after that snapshot, in any order; events that the
+   *     snapshot covers are ignored
    */
   public IndexedFold<S, E> from(FoldCheckpoint<S, E> older, Collection<ReplicatedEvent<E>> events) {
     IndexedFold<S, E> fold = new IndexedFold<>(model, options, older);
@@ -340,23 +345,27 @@ public final class IndexedFold<S, E> {
   /**
    * Returns the state after all events. O(1).
    *
-   * @throws FoldException if the handler or the resolver threw
+   * @throws FoldException if the event handler or the resolver has failed
    */
   public S state() {
     return tail.state();
   }
 
   /**
-   * Returns the state as seen from the given context. Costs a fold of the events in memory.
+   * Returns the state after only the events in the given context. This refolds the events in
+   * memory.
    *
-   * @param seen has at least all {@linkplain #releasedVector events that were released}
-   * @throws FoldException if the handler or the resolver throws
+   * @param seen a context that includes all {@linkplain #releasedVector released events}
+   * @throws FoldException if the event handler or the resolver throws
    */
   public S stateSeenBy(CausalContext seen) {
     return seenBy(seen).state();
   }
 
-  /** Works like {@link #stateSeenBy}, and returns the fold, which can go on. Internal to a node. */
+  /**
+   * Works like {@link #stateSeenBy}, but returns a fold that accepts further events. Internal to
+   * a node.
+   */
   public IndexedFold<S, E> seenBy(CausalContext seen) {
     IndexedFold<S, E> then = ofReleased();
     List<ReplicatedEvent<E>> events = eventsInMemory();
@@ -404,13 +413,12 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Returns the events {@code from} to {@code from + limit} in the order of the fold, with what
-   * became of them. Those that were released are not in memory: a page starts behind them at the
-   * earliest, as {@link HistoryPage#from} says.
+   * Returns up to {@code limit} events with their outcomes, in the total order. Released events
+   * are not available, so the page may start after {@code from}; see {@link HistoryPage#from}.
    *
-   * @param from a position, from 0; beyond the end the page is empty
-   * @param limit how many at most, from 1
-   * @throws FoldException if the handler or the resolver threw
+   * @param from the zero-based position of the first event; beyond the end, the page is empty
+   * @param limit the maximum number of events, at least 1
+   * @throws FoldException if the event handler or the resolver has failed
    * @throws IllegalArgumentException if an argument is out of range
    */
   public HistoryPage<E> history(int from, int limit) {
@@ -420,8 +428,9 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Works like {@link #history}, also if the handler or the resolver threw. The events that are not
-   * folded then appear as held and not final, with the failure as the reason.
+   * Works like {@link #history}, even if the event handler or the resolver has failed. Events
+   * that could not be folded then appear as escalated, not applied and not final, with the
+   * failure as the reason.
    */
   public HistoryPage<E> historySoFar(int from, int limit) {
     if (from < 0 || limit < 1) {
@@ -450,7 +459,7 @@ public final class IndexedFold<S, E> {
   /**
    * Returns an event with its outcome.
    *
-   * @throws FoldException if the handler or the resolver threw
+   * @throws FoldException if the event handler or the resolver has failed
    */
   public Optional<Folded<E>> find(Dot dot) {
     tail.requireFolded();
@@ -458,10 +467,10 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Returns the events that wait for a person, in the order of the fold. Costs O(escalated), and
-   * the sides of those about which something was decided.
+   * Returns the events that await manual resolution, in the total order. Costs O(escalated
+   * events), plus the sides of conflicts that have resolutions.
    *
-   * @throws FoldException if the handler or the resolver threw
+   * @throws FoldException if the event handler or the resolver has failed
    */
   public List<Folded<E>> escalated() {
     tail.requireFolded();
@@ -469,10 +478,10 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Returns the conflicts that wait for a person, in the order of the fold, with their sides. Costs
-   * O(escalated · sides).
+   * Returns the conflicts that await manual resolution, with their sides, in the total order.
+   * Costs O(escalated · sides).
    *
-   * @throws FoldException if the handler or the resolver threw
+   * @throws FoldException if the event handler or the resolver has failed
    */
   public List<Escalation> openConflicts() {
     tail.requireFolded();
@@ -480,10 +489,11 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Returns the status of a conflict, open or settled; empty if it left memory after being settled.
+   * Returns the status of an open or settled conflict; empty if it was settled and has left
+   * memory.
    *
    * @param id the dot of the escalated event
-   * @throws FoldException if the handler or the resolver threw
+   * @throws FoldException if the event handler or the resolver has failed
    */
   public Optional<Escalation> conflict(Dot id) {
     tail.requireFolded();
@@ -491,11 +501,11 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Returns the events of a conflict's sides, in dot order, with their outcomes; empty if it is not
-   * known, or left memory settled. Costs O(sides).
+   * Returns the events of a conflict's sides with their outcomes, in dot order. The list is empty
+   * if the conflict is unknown, or was settled and has left memory. Costs O(sides).
    *
    * @param id the dot of the escalated event
-   * @throws FoldException if the handler or the resolver threw
+   * @throws FoldException if the event handler or the resolver has failed
    */
   public List<Judged<E>> sides(Dot id) {
     tail.requireFolded();
@@ -504,11 +514,11 @@ public final class IndexedFold<S, E> {
 
   /**
    * Marks events at or before {@code time} as final: no future event can precede them, so their
-   * outcomes are fixed. An earlier time than before changes nothing. Costs O(log n), and what is
-   * newly final.
+   * outcomes are fixed. A time earlier than in a previous call has no effect. Costs O(log n) plus
+   * the number of newly final events.
    *
-   * @return the events that have become final by this, with their outcome, in the order of the fold
-   * @throws FoldException if the handler or the resolver threw
+   * @return the newly final events with their outcomes, in the total order
+   * @throws FoldException if the event handler or the resolver has failed
    */
   public List<Folded<E>> finalUpTo(HybridTimestamp time) {
     int before = finals;
@@ -530,9 +540,9 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Returns the events that came although they are ordered before what was final: some replica did
-   * not keep its promise. They are folded like all others, as an event is never refused; to be
-   * reported.
+   * Returns the events that arrived with a position before events that were already final, which
+   * means that a replica violated its watermark. Such events are folded normally and never
+   * rejected, but the caller should report them.
    */
   public List<Dot> cameTooLate() {
     return List.copyOf(tooLate);
@@ -544,33 +554,34 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Returns dots whose presence in a state implies the request's counted event. Usually that is the
-   * event itself, as from {@link #find(OriginId)}; for an old {@linkplain NumberedRequests
-   * numbered} request, its author's last events. Empty if the request is unknown.
+   * Returns dots whose presence in a state implies that the request has taken effect. Usually
+   * this is the request's event, as returned by {@link #find(OriginId)}. For an old {@linkplain
+   * NumberedRequests numbered} request, it is the last events recorded for such requests. Empty
+   * if the request is unknown.
    */
   public List<Dot> standsFor(OriginId originId) {
     return origins.found(originId);
   }
 
   /**
-   * Returns the events that count for a request, in their order, or as {@link #standsFor}; none if
-   * it is not known. O(events).
+   * Returns the events that took effect for a request, in order, or the result of {@link
+   * #standsFor} if only its number remains. Empty if the request is unknown. O(events).
    */
   public List<Dot> events(OriginId request) {
     return origins.events(request);
   }
 
   /**
-   * Returns the events that count for the chosen requests, except those of which only the number is
-   * left. O(requests that are remembered). Internal to a node.
+   * Returns the events that took effect for the selected requests, except for requests of which
+   * only the number remains. O(remembered requests). Internal to a node.
    */
   public List<Dot> eventsOfRequests(Predicate<OriginId> chosen) {
     return origins.eventsOfRequests(chosen);
   }
 
   /**
-   * Returns the {@linkplain dev.converge.engine.event.EventFields#commandHash hash} of the command
-   * that counts for a request, if its events have one. O(1).
+   * Returns the {@linkplain dev.converge.engine.event.EventFields#commandHash hash} of the
+   * command that took effect for a request, if its events have one. O(1).
    */
   public Optional<Long> commandHash(OriginId request) {
     return Optional.ofNullable(origins.commandHash(request));

@@ -6,12 +6,13 @@ import dev.converge.engine.event.ReplicatedEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event with what became of it, without its place among others.
+ * An event with its outcome, but without its position in the fold.
  *
  * @param event the event as it was written
- * @param decision what was decided on it
- * @param duplicateOf if its origin id had come before: the event that counts in its place
- * @param <E> the type of payloads
+ * @param decision the decision on the event
+ * @param duplicateOf the event that took effect instead, if this one duplicates an earlier
+ *     request; otherwise null
+ * @param <E> the event type
  */
 public record Judged<E>(ReplicatedEvent<E> event, Decision<E> decision, @Nullable Dot duplicateOf) {
   /** Returns the event's dot. */

@@ -14,18 +14,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests that count, and that no event to come can repeat: their {@linkplain OriginId#author
- * numbers} are all that is left of them, so that one which is sent again is known. The fold never
- * asks for them: only whoever is about to run a request does.
+ * A compact record of {@linkplain OriginId#author numbered} requests that have taken effect and
+ * that no future event can duplicate. Only their numbers are kept, so that a retry is still
+ * recognized. The record is consulted before a request is executed, never by the fold itself.
  *
- * <p>Immutable and thread-safe. 32 bytes for each range of numbers.
+ * <p>Immutable and thread-safe. Each range of numbers uses 32 bytes.
  */
 public final class NumberedRequests {
   /** No requests. */
   public static final NumberedRequests NONE =
       new NumberedRequests(VersionVector.empty(), new long[0]);
 
-  /** The numbers that a range has in {@link #ranges}. */
+  /** The number of array elements per range in {@link #ranges}. */
   public static final int WIDTH = 4;
 
   private static final long HOUR = 3_600_000;
@@ -43,7 +43,7 @@ public final class NumberedRequests {
   /**
    * Restores an instance from {@link #events} and {@link #ranges}, taking ownership of the array.
    *
-   * @throws IllegalArgumentException if the ranges are none, or not in their order
+   * @throws IllegalArgumentException if the ranges are malformed or not sorted
    */
   public static NumberedRequests of(VersionVector events, long[] ranges) {
     boolean isWhole = ranges.length % WIDTH == 0;
@@ -59,7 +59,7 @@ public final class NumberedRequests {
     return new NumberedRequests(events, ranges);
   }
 
-  /** Returns each replica's last event that counts for one of these requests. */
+  /** Returns each replica's last event that took effect for one of these requests. */
   public VersionVector events() {
     return events;
   }

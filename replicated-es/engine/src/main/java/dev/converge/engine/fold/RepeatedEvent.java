@@ -3,9 +3,9 @@ package dev.converge.engine.fold;
 import dev.converge.crdt.clock.Dot;
 
 /**
- * An event whose request had come before.
+ * An event that duplicates an earlier request.
  *
- * @param dot the event
- * @param counted the one that it stands for: what counts in its place
+ * @param dot the duplicate event
+ * @param counted the event that took effect instead
  */
 public record RepeatedEvent(Dot dot, Dot counted) {}

@@ -6,16 +6,16 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 
 /**
- * An event that cannot be judged with what is in memory: its author had not seen an event that was
- * dropped, or its place is before one that was released. The fold has to start from an older
- * checkpoint for it, and take in the events after that again from the journal.
+ * Describes an event that cannot be resolved with the events in memory, because its author had
+ * not observed a dropped event or it is ordered before a released one. The fold must restart
+ * from an older snapshot and reload the following events (the <em>tail</em>) from the journal.
  *
- * @param dot the event
- * @param time its time
- * @param context what it counts as seen
+ * @param dot the event's dot
+ * @param time the event's time
+ * @param context the events that it is considered to have observed
  */
 public record TailNeeded(Dot dot, HybridTimestamp time, CausalContext context) {
-  /** Returns whether a fold that starts from {@code checkpoint} can take in the event. */
+  /** Returns whether a fold that starts from {@code checkpoint} can process the event. */
   public boolean isMetBy(FoldCheckpoint<?, ?> checkpoint) {
     return checkpoint.serves(time, dot, context, VersionVector.empty());
   }

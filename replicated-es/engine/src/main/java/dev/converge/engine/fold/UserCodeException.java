@@ -12,7 +12,7 @@ public final class UserCodeException extends RuntimeException {
   /**
    * Creates the exception.
    *
-   * @param message names the code that failed, and the cause
+   * @param message a description of the code that failed and of the cause
    */
   public UserCodeException(String message, Throwable cause) {
     super(message, cause);

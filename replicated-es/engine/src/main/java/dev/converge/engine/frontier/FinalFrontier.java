@@ -9,29 +9,32 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time up to which events are final, as one node knows it: the least time that every member
- * promised, counting only promises whose logs have come. Single-threaded, mutable. Every call costs
+ * Tracks the time up to which events are final on one node: the minimum of all members'
+ * effective watermarks ({@link Promise}). Mutable and not thread-safe. Every call costs
  * O(members).
  *
- * <p>A promise counts once the log has come up to its LSN, and been applied: of events that are
- * earlier than the promise, none is still on its way then. Of the promises that do not count yet,
- * each member's oldest and newest are kept, so memory is bounded, and under a steady stream some
- * promise always comes to count.
+ * <p>A watermark becomes effective once the member's log has been received and applied up to
+ * its LSN, because no earlier event can then be in flight. Of each member's pending watermarks,
+ * only the oldest and the newest are kept. This bounds memory usage and still guarantees
+ * progress under continuous load.
  *
  * <table>
- * <caption>A member's transitions</caption>
- * <tr><th>is</th><th>on</th><th>becomes</th></tr>
- * <tr><td>unknown</td><td>join(start)</td><td>counting, promised up to start</td></tr>
- * <tr><td>counting</td><td>promise, its log has come</td><td>counting, promised up to it</td></tr>
- * <tr><td>counting</td><td>promise, its log has not come</td><td>counting; the promise waits</td></tr>
- * <tr><td>counting</td><td>received</td><td>promised up to the newest promise covered</td></tr>
- * <tr><td>counting</td><td>retire(cut-off), log is there</td><td>retired</td></tr>
- * <tr><td>counting</td><td>retire(cut-off), log is not there</td><td>leaving</td></tr>
- * <tr><td>leaving</td><td>received up to the cut-off</td><td>retired</td></tr>
- * <tr><td>retired</td><td>anything</td><td>retired: its incarnation never comes back</td></tr>
+ *   <caption>Member state transitions</caption>
+ *   <tr><th>State</th><th>Input</th><th>Result</th></tr>
+ *   <tr><td>unknown</td><td>join(start)</td><td>active, with watermark start</td></tr>
+ *   <tr><td>active</td><td>promised, log received</td><td>active, with the new
+ *       watermark</td></tr>
+ *   <tr><td>active</td><td>promised, log not yet received</td><td>active; the watermark is
+ *       pending</td></tr>
+ *   <tr><td>active</td><td>received</td><td>the newest covered watermark becomes
+ *       effective</td></tr>
+ *   <tr><td>active</td><td>retire(cut-off), log received</td><td>retired</td></tr>
+ *   <tr><td>active</td><td>retire(cut-off), log not yet received</td><td>leaving</td></tr>
+ *   <tr><td>leaving</td><td>received up to the cut-off</td><td>retired</td></tr>
+ *   <tr><td>retired</td><td>any</td><td>retired; an incarnation never returns</td></tr>
  * </table>
  *
- * <p>Invariant: {@link #time} never goes back.
+ * <p>Invariant: {@link #time} never decreases.
  */
 public final class FinalFrontier {
   private static final long STAYS = -1;
@@ -98,12 +101,12 @@ public final class FinalFrontier {
   private HybridTimestamp time = HybridTimestamp.ZERO;
 
   /**
-   * Adds a member; the local replica must join too. Known members are ignored.
+   * Adds a member; the local replica must also be added. Known members are ignored.
    *
-   * @param start all its events are later: zero for the first members, the time of its join record
-   *     for others
-   * @throws IllegalArgumentException if the start is below what is final already: whoever sponsored
-   *     it did not keep its own promise
+   * @param start a time before all of the member's events: zero for initial members, otherwise
+   *     the time of its join record
+   * @throws IllegalArgumentException if {@code start} is before the final time, which means that
+   *     the member's sponsor violated its own watermark
    */
   public void join(ReplicaId replica, HybridTimestamp start) {
     if (members.containsKey(replica)) {
@@ -118,10 +121,10 @@ public final class FinalFrontier {
   }
 
   /**
-   * Records a member's promise, unless a newer one is known.
+   * Records a member's watermark, unless a newer one is known.
    *
-   * @throws IllegalArgumentException if the replica is not known, or the promise contradicts one
-   *     that it gave before
+   * @throws IllegalArgumentException if the replica is unknown, or the watermark contradicts an
+   *     earlier one
    */
   public void promised(ReplicaId replica, Promise promise) {
     Member member = member(replica);
@@ -143,9 +146,11 @@ public final class FinalFrontier {
   }
 
   /**
-   * Retires a member whose log ends at {@code cutOff}; it still counts until that much has arrived.
+   * Retires a member whose log ends at {@code cutOff}. The member continues to limit finality
+   * until its log has been received up to that position.
    *
-   * @throws IllegalArgumentException if the replica is not known, or retired at another cut-off
+   * @throws IllegalArgumentException if the replica is unknown, or was retired with a different
+   *     cut-off
    */
   public void retire(ReplicaId replica, long cutOff) {
     Member member = member(replica);
@@ -182,7 +187,7 @@ public final class FinalFrontier {
     return time;
   }
 
-  /** Returns whether no event to come can be ordered before one of this time. */
+  /** Returns whether an event with this time is final: no future event can be ordered before it. */
   public boolean isFinal(HybridTimestamp eventTime) {
     return eventTime.compareTo(time) <= 0;
   }

@@ -3,11 +3,11 @@ package dev.converge.engine.frontier;
 import dev.converge.crdt.clock.HybridTimestamp;
 
 /**
- * A replica's promise about its log: "everything of mine up to this LSN; nothing new of mine will
- * be as old as this time". Durable before it is given.
+ * A replica's watermark: the guarantee that all its events after a log position are later than
+ * a given time. It is stored durably before it is published.
  *
- * @param lsn a position in the replica's log, 0 before its first event
- * @param time every event behind {@code lsn} is later
+ * @param lsn a position in the replica's log; 0 before its first event
+ * @param time a time that every event after {@code lsn} exceeds
  */
 public record Promise(long lsn, HybridTimestamp time) {
   /**

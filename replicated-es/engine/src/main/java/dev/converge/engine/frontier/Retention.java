@@ -5,24 +5,26 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 
 /**
- * A snapshot of the bounds up to which events may be released. Immutable and thread-safe; each
- * question costs O(log origins).
+ * The current bounds up to which events may be released. Immutable and thread-safe; each query
+ * costs O(log origins).
  *
- * <p>An event leaves <em>memory</em> when it is final and stable: its place, its decision and its
- * effect can never change. It can still be a rival: an event to come may have a context that is
- * ignorant of it, because a client had read long ago. Then its entity reads the tail again from the
- * journal, which is rare and costs what an activation costs.
+ * <p>An event leaves <em>memory</em> when it is final and stable, because its position,
+ * decision and effect can no longer change. It can still be a rival of a future event whose
+ * client read the entity long ago. In that rare case, the entity reloads its recent events from
+ * the journal, which costs as much as an activation.
  *
- * <p>So it leaves the <em>journal</em> only below the floor: each replica announces that events
- * that it writes from then on count everything below as seen, whatever a client says ({@code
- * context.merge(floor)}), and waits with that as long as clients may be away. What every replica
- * has put below its floor, and whose announcements have come with the logs before them, no event to
- * come can be concurrent with.
+ * <p>An event therefore leaves the <em>journal</em> only when it is below the floor. By
+ * announcing a floor, a replica declares that its future events count as having observed
+ * everything below it, regardless of the client's context ({@code context.merge(floor)}).
+ * Replicas delay the floor by the time for which clients may be offline. Once all announcements
+ * have arrived, together with the logs that precede them, no future event can be concurrent
+ * with an event below every replica's floor.
  *
- * @param finalTime events at or before it are final: {@link FinalFrontier#time}
- * @param stable {origin → LSN} that every member has: {@link StableFrontier#vector}
- * @param floor {origin → LSN} that every member counts as seen: the same, of floors
- * @param keepFrom events at or after it are kept in the journal, for people to look at
+ * @param finalTime the time at or before which events are final; see {@link FinalFrontier#time}
+ * @param stable the LSN of each origin that every member has stored; see {@link
+ *     StableFrontier#vector}
+ * @param floor the LSN of each origin that is below every member's floor
+ * @param keepFrom the time from which events are kept in the journal for inspection
  */
 public record Retention(
     HybridTimestamp finalTime,
@@ -30,17 +32,15 @@ public record Retention(
     VersionVector floor,
     HybridTimestamp keepFrom) {
 
-  /**
-   * Returns whether an event may leave the memory of its entity, its effect kept in the checkpoint.
-   */
+  /** Returns whether an event may be released from memory, with its effect kept in the snapshot. */
   public boolean mayLeaveMemory(ReplicaId origin, long lsn, HybridTimestamp time) {
     return time.compareTo(finalTime) <= 0 && lsn <= stable.get(origin);
   }
 
   /**
-   * Returns whether the journal may drop an event.
+   * Returns whether an event may be removed from the journal.
    *
-   * @param inSnapshot whether the oldest usable snapshot of its entity has its effect
+   * @param inSnapshot whether the oldest usable snapshot of its entity covers the event
    */
   public boolean mayLeaveJournal(
       ReplicaId origin, long lsn, HybridTimestamp time, boolean inSnapshot) {

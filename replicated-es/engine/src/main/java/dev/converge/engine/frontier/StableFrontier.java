@@ -6,37 +6,39 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The log positions that all members are known to have: the meet of the rows of a matrix with one
- * vector {origin → LSN} per member. Single-threaded, mutable. A call costs O(members · origins).
+ * Tracks the log positions that all members have reached: the pointwise minimum of one vector
+ * {origin → LSN} per member. Mutable and not thread-safe. A call costs O(members · origins).
  *
- * <p>Two uses. Rows of what a member has confirmed as stored and applied give what is <em>causally
- * stable</em>: every replica has it. Rows of the floors that members announced ("no event of mine
- * behind my present log will be ignorant of this") give what no event to come can be concurrent
- * with; see {@link Retention}. Causal stability as a minimum over observed vectors: Baquero,
- * Almeida and Shoker, <em>Making Operation-based CRDTs Operation-based</em> (DAIS 2014).
+ * <p>The class has two uses. Given the positions that members have stored and applied, it
+ * computes what is <em>causally stable</em>, that is, present on every replica. Given the
+ * floors that members have announced, it computes the events with which no future event can be
+ * concurrent; see {@link Retention}. For causal stability as a minimum over observed vectors,
+ * see Baquero, Almeida and Shoker, <em>Making Operation-based CRDTs Operation-based</em> (DAIS
+ * 2014).
  *
  * <table>
- * <caption>A member's transitions</caption>
- * <tr><th>is</th><th>on</th><th>becomes</th></tr>
- * <tr><td>unknown</td><td>join(holds), not less than what is stable</td><td>a row</td></tr>
- * <tr><td>a row</td><td>confirmed(vector)</td><td>the row with all of the vector</td></tr>
- * <tr><td>a row</td><td>retire</td><td>retired, without a row</td></tr>
- * <tr><td>retired</td><td>confirmed, retire</td><td>retired</td></tr>
+ *   <caption>Member state transitions</caption>
+ *   <tr><th>State</th><th>Input</th><th>Result</th></tr>
+ *   <tr><td>unknown</td><td>join(holds), covering the stable vector</td><td>active</td></tr>
+ *   <tr><td>active</td><td>confirmed(vector)</td><td>active, with the vector merged
+ *       in</td></tr>
+ *   <tr><td>active</td><td>retire</td><td>retired; its vector is removed</td></tr>
+ *   <tr><td>retired</td><td>confirmed, retire</td><td>retired</td></tr>
  * </table>
  *
- * <p>Invariant: {@link #vector} never goes back.
+ * <p>Invariant: {@link #vector} never decreases.
  */
 public final class StableFrontier {
   private final Map<ReplicaId, VersionVector> rows = new TreeMap<>();
   private VersionVector stable = VersionVector.empty();
 
   /**
-   * Adds a member; the local replica must join too. Known members are ignored.
+   * Adds a member; the local replica must also be added. Known members are ignored.
    *
-   * @param holds what it starts with: nothing for the first members, its sponsor's snapshot for
-   *     others
-   * @throws IllegalArgumentException if it lacks something that is stable already: others may have
-   *     dropped that
+   * @param holds the member's initial positions: empty for initial members, otherwise those of
+   *     its sponsor's snapshot
+   * @throws IllegalArgumentException if {@code holds} does not cover the stable vector; other
+   *     members may already have removed the missing events
    */
   public void join(ReplicaId replica, VersionVector holds) {
     if (rows.containsKey(replica)) {

@@ -1,8 +1,8 @@
 /**
- * The known progress of all replicas, and what follows from it: what is final (no event to come can
- * be ordered before it), what is causally stable (every replica has it), what may leave memory and
- * what the journal may drop. Pure state machines for one node, over whole replicas: positions are
- * log sequence numbers, LSNs, so idle entities cost nothing.
+ * Tracks the progress of all replicas to determine which events are final (no future event can
+ * be ordered before them), which are causally stable (stored by every replica), and which may
+ * be removed from memory or from the journal. These pure state machines work on log sequence
+ * numbers (LSNs) of whole replicas, so idle entities cost nothing.
  */
 @NullMarked
 package dev.converge.engine.frontier;

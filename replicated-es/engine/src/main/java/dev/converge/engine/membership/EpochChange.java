@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The transition from one epoch to the next. Immutable and thread-safe.
  *
- * @param epoch the one that it begins
- * @param admission who comes in, if somebody does
- * @param retired who leaves, for ever
- * @param base {origin → LSN}: all that those who agreed to it had stored. Everybody has to have it
- *     before taking part in the next decision. For a retired replica it is the <em>cut-off</em>:
- *     its log ends there
+ * @param epoch the new epoch
+ * @param admission the replica that joins, or null
+ * @param retired the replicas that are permanently removed
+ * @param base the LSN of each origin that the accepting members had stored. A member must reach
+ *     these positions before it takes part in the next decision. For a retired replica, the
+ *     position is its <em>cut-off</em>, at which its log ends
  */
 public record EpochChange(
     long epoch,

@@ -9,19 +9,19 @@ import java.util.NavigableSet;
 /**
  * The replicas of one epoch. Immutable and thread-safe.
  *
- * <p>A member is <em>superseded</em> if a later incarnation of its name, its <em>successor</em>, is
- * a member too. The successor has taken over its database and its place in majorities. The
- * superseded member stays until it is retired, so that its log stays open for rows that only an
- * unreachable member holds.
+ * <p>A member is <em>superseded</em> if a later incarnation with the same name, its
+ * <em>successor</em>, is also a member. The successor inherits its database and its vote. The
+ * superseded member remains until it is retired, so that rows of its log that only an
+ * unreachable member has can still be accepted.
  *
- * @param epoch 0 for the configured set, then one more with each change
- * @param members who counts, sorted
+ * @param epoch 0 for the configured set, incremented by each change
+ * @param members the members, sorted
  */
 public record ReplicaSet(long epoch, NavigableSet<ReplicaId> members) {
   /**
    * Checks that there are members and that the epoch is not negative.
    *
-   * @throws IllegalArgumentException if there are none, or the epoch is negative
+   * @throws IllegalArgumentException if there are no members, or the epoch is negative
    */
   public ReplicaSet {
     members = Sets.of(members);
@@ -31,7 +31,7 @@ public record ReplicaSet(long epoch, NavigableSet<ReplicaId> members) {
     }
   }
 
-  /** Returns the configured set that everything starts from. */
+  /** Returns the initial, configured replica set, in epoch 0. */
   public static ReplicaSet first(Collection<ReplicaId> members) {
     return new ReplicaSet(0, Sets.of(members));
   }
@@ -66,20 +66,20 @@ public record ReplicaSet(long epoch, NavigableSet<ReplicaId> members) {
     return voters / 2 + 1;
   }
 
-  /** Returns whether more than half of the voters are among these. */
+  /** Returns whether {@code replicas} includes more than half of the voters. */
   public boolean isMajority(Collection<ReplicaId> replicas) {
     return replicas.stream().filter(this::isVoter).distinct().count() >= majority();
   }
 
-  /** Returns whether the replica counts in this epoch. */
+  /** Returns whether the replica is a member in this epoch. */
   public boolean contains(ReplicaId replica) {
     return members.contains(replica);
   }
 
   /**
-   * Returns the next epoch.
+   * Returns the replica set of the next epoch.
    *
-   * @throws IllegalArgumentException if the change does not belong to this epoch
+   * @throws IllegalArgumentException if the change does not directly follow this epoch
    */
   public ReplicaSet after(EpochChange change) {
     if (change.epoch() != epoch + 1) {

@@ -1,19 +1,20 @@
 /**
- * Membership of the replica set, and the handling of retired replicas. One idea: the set of
- * replicas has epochs, each made from the one before by one decision of a majority, and a decision
- * names how much of every log goes with it ({@link
- * dev.converge.engine.membership.EpochChange#base}). So whatever was final stays in the log of
- * everybody who is left.
+ * Membership of the replica set and the handling of retired replicas. The replica set changes
+ * in epochs. A majority decides each change, and the decision records the log positions that it
+ * includes ({@link dev.converge.engine.membership.EpochChange#base}), so that all remaining
+ * members keep every final event.
  *
- * <p>State machines for one node, of the form {@code step(state, input) → (state, effects)}:
+ * <p>The package contains per-node state machines of the form {@code step(state, input) →
+ * (state, effects)}:
  *
  * <ul>
- *   <li>{@link dev.converge.engine.membership.Membership}: agreement on the next epoch.
- *   <li>{@link dev.converge.engine.membership.ReplicaLife}: may this replica accept writes?
- *   <li>{@link dev.converge.engine.membership.MemberFrontiers}: what is final and stable, counting
- *       the members of the moment.
- *   <li>{@link dev.converge.engine.membership.CarryOver}: what a retired replica had acknowledged
- *       and nobody else has, under its new name.
+ *   <li>{@link dev.converge.engine.membership.Membership}: consensus on the next epoch.
+ *   <li>{@link dev.converge.engine.membership.ReplicaLife}: whether this replica may accept
+ *       writes.
+ *   <li>{@link dev.converge.engine.membership.MemberFrontiers}: finality and stability over the
+ *       current members.
+ *   <li>{@link dev.converge.engine.membership.CarryOver}: re-issuing, under a new incarnation,
+ *       the writes that a retired replica acknowledged but never replicated.
  * </ul>
  */
 @NullMarked

@@ -4,13 +4,14 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 
 /**
- * The known progress of all replicas, for one entity. A node knows the same of whole replicas, in
- * positions of their logs: {@code FinalFrontier} and {@code StableFrontier}. For an entity these
- * become dots: of each origin, the last of the entity's events at or below the position.
+ * The known progress of all replicas for one entity. {@code FinalFrontier} and {@code
+ * StableFrontier} track this progress as log positions. For an entity, each position becomes a
+ * dot: the entity's last event from that origin at or before the position.
  *
- * @param finalTime events at or before it are final: no event to come is ordered before them
- * @param stable the events that every replica has
- * @param floor the events that every event to come counts as seen, at whichever replica it is made
+ * @param finalTime the time at or before which events are final
+ * @param stable the events that every replica has stored
+ * @param floor the events that every future event, on any replica, is considered to have
+ *     observed
  */
 public record EntityFrontier(HybridTimestamp finalTime, VersionVector stable, VersionVector floor) {
   /** Creates a frontier without a floor: future events may have any context. */

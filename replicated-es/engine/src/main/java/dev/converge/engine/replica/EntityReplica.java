@@ -29,39 +29,42 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One entity at one replica. Single-threaded, mutable, without I/O: the caller stores and sends.
+ * The state machine of one entity on one replica. Mutable and not thread-safe. It performs no
+ * I/O; the caller stores and sends events.
  *
- * <p>The caller's duties:
+ * <p>The caller must follow this protocol:
  *
  * <ol>
- *   <li>After a start, {@link #load} everything stored, in the order in which it was stored.
- *   <li>An own event: tick the clock later than {@link #latestTime}, {@link #mint}, store, {@link
- *       #applied}, and only then reply and send. The dot is durable before anybody else sees it.
- *   <li>A batch from a peer: {@link #admit}, store {@link AdmitResult#toPersist} in that order,
- *       {@link #applied}, and only then confirm it to the peer.
- *   <li>Store in the order in which {@link #mint} and {@link #admit} gave events, and confirm in
- *       that order.
- *   <li>Where {@link AdmitResult#tailNeeded} or a {@link TailNeededException} asks for it, {@link
- *       #restore} from the journal and do it again.
- *   <li>If storing fails, drop this object and load a new one from what is stored: what was minted
- *       and not stored was never seen by anybody, so its dots are free.
+ *   <li>On startup, {@link #load} all stored events in the order in which they were stored.
+ *   <li>For a local event, advance the clock past {@link #latestTime}, call {@link #mint},
+ *       store the event, and call {@link #applied}. Only then respond and replicate, so that
+ *       the dot is durable before it becomes visible.
+ *   <li>For a batch from a peer, call {@link #admit}, store {@link AdmitResult#toPersist} in
+ *       order, and call {@link #applied}. Only then acknowledge the batch.
+ *   <li>Store and confirm events in the order in which {@link #mint} and {@link #admit}
+ *       returned them.
+ *   <li>On {@link AdmitResult#tailNeeded} or a {@link TailNeededException}, {@link #restore}
+ *       from the journal and retry.
+ *   <li>If storing fails, discard this object and load a new one from storage. Events that were
+ *       created but not stored were never visible, so their dots can be reused.
  * </ol>
  *
  * <table>
- * <caption>The way of an event</caption>
- * <tr><th>in</th><th>on</th><th>goes to</th></tr>
- * <tr><td>nowhere</td><td>mint</td><td>in flight</td></tr>
- * <tr><td>nowhere</td><td>admit, something it depends on is missing</td><td>waiting</td></tr>
- * <tr><td>nowhere</td><td>admit, nothing is missing</td><td>in flight</td></tr>
- * <tr><td>waiting</td><td>admit of the last that is missing</td><td>in flight</td></tr>
- * <tr><td>in flight</td><td>applied</td><td>held: in log, vector, fold</td></tr>
- * <tr><td>held</td><td>advance, it is final and stable</td><td>released: its effect is held</td></tr>
- * <tr><td>released</td><td>restore from a checkpoint before it</td><td>held</td></tr>
- * <tr><td>anywhere</td><td>loss of this object before it was stored</td><td>nowhere</td></tr>
+ *   <caption>Event state transitions</caption>
+ *   <tr><th>State</th><th>Input</th><th>Result</th></tr>
+ *   <tr><td>absent</td><td>mint</td><td>in flight</td></tr>
+ *   <tr><td>absent</td><td>admit, a dependency is missing</td><td>waiting</td></tr>
+ *   <tr><td>absent</td><td>admit, no dependency is missing</td><td>in flight</td></tr>
+ *   <tr><td>waiting</td><td>admit of the last missing dependency</td><td>in flight</td></tr>
+ *   <tr><td>in flight</td><td>applied</td><td>held in the log, vector and fold</td></tr>
+ *   <tr><td>held</td><td>advance, the event is final and stable</td><td>released; only its
+ *       effect is kept</td></tr>
+ *   <tr><td>released</td><td>restore from an earlier snapshot</td><td>held</td></tr>
+ *   <tr><td>any</td><td>this object is lost before the event is stored</td><td>absent</td></tr>
  * </table>
  *
- * @param <S> the type of states
- * @param <E> the type of payloads
+ * @param <S> the state type
+ * @param <E> the event type
  */
 public final class EntityReplica<S, E> implements EntityView<S, E> {
   private final Held<S, E> held;
@@ -76,9 +79,9 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   /**
    * Creates an entity without events.
    *
-   * @param self the replica that this is
-   * @param bufferCapacity how many events may wait for what they depend on
-   * @param batchLimits larger batches are refused
+   * @param self the id of this replica
+   * @param bufferCapacity the maximum number of events waiting for their dependencies
+   * @param batchLimits the limits above which batches are rejected
    */
   public EntityReplica(
       ReplicaId self, EntityModel<S, E> model, int bufferCapacity, SyncLimits<E> batchLimits) {
@@ -88,10 +91,10 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   /**
    * Creates an entity without events.
    *
-   * @param self the replica that this is
-   * @param bufferCapacity how many events may wait for what they depend on
-   * @param batchLimits larger batches are refused
-   * @param options how it is folded, and its name in error messages
+   * @param self the id of this replica
+   * @param bufferCapacity the maximum number of events waiting for their dependencies
+   * @param batchLimits the limits above which batches are rejected
+   * @param options the fold options, including the entity's name for error messages
    */
   public EntityReplica(
       ReplicaId self,
@@ -103,13 +106,13 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * Creates an entity whose first events are in a checkpoint; {@link #load} the others.
+   * Creates an entity from a snapshot. Call {@link #load} with the events that follow it.
    *
-   * @param self the replica that this is
-   * @param bufferCapacity how many events may wait for what they depend on
-   * @param batchLimits larger batches are refused
-   * @param options how it is folded, and its name in error messages
-   * @param start what {@link #checkpoint} gave
+   * @param self the id of this replica
+   * @param bufferCapacity the maximum number of events waiting for their dependencies
+   * @param batchLimits the limits above which batches are rejected
+   * @param options the fold options, including the entity's name for error messages
+   * @param start a snapshot returned by {@link #checkpoint}
    */
   public EntityReplica(
       ReplicaId self,
@@ -147,29 +150,32 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * Takes in what is stored, then folds once. May be called several times, page by page, before
-   * anything else; the fold is done at each. What the checkpoint covers is passed over.
+   * Loads stored events and folds once. It can be called repeatedly, page by page, before any
+   * other method. Events that the snapshot covers are ignored.
    *
-   * @param stored in the order in which it was stored
-   * @throws IllegalStateException if it is not the log of a replica: a gap, a cause missing, a dot
-   *     with two contents
-   * @throws TailNeededException if the checkpoint is too new for one of the events: it came when
-   *     the entity had been restored, and a crash came before the next checkpoint. Start from an
-   *     older one
+   * @param stored the events in the order in which they were stored
+   * @throws IllegalStateException if the events are not a valid log: there is a gap, a missing
+   *     dependency, or a dot with two different contents
+   * @throws TailNeededException if the snapshot is too recent for one of the events, which
+   *     happens after a crash between a {@link #restore} and the next snapshot. Start from an
+   *     older snapshot
    */
   public void load(Collection<ReplicatedEvent<E>> stored) {
     intake.load(stored);
   }
 
   /**
-   * Works like {@link #load} when no checkpoint is old enough for all events, because an event's
-   * tail was already gone when it arrived; see {@link #admitWithoutTail}.
+   * Works like {@link #load} when no snapshot is old enough for all events, because the history
+   * that an event needed had already been removed when it arrived; see {@link #admitWithoutTail}.
    */
   public void loadWithoutTail(Collection<ReplicatedEvent<E>> stored) {
     intake.loadWithoutTail(stored);
   }
 
-  /** Creates a local event that depends on all held and minted events. See the class's duties. */
+  /**
+   * Creates a local event that depends on all held and previously created events. See the class
+   * documentation for the required protocol.
+   */
   public ReplicatedEvent<E> mint(
       E payload,
       byte[] payloadBytes,
@@ -191,15 +197,15 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * Creates a local event with a smaller context, for an author that had not seen the rest, such as
-   * a client that read elsewhere. What is below the {@linkplain #raiseFloor floor} counts as seen
-   * all the same.
+   * Creates a local event with an explicit context, for an author that had observed only some
+   * events, such as a client that read from another replica. Events below the {@linkplain
+   * #raiseFloor floor} always count as observed.
    *
-   * @param context what the author had seen, no more than {@link #context}
+   * @param context the events that the author had observed; a subset of {@link #context}
    * @throws IllegalArgumentException if the time is not later than {@link #latestTime}, or the
-   *     context has events that are not held
-   * @throws TailNeededException if the event may meet what has left memory; nothing is minted then.
-   *     {@link #needsTail} tells before
+   *     context includes events that this replica does not have
+   * @throws TailNeededException if the event may conflict with events that have left memory; no
+   *     event is created then. Use {@link #needsTail} to check in advance
    */
   public ReplicatedEvent<E> mint(
       E payload,
@@ -213,71 +219,75 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * Returns whether an own event with this context could meet events that have left memory: {@link
-   * #restore} first, then mint. Never with {@link #context}, nor with one raised to the floor if
-   * all that has left memory is below that. O(replicas).
+   * Returns whether a local event with this context may conflict with events that have left
+   * memory. If so, call {@link #restore} before creating it. This is never true for {@link
+   * #context}, nor for a context raised to the floor if all released events are below the floor.
+   * O(replicas).
    */
   public boolean needsTail(CausalContext context) {
     return minting.needsTail(context);
   }
 
   /**
-   * Sorts a batch from a peer. See the class's duties. If an event may meet what has left memory,
-   * {@link AdmitResult#tailNeeded} says so and nothing of the batch is taken in: {@link #restore},
-   * then admit it again.
+   * Validates and classifies a batch from a peer; see the class documentation for the required
+   * protocol. If an event may conflict with events that have left memory, {@link
+   * AdmitResult#tailNeeded} is set and nothing is admitted. Call {@link #restore}, then admit the
+   * batch again.
    */
   public AdmitResult<E> admit(List<ReplicatedEvent<E>> batch) {
     return admit(batch, origin -> true);
   }
 
   /**
-   * Works like {@link #admit(List)}, and refuses events from unknown origins.
+   * Works like {@link #admit(List)}, and rejects events from unknown origins.
    *
-   * @param origins of which replicas events are taken in: members, and those that were
+   * @param origins selects the accepted replicas: current and former members
    */
   public AdmitResult<E> admit(List<ReplicatedEvent<E>> batch, Predicate<ReplicaId> origins) {
     return intake.admit(batch, origins);
   }
 
   /**
-   * Works like {@link #admit} when the tail that an event needs is gone from the journal as well,
-   * which a replica that keeps to its promises and its floor never causes. An event is not refused
-   * for it: it is folded with the rivals that are left, and {@link #ignorant} or {@link
-   * IndexedFold#cameTooLate} names it. An alarm: other replicas may judge it otherwise.
+   * Works like {@link #admit} when the history that an event needs has also been removed from the
+   * journal. This cannot happen if all replicas respect their watermarks and floors. The event is
+   * folded with the remaining rivals instead of being rejected, and is reported by {@link
+   * #ignorant} or {@link IndexedFold#cameTooLate}. Raise an alert in that case, because other
+   * replicas may resolve the event differently.
    */
   public AdmitResult<E> admitWithoutTail(List<ReplicatedEvent<E>> batch) {
     return intake.admitAnyway(batch, origin -> true);
   }
 
   /**
-   * Applies minted or admitted events after they are stored, in one fold. Events already held are
-   * skipped.
+   * Applies created or admitted events after they are stored, in one fold. Events that were
+   * already applied are ignored.
    *
-   * @throws IllegalArgumentException if an event was neither minted nor admitted
+   * @throws IllegalArgumentException if an event was not returned by {@code mint} or {@code
+   *     admit}
    */
   public void applied(List<ReplicatedEvent<E>> stored) {
     intake.applied(stored);
   }
 
   /**
-   * Takes in stored events in one step, up to the first that is not new or lacks something.
+   * Admits and applies stored events in one step, stopping at the first event that is not new or
+   * has a missing dependency.
    *
-   * @param stored in the total order
-   * @return how many were taken; the others need {@link #admit} and {@link #applied}
+   * @param stored the events in the total order
+   * @return the number of events applied; pass the rest to {@link #admit} and {@link #applied}
    */
   public int takeStored(List<ReplicatedEvent<E>> stored) {
     return intake.takeStored(stored);
   }
 
   /**
-   * Takes note of how far all replicas are: events become final, and what is final and stable
-   * leaves memory. Costs O(events in memory), and at most one call of the handler for each event
-   * that leaves. A frontier that is behind an earlier one changes nothing.
+   * Records the progress of all replicas. Events become final, and those that are final and
+   * stable are released from memory. Costs O(events in memory) and at most one event handler call
+   * per released event. A frontier that is behind an earlier one has no effect.
    *
-   * @return the events that have become final by this, with their outcome, in the order of the
-   *     fold. After a start from a checkpoint those behind it are given again: to act on one is to
-   *     be idempotent by its dot
-   * @throws FoldException if the handler or the resolver threw
+   * @return the newly final events with their outcomes, in the total order. After a restart,
+   *     events that follow the snapshot are returned again, so process them idempotently by dot
+   * @throws FoldException if the event handler or the resolver has failed
    */
   public List<Folded<E>> advance(EntityFrontier frontier) {
     if (buffer.size() == 0 && inFlight.isEmpty()) {
@@ -289,9 +299,11 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * Releases the first events, final or not; see {@link IndexedFold#eviction}. Internal to a node.
+   * Releases the first {@code count} events, even if they are not final; see {@link
+   * IndexedFold#eviction}. Internal to a node.
    *
-   * @throws FoldException if the handler or the resolver threw; nothing is released then
+   * @throws FoldException if the event handler or the resolver has failed; nothing is released
+   *     then
    */
   public void evict(int count) {
     held.fold().eviction().evict(count);
@@ -299,43 +311,46 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * Makes future local events count {@code seen} as seen, whatever context a client gives. The
-   * floor never goes back, and must then be announced to the other replicas in the log.
+   * Makes future local events count as having observed {@code seen}, regardless of the client's
+   * context. The floor never decreases. The caller must then announce it to the other replicas in
+   * the log.
    *
-   * @throws IllegalArgumentException if it has events that are not held
+   * @throws IllegalArgumentException if {@code seen} includes events that this replica does not
+   *     have
    */
   public void raiseFloor(VersionVector seen) {
     minting.raiseFloor(seen);
   }
 
   /**
-   * Returns a checkpoint of the released events, for storage. Together with the journal's events
-   * beyond its vector it restores this entity. Costs O(its size).
+   * Returns a snapshot of the released events, for storage. The snapshot and the journal's events
+   * beyond its vector are sufficient to restore this entity. Costs O(size of the snapshot).
    */
   public FoldCheckpoint<S, E> checkpoint() {
     return held.fold().checkpoint();
   }
 
   /**
-   * Takes events into memory again, from an older checkpoint on. States and decisions stay as they
-   * are; events that have become final are not given again. Store a {@link #checkpoint} soon: the
-   * last one does not serve what is admitted from now on. Costs what a start costs.
+   * Reloads events into memory, starting from an older snapshot. States and decisions do not
+   * change, and final events are not reported again. Store a new {@link #checkpoint} soon
+   * afterwards, because the previous one is too recent for the events admitted next. Costs as
+   * much as a startup.
    *
-   * @param older one that serves what was needed ({@link TailNeeded#isMetBy}), or {@link
-   *     FoldCheckpoint#empty} if the journal has everything
-   * @param rows the events of the journal behind that checkpoint, in any order; those in memory may
-   *     be missing, and those not applied here are passed over
-   * @throws IllegalArgumentException if events are missing; nothing is changed
-   * @throws TailNeededException if an event in memory, or among the rows, needs an older checkpoint
-   *     still; nothing is changed
+   * @param older a snapshot that satisfies {@link TailNeeded#isMetBy}, or {@link
+   *     FoldCheckpoint#empty} if the journal is complete
+   * @param rows the journal's events after that snapshot, in any order. Events in memory may be
+   *     omitted, and events not yet applied to this replica are ignored
+   * @throws IllegalArgumentException if events are missing; nothing is changed then
+   * @throws TailNeededException if an event in memory or in {@code rows} needs an even older
+   *     snapshot; nothing is changed then
    */
   public void restore(FoldCheckpoint<S, E> older, Collection<ReplicatedEvent<E>> rows) {
     held.restore(older, rows);
   }
 
   /**
-   * Returns the events that were admitted although they may have met more than was there. See the
-   * alarm.
+   * Returns the events that were admitted although some of their rivals may have been removed;
+   * see {@link #admitWithoutTail}.
    */
   public List<Dot> ignorant() {
     return held.ignorant();
@@ -351,24 +366,24 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
     return held.log().vector();
   }
 
-  /** Returns the default context of a local event: all held and locally minted events. */
+  /** Returns the default context of a local event: all held and locally created events. */
   public CausalContext context() {
     return minting.context();
   }
 
-  /** Returns the dot of the next own event. */
+  /** Returns the dot of the next local event. */
   public Dot nextDot() {
     return minting.nextDot();
   }
 
-  /** Returns the latest time of an event held or in flight; the next own event must be later. */
+  /** Returns the latest time of any held or in-flight event. The next local event must be later. */
   public HybridTimestamp latestTime() {
     return minting.latestTime();
   }
 
   /**
-   * Returns the next part of what a peer lacks. If it lacks what has left memory, {@link
-   * SyncBatch#fromJournal} says what.
+   * Returns the next batch of events that a peer is missing. If they have left memory, {@link
+   * SyncBatch#fromJournal} lists them.
    */
   public SyncBatch<E> missingFor(VersionVector theirs, SyncLimits<E> limits) {
     return held.log().missingFor(theirs, limits);
@@ -379,7 +394,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
     return held.log().within(ranges, limits);
   }
 
-  /** Returns the dot ranges that waiting events lack. */
+  /** Returns the ranges of missing dots on which waiting events depend. */
   public List<DotRange> gaps() {
     return buffer.gaps();
   }
@@ -390,18 +405,20 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * Returns the state to decide the next command against while own events are still being stored:
-   * {@link #state} with those on top. A guess about a commit under way, never to be shown.
+   * Returns {@link #state} with the local events that are still being stored applied on top. Use
+   * it to handle the next command, but never expose it, because those events are not yet
+   * committed.
    */
   public S runningState() {
     return minting.runningState();
   }
 
   /**
-   * Returns all events in memory that are concurrent with one, whether or not they touch the same
-   * thing: to show, not to judge by. In dot order; empty if that one is not in memory. Costs O(n).
+   * Returns the events in memory that are concurrent with {@code dot}, whether or not they share
+   * a conflict key. The result is for display, not for conflict resolution. It is in dot order,
+   * and empty if the event is not in memory. Costs O(n).
    *
-   * @param limit how many at most
+   * @param limit the maximum number of events
    */
   public List<Dot> concurrentWith(Dot dot, int limit) {
     return held.log()

@@ -12,22 +12,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A read-only view of an entity at one replica. All questions but {@link #find(OriginId)} and
- * {@link #held} throw {@link FoldException} if the handler or the resolver threw.
+ * A read-only view of an entity on one replica. If the event handler or the resolver has
+ * failed, all queries except {@link #find(OriginId)} and {@link #held} throw a {@link
+ * FoldException}.
  *
- * @param <S> the type of states
- * @param <E> the type of payloads
+ * @param <S> the state type
+ * @param <E> the event type
  */
 public interface EntityView<S, E> {
   /** Returns the underlying fold. */
   IndexedFold<S, E> fold();
 
-  /** Returns the state after all events held. */
+  /** Returns the state after all of this replica's events. */
   default S state() {
     return fold().state();
   }
 
-  /** Returns the history, page by page, in the order of the fold, as far as it is in memory. */
+  /** Returns a page of the events in memory, in the total order. */
   default HistoryPage<E> history(int from, int limit) {
     return fold().history(from, limit);
   }
@@ -37,21 +38,22 @@ public interface EntityView<S, E> {
     return fold().find(dot);
   }
 
-  /** Returns the events that wait for a person, in the order of the fold. */
+  /** Returns the events that await manual resolution, in the total order. */
   default List<Folded<E>> escalated() {
     return fold().escalated();
   }
 
   /**
-   * Returns the conflicts that wait for a person, in the order of the fold, with their sides. Costs
-   * O(escalated · sides).
+   * Returns the conflicts that await manual resolution, with their sides, in the total order.
+   * Costs O(escalated · sides).
    */
   default List<Escalation> openConflicts() {
     return fold().openConflicts();
   }
 
   /**
-   * Returns the status of a conflict, open or settled; empty if it left memory after being settled.
+   * Returns the status of an open or settled conflict; empty if it was settled and has left
+   * memory.
    *
    * @param id the dot of the escalated event
    */
@@ -60,8 +62,8 @@ public interface EntityView<S, E> {
   }
 
   /**
-   * Returns the events of a conflict's sides, in dot order, with their outcomes; also when they
-   * have left memory otherwise, as long as the conflict is open. Costs O(sides).
+   * Returns the events of a conflict's sides with their outcomes, in dot order. While the
+   * conflict is open, they are available even after being released. Costs O(sides).
    *
    * @param id the dot of the escalated event
    */
@@ -70,9 +72,9 @@ public interface EntityView<S, E> {
   }
 
   /**
-   * Returns the event that counts for a request, as long as it is remembered; for {@linkplain
-   * OriginId#isPart one of several events} that very one, or the first of the execution that counts
-   * in place of its own.
+   * Returns the event that took effect for a request, if the request is still remembered. For
+   * {@linkplain OriginId#isPart one of several events}, returns that event or, if another
+   * execution took effect, the first event of that execution.
    */
   default Optional<Dot> find(OriginId originId) {
     return fold().find(originId);

@@ -13,32 +13,35 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * One side of anti-entropy with one peer, about one entity. Single-threaded, mutable, without a
- * clock or I/O: the caller sends, stores, and calls {@link #start} again from time to time, by
- * which what was lost is said again.
+ * One side of an anti-entropy session with a peer, for one entity. Mutable and not thread-safe.
+ * It uses no clock or I/O: the caller sends messages, stores events, and calls {@link #start}
+ * periodically to recover from lost messages.
  *
- * <p>One batch is under way at a time, so a peer is never sent more than it has room for. Two that
- * hold the same exchange one digest and fall silent.
+ * <p>Only one batch is in flight at a time, which provides backpressure. Replicas that have the
+ * same events exchange one digest and then send nothing.
  *
  * <table>
- * <caption>Transitions</caption>
- * <tr><th>is</th><th>on</th><th>does, and becomes</th></tr>
- * <tr><td>any</td><td>start</td><td>says what it holds; idle</td></tr>
- * <tr><td>idle</td><td>Digest or Acknowledgement, the peer lacks something</td>
- *     <td>sends a batch; sending</td></tr>
- * <tr><td>idle</td><td>the same, the peer lacks nothing</td><td>idle</td></tr>
- * <tr><td>sending</td><td>Digest</td><td>sends the batch that fits it; sending</td></tr>
- * <tr><td>sending</td><td>Acknowledgement of the batch</td><td>as idle</td></tr>
- * <tr><td>sending</td><td>Acknowledgement of less</td><td>waits on; sending</td></tr>
- * <tr><td>any</td><td>Digest, mutual, the peer has more</td><td>also says what it holds</td></tr>
- * <tr><td>any</td><td>Events</td><td>admits them, and says when they are stored</td></tr>
- * <tr><td>any</td><td>Events, some have to wait</td><td>also asks for what they wait for</td></tr>
- * <tr><td>any</td><td>GapRequest</td><td>sends what it has of it</td></tr>
+ *   <caption>State transitions</caption>
+ *   <tr><th>State</th><th>Input</th><th>Action and next state</th></tr>
+ *   <tr><td>any</td><td>start</td><td>sends a digest; idle</td></tr>
+ *   <tr><td>idle</td><td>Digest or Acknowledgement, the peer is missing events</td><td>sends a
+ *       batch; sending</td></tr>
+ *   <tr><td>idle</td><td>Digest or Acknowledgement, the peer is up to
+ *       date</td><td>idle</td></tr>
+ *   <tr><td>sending</td><td>Digest</td><td>sends the matching batch; sending</td></tr>
+ *   <tr><td>sending</td><td>Acknowledgement of the batch</td><td>as in idle</td></tr>
+ *   <tr><td>sending</td><td>partial Acknowledgement</td><td>keeps waiting; sending</td></tr>
+ *   <tr><td>any</td><td>mutual Digest, the peer has more</td><td>also sends a digest</td></tr>
+ *   <tr><td>any</td><td>Events</td><td>admits them, and acknowledges them once stored</td></tr>
+ *   <tr><td>any</td><td>Events with missing dependencies</td><td>also requests the
+ *       dependencies</td></tr>
+ *   <tr><td>any</td><td>GapRequest</td><td>sends the requested events that it has</td></tr>
  * </table>
  *
- * @param <S> the type of states
- * @param <E> the type of payloads
- * @deprecated Nodes replicate logs, and devices use {@code EdgeClient}; neither uses this protocol.
+ * @param <S> the state type
+ * @param <E> the event type
+ * @deprecated Nodes replicate logs, and devices use {@code EdgeClient}; neither uses this
+ *     protocol.
  */
 @Deprecated
 public final class SyncSession<S, E> {
@@ -53,10 +56,10 @@ public final class SyncSession<S, E> {
   private VersionVector sentUpTo = VersionVector.empty();
 
   /**
-   * Creates a session that has not begun.
+   * Creates a session that has not been started.
    *
-   * @param limits how large a batch to the peer may be
-   * @param origins of which replicas events are taken in: members, and those that were
+   * @param limits the size limits of batches sent to the peer
+   * @param origins selects the accepted replicas: current and former members
    */
   public SyncSession(
       EntityReplica<S, E> replica, SyncLimits<E> limits, Predicate<ReplicaId> origins) {
@@ -65,13 +68,13 @@ public final class SyncSession<S, E> {
     this.origins = origins;
   }
 
-  /** Begins, or begins anew. */
+  /** Starts or restarts the session. */
   public SyncStep<E> start() {
     sentUpTo = theirs;
     return SyncStep.send(List.of(new SyncMessage.Digest<>(replica.vector(), true)), List.of());
   }
 
-  /** Takes in a message of the peer's. */
+  /** Handles a message from the peer. */
   public SyncStep<E> receive(SyncMessage<E> message) {
     if (message instanceof SyncMessage.Digest<E> digest) {
       return onDigest(digest);

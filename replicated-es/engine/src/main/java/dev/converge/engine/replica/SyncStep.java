@@ -9,17 +9,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The next actions for one side of a sync.
+ * The next actions for one side of a sync session.
  *
- * @param send to the peer, in this order
- * @param toPersist store these in this order, then call {@link SyncSession#stored}
- * @param refused events of the peer's that were not taken in, with the reason
- * @param fromJournal what the peer lacks and is not in memory: read it and send it as {@link
- *     SyncMessage.Events}, in the total order
- * @param tailNeeded null, unless the message was not taken in because an event needs what has left
- *     memory: {@link EntityReplica#restore}, then give it again
- * @param <E> the type of payloads
- * @deprecated Nodes replicate logs, and devices use {@code EdgeClient}; neither uses this protocol.
+ * @param send the messages to send to the peer, in order
+ * @param toPersist the events to store, in order, before calling {@link SyncSession#stored}
+ * @param refused the peer's events that were rejected, with the reasons
+ * @param fromJournal the events that the peer is missing and that are not in memory. Read them
+ *     from the journal and send them as {@link SyncMessage.Events}, in the total order
+ * @param tailNeeded non-null if the message was not processed because an event needs history
+ *     that has left memory. Call {@link EntityReplica#restore}, then pass the message again
+ * @param <E> the event type
+ * @deprecated Nodes replicate logs, and devices use {@code EdgeClient}; neither uses this
+ *     protocol.
  */
 @Deprecated
 public record SyncStep<E>(

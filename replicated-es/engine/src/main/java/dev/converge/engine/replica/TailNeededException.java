@@ -3,8 +3,9 @@ package dev.converge.engine.replica;
 import dev.converge.engine.fold.TailNeeded;
 
 /**
- * An event cannot be taken in with what is in memory: {@link EntityReplica#restore} first. With a
- * context of a client's own, ask {@link EntityReplica#needsTail} before minting.
+ * Thrown when an event needs history that has left memory. Call {@link EntityReplica#restore}
+ * and retry. For a client-supplied context, {@link EntityReplica#needsTail} checks this in
+ * advance.
  */
 public final class TailNeededException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
@@ -22,7 +23,7 @@ public final class TailNeededException extends IllegalStateException {
     this.needed = needed;
   }
 
-  /** Returns the requirement that an older checkpoint must meet. */
+  /** Returns the requirement that an older snapshot must meet. */
   public TailNeeded needed() {
     return needed;
   }

@@ -1,9 +1,9 @@
 /**
- * One entity at one replica: the log, the causal buffer and the fold, as one state machine ({@link
- * dev.converge.engine.replica.EntityReplica}), and its side of the talk with a peer ({@link
- * dev.converge.engine.replica.SyncSession}). Within the machine, one part mints own events, one
- * admits those that were minted elsewhere or before, and one keeps what is held and has left
- * memory.
+ * The state machine of one entity on one replica ({@link
+ * dev.converge.engine.replica.EntityReplica}), which combines the log, the causal buffer and
+ * the fold, and its anti-entropy session with a peer ({@link
+ * dev.converge.engine.replica.SyncSession}). Separate components create local events, admit
+ * remote or stored events, and track which events are in memory.
  */
 @NullMarked
 package dev.converge.engine.replica;

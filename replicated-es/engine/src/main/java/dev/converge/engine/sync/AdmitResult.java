@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The classification of a received batch's events.
  *
- * @param toPersist fresh and deliverable, in causal order, with those that had waited for them:
- *     store them in this order, then confirm them
- * @param waiting taken into the causal buffer
- * @param duplicates known already
- * @param refused not taken in
- * @param tailNeeded null, unless an event of the batch needs more than is in memory: nothing of the
- *     batch is taken in then; restore from the journal, and admit it again
- * @param <E> the type of payloads
+ * @param toPersist the new, deliverable events and the buffered events that they unblock, in
+ *     causal order. Store them in this order, then confirm them
+ * @param waiting the events added to the causal buffer
+ * @param duplicates the events that were already known
+ * @param refused the rejected events
+ * @param tailNeeded non-null if an event needs history that has left memory. Nothing was
+ *     admitted then; restore from the journal and admit the batch again
+ * @param <E> the event type
  */
 public record AdmitResult<E>(
     List<ReplicatedEvent<E>> toPersist,

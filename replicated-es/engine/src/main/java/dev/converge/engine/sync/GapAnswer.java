@@ -7,10 +7,11 @@ import java.util.List;
 /**
  * The events that fill requested gaps.
  *
- * @param events in the total order
- * @param complete whether that is all that is held of what was asked for
- * @param fromJournal what was asked for and has left memory: to be read from the journal
- * @param <E> the type of payloads
+ * @param events the events in the total order
+ * @param complete whether these are all the requested events that are in memory
+ * @param fromJournal the requested events that have left memory and must be read from the
+ *     journal
+ * @param <E> the event type
  */
 public record GapAnswer<E>(
     List<ReplicatedEvent<E>> events, boolean complete, List<DotRange> fromJournal) {}

@@ -4,32 +4,32 @@ import dev.converge.engine.event.ReplicatedEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event that was not taken in, and why.
+ * A rejected event and the reason for its rejection.
  *
- * @param event the event that came
- * @param reason the kind of fault
- * @param detail what is wrong, for a person
- * @param evidence the event that it contradicts or should follow, where there is one
- * @param <E> the type of payloads
+ * @param event the received event
+ * @param reason the category of the error
+ * @param detail a human-readable description
+ * @param evidence the event that it contradicts or should follow, or null
+ * @param <E> the event type
  */
 public record Refusal<E>(
     ReplicatedEvent<E> event, Reason reason, String detail, @Nullable ReplicatedEvent<E> evidence) {
 
-  /** Kinds of faults. */
+  /** The reasons for rejecting an event. */
   public enum Reason {
-    /**
-     * The event must wait for something missing, and the causal buffer is full. It may come again.
-     */
+    /** A dependency is missing and the causal buffer is full. The event can be sent again later. */
     GAP,
-    /** The event's origin was never a member: it is forged or from another cluster. */
+    /** The event's origin was never a member, so the event is forged or from another cluster. */
     WRONG_ORIGIN,
-    /** The batch is not strictly increasing in the total order. The whole batch is refused. */
+    /** The batch is not strictly increasing in the total order. The whole batch is rejected. */
     UNSORTED,
-    /** The batch is larger than the limits. The whole batch is refused; send smaller ones. */
+    /** The batch exceeds the limits. The whole batch is rejected; send smaller batches. */
     OVER_LIMITS,
-    /** The event is not later than an event that it must follow: no correct replica made it. */
+    /**
+     * The event is not later than an event that it must follow. A correct replica never writes one.
+     */
     MALFORMED,
-    /** Another event has the same dot. An alarm: the sender or this replica has lost a write. */
+    /** A different event has the same dot. The sender or this replica has lost a write. */
     CONTRADICTION
   }
 }

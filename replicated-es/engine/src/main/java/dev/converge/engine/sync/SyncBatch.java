@@ -6,14 +6,14 @@ import dev.converge.engine.event.ReplicatedEvent;
 import java.util.List;
 
 /**
- * The next batch of events that a peer lacks.
+ * The next batch of events that a peer is missing.
  *
- * @param events in the total order, so each comes after all that it depends on
- * @param upTo what the peer holds once it has taken them in: the place to resume from
- * @param complete whether nothing that the peer lacks is left
- * @param fromJournal what the peer lacks and has left memory: it is to be read from the journal, or
- *     the peer starts from a checkpoint; there are no events then
- * @param <E> the type of payloads
+ * @param events the events in the total order, so that each follows its dependencies
+ * @param upTo the peer's vector after applying the batch, from which to resume
+ * @param complete whether the peer is missing nothing else
+ * @param fromJournal the missing events that have left memory. Read them from the journal, or
+ *     start the peer from a snapshot. If this is not empty, {@code events} is empty
+ * @param <E> the event type
  */
 public record SyncBatch<E>(
     List<ReplicatedEvent<E>> events,

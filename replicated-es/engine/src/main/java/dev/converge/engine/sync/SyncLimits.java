@@ -4,13 +4,13 @@ import dev.converge.engine.event.ReplicatedEvent;
 import java.util.function.ToLongFunction;
 
 /**
- * The size limits of a batch. A single event always fits, however large it is: what was
- * acknowledged must be able to travel.
+ * The size limits of a batch. A single event is always allowed, regardless of its size, because
+ * an acknowledged event must be able to replicate.
  *
- * @param maxEvents how many events, from 1
- * @param maxBytes how many bytes all together, from 1
- * @param size the size of one event, in bytes
- * @param <E> the type of payloads
+ * @param maxEvents the maximum number of events, at least 1
+ * @param maxBytes the maximum total size in bytes, at least 1
+ * @param size returns the size of an event in bytes
+ * @param <E> the event type
  */
 public record SyncLimits<E>(
     int maxEvents, long maxBytes, ToLongFunction<? super ReplicatedEvent<E>> size) {
@@ -26,7 +26,7 @@ public record SyncLimits<E>(
     }
   }
 
-  /** Returns a bound on the number of events alone. */
+  /** Returns limits that restrict only the number of events. */
   public static <E> SyncLimits<E> events(int maxEvents) {
     return new SyncLimits<>(maxEvents, Long.MAX_VALUE, event -> 0);
   }

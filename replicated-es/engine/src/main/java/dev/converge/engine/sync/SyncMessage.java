@@ -6,26 +6,27 @@ import dev.converge.engine.event.ReplicatedEvent;
 import java.util.List;
 
 /**
- * A message between two replicas about one entity. Every message may be lost, doubled, late or out
- * of order.
+ * A message between two replicas about one entity. Messages may be lost, duplicated, delayed or
+ * reordered.
  *
- * @param <E> the type of payloads
+ * @param <E> the event type
  */
 public sealed interface SyncMessage<E> {
   /**
-   * The sender's vector. The receiver replies with the missing events.
+   * The sender's version vector. The receiver replies with the missing events.
    *
-   * @param held the dots
-   * @param mutual whether the receiver is to say in turn what it holds, if the sender has more
-   * @param <E> the type of payloads
+   * @param held the events that the sender has
+   * @param mutual whether the receiver should reply with its own digest if the sender has events
+   *     that it is missing
+   * @param <E> the event type
    */
   record Digest<E>(VersionVector held, boolean mutual) implements SyncMessage<E> {}
 
   /**
-   * A part of what the receiver lacks.
+   * A batch of events that the receiver is missing.
    *
-   * @param events in the total order
-   * @param <E> the type of payloads
+   * @param events the events in the total order
+   * @param <E> the event type
    */
   record Events<E>(List<ReplicatedEvent<E>> events) implements SyncMessage<E> {
     public Events {
@@ -34,18 +35,18 @@ public sealed interface SyncMessage<E> {
   }
 
   /**
-   * The sender has stored and applied all of this: send more.
+   * Confirms that the sender has stored and applied these events, and requests the next batch.
    *
-   * @param held the dots
-   * @param <E> the type of payloads
+   * @param held the events that the sender has
+   * @param <E> the event type
    */
   record Acknowledgement<E>(VersionVector held) implements SyncMessage<E> {}
 
   /**
-   * The sender holds events that wait for these.
+   * Requests the missing dependencies of events that the sender has buffered.
    *
-   * @param gaps what is missing
-   * @param <E> the type of payloads
+   * @param gaps the missing ranges
+   * @param <E> the event type
    */
   record GapRequest<E>(List<DotRange> gaps) implements SyncMessage<E> {
     public GapRequest {

@@ -1,7 +1,7 @@
 /**
- * Anti-entropy by version vectors: what replicas say to each other, the planner of what a peer
- * lacks, in batches it can take in as they come, and the receiving side, for which a batch that
- * comes twice changes nothing and one that is wrong is refused with a reason.
+ * Anti-entropy based on version vectors: the protocol messages, the sender that batches the
+ * events that a peer is missing, and the receiver, which ignores duplicate batches and rejects
+ * invalid ones with a reason.
  */
 @NullMarked
 package dev.converge.engine.sync;

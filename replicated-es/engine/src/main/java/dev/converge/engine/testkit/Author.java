@@ -9,9 +9,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica of a random history that is about to write an event.
+ * The replica that writes the next event of a random history.
  *
- * @param <S> the type of states
+ * @param <S> the state type
  */
 public final class Author<S> {
   private final Dot dot;
@@ -42,12 +42,14 @@ public final class Author<S> {
     return context;
   }
 
-  /** Returns the state after all that the author has seen. Folds at the first call, O(n²). */
+  /**
+   * Returns the state after the events that the author has observed. The first call costs O(n²).
+   */
   public S state() {
     return folded().state();
   }
 
-  /** Returns the conflicts that the author sees open. Folds at the first call, O(n²). */
+  /** Returns the conflicts that are open in the author's view. The first call costs O(n²). */
   public List<Escalation> openConflicts() {
     return folded().conflicts();
   }

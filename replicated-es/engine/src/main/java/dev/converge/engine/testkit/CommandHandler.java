@@ -1,17 +1,17 @@
 package dev.converge.engine.testkit;
 
 /**
- * A command handler, like that of the running entity.
+ * A command handler for the test kit, equivalent to that of a running entity.
  *
- * @param <S> the type of states
- * @param <E> the type of payloads
- * @param <C> the type of commands
+ * @param <S> the state type
+ * @param <E> the event type
+ * @param <C> the command type
  */
 @FunctionalInterface
 public interface CommandHandler<S, E, C> {
   /**
-   * Decides a command against the state of one replica. An {@link IllegalArgumentException} counts
-   * as a refusal.
+   * Handles a command against the state of one replica. Throwing an {@link
+   * IllegalArgumentException} rejects the command.
    */
   CommandOutcome<E> decide(S state, C command);
 }

@@ -8,16 +8,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The outcome of a command.
  *
- * @param events to persist, all or none; empty if there is nothing to do
- * @param answer what the sender is answered, if that is more than the state
- * @param refusal why the command is refused, if it is
- * @param <E> the type of payloads
+ * @param events the events to persist atomically; may be empty
+ * @param answer the reply to the caller, or null to respond with the state only
+ * @param refusal the reason for rejecting the command, or null if it is accepted
+ * @param <E> the event type
  */
 public record CommandOutcome<E>(List<E> events, @Nullable Object answer, @Nullable String refusal) {
   /**
-   * Checks that a refused command has no events.
+   * Checks that a rejected command has no events.
    *
-   * @throws IllegalArgumentException if a refusal has events
+   * @throws IllegalArgumentException if there are both events and a refusal
    */
   public CommandOutcome {
     events = List.copyOf(events);
@@ -31,7 +31,7 @@ public record CommandOutcome<E>(List<E> events, @Nullable Object answer, @Nullab
     return new CommandOutcome<>(List.of(event), null, null);
   }
 
-  /** Returns an outcome that persists several events, all or none. */
+  /** Returns an outcome that persists several events atomically. */
   public static <E> CommandOutcome<E> persist(List<E> events) {
     return new CommandOutcome<>(events, null, null);
   }
@@ -41,7 +41,7 @@ public record CommandOutcome<E>(List<E> events, @Nullable Object answer, @Nullab
     return new CommandOutcome<>(List.of(), null, null);
   }
 
-  /** Refuses a command that breaks a rule of the entity. */
+  /** Returns an outcome that rejects the command. */
   public static <E> CommandOutcome<E> refuse(String reason) {
     return new CommandOutcome<>(List.of(), null, Objects.requireNonNull(reason, "reason"));
   }
@@ -51,7 +51,7 @@ public record CommandOutcome<E>(List<E> events, @Nullable Object answer, @Nullab
     return new CommandOutcome<>(events, reply, refusal);
   }
 
-  /** Returns the reply to the sender. */
+  /** Returns the reply to the caller. */
   public Optional<Object> reply() {
     return Optional.ofNullable(answer);
   }

@@ -9,17 +9,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of a command at the replica that ran it.
+ * The result of a command on the replica that ran it.
  *
  * @param command the command
  * @param persisted the new events, in order
- * @param decisions what was decided on each of them at that replica, right then
- * @param state the state of the replica after them
- * @param reply what the sender was answered, beside the state
- * @param refusal why the command was refused, if it was
- * @param <S> the type of states
- * @param <E> the type of payloads
- * @param <C> the type of commands
+ * @param decisions the decision on each new event, on that replica at that time
+ * @param state the replica's state after the events
+ * @param reply the reply to the caller, if any
+ * @param refusal the reason for rejecting the command, if it was rejected
+ * @param <S> the state type
+ * @param <E> the event type
+ * @param <C> the command type
  */
 public record CommandResult<S, E, C>(
     C command,
@@ -35,27 +35,27 @@ public record CommandResult<S, E, C>(
   }
 
   /**
-   * Returns the payload of the one new event.
+   * Returns the payload of the only new event.
    *
-   * @throws AssertionError if there is none, or more than one
+   * @throws AssertionError if the command did not persist exactly one event
    */
   public E event() {
     return one().payload();
   }
 
   /**
-   * Returns the dot of the one new event: to ask any replica what became of it.
+   * Returns the dot of the only new event, with which to look up its outcome on any replica.
    *
-   * @throws AssertionError if there is none, or more than one
+   * @throws AssertionError if the command did not persist exactly one event
    */
   public Dot dot() {
     return one().dot();
   }
 
   /**
-   * Returns the reply, as this type.
+   * Returns the reply, cast to {@code type}.
    *
-   * @throws AssertionError if there is none, or of another type
+   * @throws AssertionError if there is no reply, or it has a different type
    */
   public <R> R reply(Class<R> type) {
     Object answer =

@@ -18,7 +18,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks what the fold relies on, on random histories of one's own events:
+ * A property-based test that checks an entity model against the requirements of the fold, using
+ * random histories of your events:
  *
  * <pre>{@code
  * EntityLaws.of(new Cart().model())
@@ -26,13 +27,14 @@ import org.jspecify.annotations.Nullable;
  *     .check();
  * }</pre>
  *
- * <p>A failure prints the law, the two shortest histories found that differ and what each came to,
- * or the shortest one on which user code fails, and the seed; {@link #seed} runs that one again.
- * What it cannot see: a clock read so coarsely that it does not move while the check runs, and what
- * the generated events never do. Not for several threads.
+ * <p>A failure reports the violated law and the seed, which {@link #seed} replays. It also
+ * shows the two shortest diverging histories found, with their results, or the shortest history
+ * on which the model throws. The test cannot detect the use of a clock that is too coarse to
+ * advance during the run, or behaviour that the generated events never trigger. Not
+ * thread-safe.
  *
- * @param <S> the type of states
- * @param <E> the type of payloads
+ * @param <S> the state type
+ * @param <E> the event type
  */
 public final class EntityLaws<S, E> {
   private static final int HISTORIES = 500;
@@ -45,14 +47,14 @@ public final class EntityLaws<S, E> {
 
   /** A property that every model must have. */
   public enum Law {
-    /** The handler and the resolver answer for every event in every state. */
+    /** The event handler and the resolver accept every event in every state. */
     TOTAL("the handler and the resolver answer for every event in every state"),
-    /** The handler and the resolver give the same answer for the same input, and leave it as is. */
+    /** The event handler and the resolver are deterministic and do not modify their input. */
     PURE("the handler and the resolver are functions of their input, which they do not change"),
-    /** A later run over the same events comes to the same, in states equal by value. */
+    /** Folding the same events again later produces equal states and decisions. */
     REPEATABLE("the same events give equal states and decisions at any time"),
     /**
-     * All deliveries of the same events come to the same; also where the model says it commutes.
+     * Every delivery order produces the same result, even if the model declares that it commutes.
      */
     CONVERGENT("replicas that hold the same events agree, in whichever order these came");
 
@@ -81,7 +83,7 @@ public final class EntityLaws<S, E> {
     this.model = model;
   }
 
-  /** Returns the laws for a model. */
+  /** Creates a test for a model. */
   public static <S, E> EntityLaws<S, E> of(EntityModel<S, E> model) {
     return new EntityLaws<>(model);
   }
@@ -109,7 +111,7 @@ public final class EntityLaws<S, E> {
     return this;
   }
 
-  /** Runs the history of this seed alone. */
+  /** Restricts the test to the history generated from this seed. */
   public EntityLaws<S, E> seed(long seed) {
     this.only = seed;
     return this;
@@ -123,10 +125,10 @@ public final class EntityLaws<S, E> {
   }
 
   /**
-   * Looks for a history that breaks a law.
+   * Searches for a history that violates a law.
    *
-   * @throws LawViolation if there is one
-   * @throws IllegalStateException if no events were given
+   * @throws LawViolation if one is found
+   * @throws IllegalStateException if no event generator is set
    */
   public void check() {
     List<Run<S, E>> runs = new ArrayList<>();

@@ -1,6 +1,9 @@
 package dev.converge.engine.testkit;
 
-/** A model breaks a law. The message has the smallest history that was found, and how to rerun. */
+/**
+ * Thrown when a model violates a law. The message contains the smallest failing history found
+ * and instructions for replaying it.
+ */
 public final class LawViolation extends AssertionError {
   private static final long serialVersionUID = 1L;
 
@@ -15,7 +18,7 @@ public final class LawViolation extends AssertionError {
     this.historySize = historySize;
   }
 
-  /** Returns the law that is broken. */
+  /** Returns the violated law. */
   public EntityLaws.Law law() {
     return law;
   }

@@ -23,15 +23,16 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Random events of a few authors who see parts of each other's: with explicit contexts (some with
- * holes), clocks that disagree, and origin ids used twice.
+ * Generates random histories in which a few authors observe some of each other's events. The
+ * histories include explicit contexts, some with gaps, as well as clock skew and duplicate
+ * origin ids.
  */
 public final class RandomHistories {
   private RandomHistories() {}
 
   /**
-   * Generates {@code size} events in the order of writing, which extends causality. An event's hash
-   * is made of the payload's text.
+   * Generates {@code size} events in write order, which is consistent with causality. Each
+   * event's hash is computed from the string form of its payload.
    */
   public static <S, E> List<ReplicatedEvent<E>> of(
       EntityModel<S, E> model, EventGenerator<S, E> generator, Random random, int size) {
@@ -71,7 +72,7 @@ public final class RandomHistories {
     return events;
   }
 
-  /** Returns the events in any order, cut into batches. */
+  /** Returns the events in a randomly chosen delivery order, split into batches. */
   public static <E> List<List<ReplicatedEvent<E>>> batches(
       Random random, List<ReplicatedEvent<E>> events) {
     List<ReplicatedEvent<E>> order = new ArrayList<>(events);

@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * One entity at several replicas, driven by a test: commands at any of them, deliveries in any
- * order, links cut and healed, clocks that disagree. Nothing happens by itself, nothing is random,
- * so a test means the same each time.
+ * Simulates one entity on several replicas. A test can run commands on any replica, deliver
+ * events in any order, create and heal network partitions, and skew clocks. Nothing happens
+ * automatically or randomly, so tests are deterministic.
  *
  * <pre>{@code
  * var kit = ReplicatedEntityTestKit.create(cart.model(), CartTest::decide, "a", "b", "c");
@@ -31,12 +31,13 @@ import java.util.Set;
  * kit.assertConverged();
  * }</pre>
  *
- * <p>Handler and resolver are called twice each time, to find one that is not a function of its
- * input; {@link EntityLaws} looks for more, on random histories. Not for several threads.
+ * <p>The kit calls the event handler and the resolver twice for each event to detect
+ * non-determinism. {@link EntityLaws} checks further properties on random histories. Not
+ * thread-safe.
  *
- * @param <S> the type of states
- * @param <E> the type of payloads
- * @param <C> the type of commands
+ * @param <S> the state type
+ * @param <E> the event type
+ * @param <C> the command type
  */
 public final class ReplicatedEntityTestKit<S, E, C> {
   private static final long START_MILLIS = 1_000;
@@ -61,10 +62,10 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   }
 
   /**
-   * Creates a kit with an empty entity at each replica.
+   * Creates a kit with an empty entity on each replica.
    *
-   * @param commands what decides commands; {@link #create(EntityModel, String...)} does without
-   * @param replicas their names, at least one
+   * @param commands the command handler; {@link #create(EntityModel, String...)} needs none
+   * @param replicas the replica names, at least one
    */
   public static <S, E, C> ReplicatedEntityTestKit<S, E, C> create(
       EntityModel<S, E> model, CommandHandler<S, E, C> commands, String... replicas) {
@@ -83,7 +84,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   /**
    * Returns the named replica.
    *
-   * @throws IllegalArgumentException if there is none of this name
+   * @throws IllegalArgumentException if no replica has this name
    */
   public TestReplica<S, E, C> at(String name) {
     TestReplica<S, E, C> replica = replicas.get(name);
@@ -99,7 +100,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
     return List.copyOf(replicas.values());
   }
 
-  /** Advances time at all replicas. Each command takes a millisecond. */
+  /** Advances time on all replicas. Each command also advances it by one millisecond. */
   public ReplicatedEntityTestKit<S, E, C> passTime(long millis) {
     if (millis < 0) {
       throw new IllegalArgumentException("time does not go back: " + millis);
@@ -120,13 +121,13 @@ public final class ReplicatedEntityTestKit<S, E, C> {
     return this;
   }
 
-  /** Restores the link between two replicas. Nothing is delivered by that alone. */
+  /** Restores the link between two replicas, without delivering any events. */
   public ReplicatedEntityTestKit<S, E, C> heal(String one, String other) {
     cut.remove(link(one, other));
     return this;
   }
 
-  /** Restores all links. Nothing is delivered by that alone. */
+  /** Restores all links, without delivering any events. */
   public ReplicatedEntityTestKit<S, E, C> healAll() {
     cut.clear();
     return this;
@@ -139,9 +140,10 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   }
 
   /**
-   * Delivers all that one replica holds and the other lacks, whoever wrote it.
+   * Delivers all events that {@code from} has and {@code to} is missing, regardless of their
+   * origin.
    *
-   * @throws IllegalStateException if the link between them is cut
+   * @throws IllegalStateException if the link between the replicas is cut
    */
   public ReplicatedEntityTestKit<S, E, C> deliver(String from, String to) {
     if (cut.contains(link(from, to))) {
@@ -152,7 +154,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
     return this;
   }
 
-  /** Delivers all that a replica lacks, from every other that it is linked to. */
+  /** Delivers all events that a replica is missing from every replica that it can reach. */
   public ReplicatedEntityTestKit<S, E, C> deliverTo(String to) {
     for (String from : replicas.keySet()) {
       if (!from.equals(to) && !cut.contains(link(from, to))) {
@@ -163,10 +165,10 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   }
 
   /**
-   * Delivers a single event out of order. If something that it depends on is missing, it waits at
-   * the receiver ({@link TestReplica#waiting}).
+   * Delivers a single event out of order. If a dependency is missing, the receiver buffers the
+   * event (see {@link TestReplica#waiting}).
    *
-   * @throws IllegalArgumentException if nobody holds the event
+   * @throws IllegalArgumentException if no replica has the event
    */
   public ReplicatedEntityTestKit<S, E, C> deliver(Dot event, String to) {
     for (TestReplica<S, E, C> from : replicas.values()) {
@@ -189,10 +191,10 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   }
 
   /**
-   * Makes every event {@linkplain TestReplica#becameFinal final} everywhere: all replicas receive
-   * all events, and promise to write nothing as old as now.
+   * Makes every event {@linkplain TestReplica#becameFinal final} on all replicas, by advancing
+   * their watermarks to the latest event. Call {@link #deliverAll} first.
    *
-   * @throws IllegalStateException if they do not all hold the same: finality waits for the slowest
+   * @throws IllegalStateException if the replicas do not all have the same events
    */
   public ReplicatedEntityTestKit<S, E, C> makeFinal() {
     VersionVector first = all().get(0).vector();
@@ -213,10 +215,11 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   }
 
   /**
-   * Checks that all replicas hold the same events, wait for none, and have the same state,
-   * decisions and conflicts, and that these are what the specification of the fold says.
+   * Asserts that all replicas have the same events, state, decisions and conflicts, that no
+   * events are waiting for dependencies, and that the results match the reference implementation
+   * of the fold.
    *
-   * @throws AssertionError if not; it says what differs
+   * @throws AssertionError if a check fails; the message describes the difference
    */
   public void assertConverged() {
     TestReplica<S, E, C> first = all().get(0);
@@ -260,7 +263,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
     }
   }
 
-  /** Formats each replica with what it holds. */
+  /** Formats each replica with its version vector. */
   @Override
   public String toString() {
     return new ArrayList<>(replicas.values()).toString();

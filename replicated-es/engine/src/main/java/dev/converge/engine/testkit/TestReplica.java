@@ -30,12 +30,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entity at one replica of a {@link ReplicatedEntityTestKit}: a real {@link EntityReplica} with
- * a journal in memory.
+ * The entity on one replica of a {@link ReplicatedEntityTestKit}: a real {@link EntityReplica}
+ * with an in-memory journal.
  *
- * @param <S> the type of states
- * @param <E> the type of payloads
- * @param <C> the type of commands
+ * @param <S> the state type
+ * @param <E> the event type
+ * @param <C> the command type
  */
 public final class TestReplica<S, E, C> {
   private static final int ALL = Integer.MAX_VALUE;
@@ -70,7 +70,7 @@ public final class TestReplica<S, E, C> {
         new FoldOptions("the entity at " + name, true));
   }
 
-  /** Writes the following events as a node with this revision of the type does. */
+  /** Sets the revision of the entity type with which subsequent events are written. */
   public TestReplica<S, E, C> revision(int revision) {
     fields = fields.withRevision(revision);
     return this;
@@ -81,26 +81,28 @@ public final class TestReplica<S, E, C> {
   }
 
   /**
-   * Decides a command against the state here, and stores what it leads to. Other replicas do not
-   * know until it is delivered.
+   * Runs a command against this replica's state and stores the resulting events. Other replicas
+   * receive them only when the test delivers them.
    */
   public CommandResult<S, E, C> run(C command) {
     return run(command, null, replica.context());
   }
 
   /**
-   * Runs a command with a request id, as from a client that may retry it here or elsewhere. Its
-   * events carry the id; if such an event is already held, nothing happens.
+   * Runs a command with a request id, like a client that may retry it on any replica. The events
+   * carry the id. If this replica already has an event with that id, the command is not run.
    */
   public CommandResult<S, E, C> run(C command, OriginId request) {
     return run(command, request, replica.context());
   }
 
   /**
-   * Runs a command with an older context, as from a client that read elsewhere or long ago.
+   * Runs a command with an older context, like a client that read stale state.
    *
-   * @param seen what they had seen: {@link #context} of a replica at some time
-   * @throws IllegalArgumentException if that has events that are not held here
+   * @param seen the events that the client had observed: the {@link #context} of any replica at
+   *     some time
+   * @throws IllegalArgumentException if the context includes events that this replica does not
+   *     have
    */
   public CommandResult<S, E, C> run(C command, CausalContext seen) {
     return run(command, null, seen);
@@ -119,12 +121,12 @@ public final class TestReplica<S, E, C> {
     return result(command, write(outcome.events(), request, seen), outcome);
   }
 
-  /** Stores an event without a command, as an import or a person's decision. */
+  /** Stores an event without a command, like an import or a manual conflict resolution. */
   public CommandResult<S, E, E> persist(E event) {
     return persist(event, replica.context());
   }
 
-  /** Works like {@link #persist(Object)}, for an author who had seen only {@code seen}. */
+  /** Works like {@link #persist(Object)}, for an author that had observed only {@code seen}. */
   public CommandResult<S, E, E> persist(E event, CausalContext seen) {
     return result(event, write(List.of(event), null, seen), CommandOutcome.none());
   }
@@ -203,20 +205,20 @@ public final class TestReplica<S, E, C> {
     return this;
   }
 
-  /** Returns the state after all events held here. */
+  /** Returns the state after all of this replica's events. */
   public S state() {
     return replica.state();
   }
 
-  /** Returns the events held here in the order of the fold, with their outcomes. */
+  /** Returns this replica's events with their outcomes, in the total order. */
   public List<Folded<E>> history() {
     return replica.history(0, ALL).events();
   }
 
   /**
-   * Returns an event's outcome, as known here.
+   * Returns an event's outcome on this replica.
    *
-   * @throws AssertionError if it is not held here
+   * @throws AssertionError if this replica does not have the event
    */
   public Folded<E> became(Dot event) {
     return replica
@@ -224,7 +226,7 @@ public final class TestReplica<S, E, C> {
         .orElseThrow(() -> new AssertionError(event + " is not held at " + this));
   }
 
-  /** Returns the conflicts that wait for a person, as known here, in the order of the fold. */
+  /** Returns the conflicts that await manual resolution on this replica, in the total order. */
   public List<Escalation> conflicts() {
     return replica.openConflicts();
   }
@@ -238,7 +240,7 @@ public final class TestReplica<S, E, C> {
     return replica.sides(conflict);
   }
 
-  /** Returns the events that have become final since the start, in the order of the fold. */
+  /** Returns the events that have become final since this replica started, in the total order. */
   public List<Folded<E>> becameFinal() {
     return List.copyOf(finals);
   }
@@ -248,12 +250,12 @@ public final class TestReplica<S, E, C> {
     return replica.waiting();
   }
 
-  /** Returns the context that a read here would give now. */
+  /** Returns the context that a read from this replica would return now. */
   public CausalContext context() {
     return replica.context();
   }
 
-  /** Returns the dots of the events held here. */
+  /** Returns the dots of this replica's events. */
   public VersionVector vector() {
     return replica.vector();
   }

@@ -1,9 +1,10 @@
 /**
- * Tools for testing your own entities. {@link dev.converge.engine.testkit.ReplicatedEntityTestKit}
- * runs commands at named replicas and delivers in any order; {@link
- * dev.converge.engine.testkit.EntityLaws} looks for a history on which a model breaks what the fold
- * relies on. Unlike the rest of the engine this package uses randomness, from a seed, and looks at
- * the clock, to catch a handler that does. It depends on no test framework: what fails is an {@link
+ * Tools for testing custom entities. {@link
+ * dev.converge.engine.testkit.ReplicatedEntityTestKit} runs commands on named replicas and
+ * delivers events in any order. {@link dev.converge.engine.testkit.EntityLaws} searches for a
+ * history on which a model violates the requirements of the fold. Unlike the rest of the
+ * engine, this package uses seeded randomness and reads the clock, in order to detect handlers
+ * that depend on time. It requires no test framework; failures are thrown as {@link
  * java.lang.AssertionError}.
  */
 @NullMarked

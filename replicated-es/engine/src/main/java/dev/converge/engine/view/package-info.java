@@ -1,6 +1,6 @@
 /**
- * Values to build fold states from. A resolver cannot undo what is folded, so what may have to be
- * undone later is kept in the state until it cannot any more.
+ * Building blocks for entity states. A resolver cannot undo earlier events, so the state must
+ * retain any data that a later concurrent event may need to restore.
  */
 @NullMarked
 package dev.converge.engine.view;
