@@ -58,7 +58,7 @@
     <pekko-multi-node-testkit.version>1.4.0</pekko-multi-node-testkit.version>
     <typesafe-config.version>1.4.9</typesafe-config.version>
     <jackson.version>2.22.4</jackson.version>
-    <!-- No other without docs/how-it-works.md, "The journal", and some hundreds of kills. -->
+    <!-- Before changing this, read "The journal" in docs/how-it-works.md and run the kill tests in CONTRIBUTING.md. -->
     <h2.version>2.4.240</h2.version>
     <!-- A module that cannot do without a banned library names it here, with its reason. -->
     <banned.exception>none:none</banned.exception>

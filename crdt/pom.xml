@@ -92,7 +92,7 @@
     </plugins>
   </build>
   <profiles>
-    <!-- Mutation testing of the clocks, the causal core and the types; docs/testing.md. -->
+    <!-- Mutation testing of the clocks, the causal core and the types; see CONTRIBUTING.md. -->
     <profile>
       <id>mutation</id>
       <build>

@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 
-/** The recordings of one gateway; {@code docs/formats.md} has their form. Thread-safe. */
+/** The recordings of one gateway; {@code docs/storage-formats.md} has their format. Thread-safe. */
 public final class Recorder {
   static final String FORMAT = "converge-sync-recording";
   static final int VERSION = 1;

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored progress of hooks, in named values of the journal; see docs/formats.md. Reads block on
+ * The stored progress of hooks, in named values of the journal; see docs/storage-formats.md. Reads block on
  * the database.
  */
 public final class HookMarks {

@@ -11,17 +11,17 @@ const CERTIFICATE_WARNING_MILLIS = 7 * 86_400_000;
 
 /** @type {Record<string, [what: string, manual: string]>} */
 const ALARMS = {
-  damaged: ['is damaged', 'operations.html#damage-one-entity-answers-503-entity-damaged-at-this-node'],
+  damaged: ['is damaged', 'troubleshooting.html#an-entity-is-damaged'],
   incompatible: ['cannot be rebuilt by the deployed code', 'changing-types.html#an-entity-responds-with-503'],
-  differing: ['has diverged from a peer with the same events', 'operations.html#nodes-differ'],
-  'too-late': ['received late events ordered before final ones', 'operations.html#nodes-differ'],
-  parked: ['has events with a newer schema version', 'operations.html#upgrading'],
-  'journal-growing': ['The journal is growing', 'operations.html#the-journal-grows-while-a-node-is-away'],
-  hook: ['A final-event hook is failing', 'operations.html#a-hook-fails'],
-  'link-contradiction': ['has rows that contradict the log', 'operations.html#a-link-reports-a-fault'],
-  'link-damaged': ['sent a corrupt row', 'operations.html#a-link-reports-a-fault'],
-  'link-compacted': ['needs rows that were compacted', 'operations.html#a-link-reports-a-fault'],
-  'link-incompatible': ['uses a protocol version that is unsupported', 'operations.html#upgrading'],
+  differing: ['has diverged from a peer with the same events', 'troubleshooting.html#replicas-diverge'],
+  'too-late': ['received late events ordered before final ones', 'troubleshooting.html#replicas-diverge'],
+  parked: ['has events with a newer schema version', 'changing-types.html#events'],
+  'journal-growing': ['The journal is growing', 'troubleshooting.html#the-journal-keeps-growing'],
+  hook: ['A final-event hook is failing', 'troubleshooting.html#a-hook-fails'],
+  'link-contradiction': ['has rows that contradict the log', 'troubleshooting.html#a-link-reports-a-fault'],
+  'link-damaged': ['sent a corrupt row', 'troubleshooting.html#a-link-reports-a-fault'],
+  'link-compacted': ['needs rows that were compacted', 'troubleshooting.html#a-link-reports-a-fault'],
+  'link-incompatible': ['uses a protocol version that is unsupported', 'troubleshooting.html#a-link-reports-a-fault'],
 };
 
 /**
@@ -29,18 +29,18 @@ const ALARMS = {
  * @type {Record<string, [what: string, manual: string]>}
  */
 export const CAUSES = {
-  'disk-full': ['its disk is full', 'operations.html#the-disk-is-full'],
-  'database-unavailable': ['its database is unavailable', 'operations.html#the-database-is-gone-for-a-while'],
+  'disk-full': ['its disk is full', 'troubleshooting.html#the-disk-is-full'],
+  'database-unavailable': ['its database is unavailable', 'troubleshooting.html#the-database-is-unavailable'],
   checking: ['it is verifying its journal', 'operations.html#after-a-machine-crash'],
-  joining: ['it is joining', 'operations.html#a-new-node-join'],
-  fenced: ['it is fenced', 'operations.html#health'],
-  'memory-exhausted': ['its memory is exhausted', 'operations.html#health'],
+  joining: ['it is joining', 'operations.html#add-a-node'],
+  fenced: ['it is fenced', 'monitoring.html#health'],
+  'memory-exhausted': ['its memory is exhausted', 'troubleshooting.html#memory-is-exhausted'],
 };
 
 /** @type {Record<string, string>} */
 const PHASES = {
   unformed: 'operations.html#configuration-and-start',
-  joining: 'operations.html#a-new-node-join',
+  joining: 'operations.html#add-a-node',
   checking: 'operations.html#after-a-machine-crash',
   fetching: 'operations.html#after-a-machine-crash',
 };
@@ -56,8 +56,8 @@ function ofAlarm(node, { kind, detail, type, id, peer }) {
   const cause = CAUSES[kind];
   if (cause) return fault(`${node} rejects writes: ${cause[0]}`, detail, cause[1]);
   if (kind === 'disk-low')
-    return warning(`The disk of ${node} is almost full`, detail, 'operations.html#the-disk-is-full');
-  const [what, manual] = ALARMS[kind] ?? [kind, 'operations.html#logs'];
+    return warning(`The disk of ${node} is almost full`, detail, 'troubleshooting.html#the-disk-is-full');
+  const [what, manual] = ALARMS[kind] ?? [kind, 'monitoring.html#logs'];
   const title = [type, id, peer, what, 'on', node].filter(Boolean).join(' ');
   const finding = kind === 'parked' ? warning(title, `Parked events: ${detail}`, manual) : fault(title, detail, manual);
   return type && id ? { ...finding, subject: { kind: 'entity', type, id } } : finding;
@@ -66,9 +66,9 @@ function ofAlarm(node, { kind, detail, type, id, peer }) {
 /** @type {(name: string, status: Status, now: number) => Generator<Finding>} */
 function* ofNode(name, { ready, notReady, replicas, alarms, peers, certificateExpires }, now) {
   yield* alarms.map((alarm) => ofAlarm(name, alarm));
-  const manual = PHASES[replicas?.phase ?? ''] ?? 'operations.html#status';
+  const manual = PHASES[replicas?.phase ?? ''] ?? 'monitoring.html#status';
   if (notReady) {
-    if (!(notReady in CAUSES)) yield warning(`${name} is not ready`, `It is ${notReady}.`, 'operations.html#health');
+    if (!(notReady in CAUSES)) yield warning(`${name} is not ready`, `It is ${notReady}.`, 'monitoring.html#health');
   } else if (replicas?.refusesWrites) {
     // Nodes of an older version name no cause.
     yield fault(`${name} rejects commands`, replicas.refusesWrites, manual);
@@ -77,13 +77,13 @@ function* ofNode(name, { ready, notReady, replicas, alarms, peers, certificateEx
     yield warning(`${name} reports a replica set warning`, replicas.notes.join('; '), manual);
   for (const { node, clockSkewMillis: skew } of peers.filter((peer) => peer.clockOff)) {
     const title = `The clock of ${node} is ${skew > 0 ? 'ahead of' : 'behind'} ${name}`;
-    yield warning(title, `The clock skew is ${duration(Math.abs(skew))}.`, 'operations.html#clocks');
+    yield warning(title, `The clock skew is ${duration(Math.abs(skew))}.`, 'troubleshooting.html#clocks-are-skewed');
   }
   if (certificateExpires && Date.parse(certificateExpires) - now < CERTIFICATE_WARNING_MILLIS) {
     yield fault(
       `The certificate of ${name} needs renewal`,
       `It is valid until ${certificateExpires}.`,
-      'operations.html#a-certificate-ends',
+      'troubleshooting.html#a-certificate-expires',
     );
   }
 }
@@ -103,8 +103,8 @@ function ofConfiguration(nodes) {
 function* ofLink({ a, b, state, waiting }) {
   const title = `The link between ${a} and ${b} is ${state}`;
   const detail = waiting.map(({ from, to, rows }) => `${to} is ${count(rows, 'row')} behind ${from}.`).join(' ');
-  if (state === 'cut') yield warning(title, detail, 'console.html#cut-and-heal');
-  if (state === 'down') yield fault(title, detail, 'operations.html#a-region-is-cut-off');
+  if (state === 'cut') yield warning(title, detail, 'console.html#simulate-a-partition');
+  if (state === 'down') yield fault(title, detail, 'troubleshooting.html#nodes-are-unreachable');
 }
 
 /** @type {(nodes: ClusterNode[]) => Generator<Finding>} */
@@ -116,7 +116,7 @@ export function* ofFinality(nodes) {
       ? [`${name} is waiting for ${whom} (${duration(finalityLagMillis)}).`]
       : [];
   });
-  if (waits.length > 0) yield warning('Finality is delayed', waits.join(' '), 'operations.html#status');
+  if (waits.length > 0) yield warning('Finality is delayed', waits.join(' '), 'monitoring.html#status');
 }
 
 /**
@@ -127,7 +127,7 @@ export function findingsOf(nodes, links, now, laggingSince) {
   const conflicts = Math.max(0, ...nodes.map(({ status }) => status?.conflicts ?? 0));
   const all = [
     ...nodes.flatMap(({ name, error }) =>
-      error ? [fault(`${name} is not responding`, error, 'console.html#a-node-does-not-answer')] : [],
+      error ? [fault(`${name} is not responding`, error, 'console.html#a-node-does-not-respond')] : [],
     ),
     ...nodes.flatMap(({ name, status }) => (status ? [...ofNode(name, status, now)] : [])),
     ...ofConfiguration(nodes),
@@ -136,7 +136,7 @@ export function findingsOf(nodes, links, now, laggingSince) {
   ];
   if (conflicts > 0) {
     const detail = `${count(conflicts, 'entity needs', 'entities need')} a decision.`;
-    all.push(warning('Conflicts need manual resolution', detail, 'operations.html#conflicts-that-wait-for-a-person'));
+    all.push(warning('Conflicts need manual resolution', detail, 'operations.html#resolve-conflicts-manually'));
   }
   return [...all.filter(({ tone }) => tone === 'bad'), ...all.filter(({ tone }) => tone === 'warn')];
 }

@@ -100,7 +100,7 @@ export function ConflictsPage({ params }) {
     panel(
       'list',
       'Open conflicts',
-      manualLink('operations.html#conflicts-that-wait-for-a-person', 'What to do'),
+      manualLink('operations.html#resolve-conflicts-manually', 'What to do'),
       paged(answer, params, (page) => conflictList(cluster, page), 'No open conflicts.'),
     ),
   );
