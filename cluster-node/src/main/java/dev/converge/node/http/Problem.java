@@ -211,7 +211,7 @@ final class Problem extends RuntimeException {
       return unavailable(String.valueOf(e.getMessage()));
     }
     if (e instanceof WriteLevelNotReachedException late) {
-      return levelNotReached("the write is committed locally and will be replicated: " + late.getMessage())
+      return levelNotReached(String.valueOf(late.getMessage()))
           .withHeader(Answers.context(late.answer().token()));
     }
     if (e instanceof MembershipException) {

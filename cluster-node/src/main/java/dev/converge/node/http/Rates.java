@@ -75,6 +75,7 @@ final class Rates {
     if (wait.isZero()) {
       return refusal;
     }
+    // The JavaScript client, including released versions, matches on "wrong tokens". Keep both words.
     String detail =
         "more than %d wrong tokens were sent from your address within a minute: %s"
             .formatted(WRONG_TOKENS, refusal.getMessage());

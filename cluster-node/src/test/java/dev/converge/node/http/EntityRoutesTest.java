@@ -117,12 +117,11 @@ class EntityRoutesTest {
 
   @Test
   void aLevelThatIsNotReachedSaysThatTheWriteStandsAndWhatIsSeen() throws Exception {
-    entities.failure =
-        new WriteLevelNotReachedException("1 of 2 replicas", entities.<BigInteger>entity("c"));
+    String message = "the write is committed locally and will be replicated; 1 of 2 replicas";
+    entities.failure = new WriteLevelNotReachedException(message, entities.<BigInteger>entity("c"));
     Answer answer = post("?write=2");
     assertThat(answer.status()).isEqualTo(503);
-    assertThat(answer.detail())
-        .isEqualTo("the write is committed locally and will be replicated: 1 of 2 replicas");
+    assertThat(answer.detail()).isEqualTo(message);
     assertThat(answer.body().get("stands").booleanValue()).isTrue();
     assertThat(answer.headers())
         .doesNotContainKey("Retry-After")

@@ -395,7 +395,7 @@ class EntitiesTest {
                             new Append("one"),
                             RunOptions.DEFAULT.withLevel(WriteLevel.majority()))))
         .hasCauseInstanceOf(WriteLevelNotReachedException.class)
-        .hasMessageContaining("committed on this node and will be replicated")
+        .hasMessageContaining("committed locally and will be replicated")
         .cause()
         .asInstanceOf(type(WriteLevelNotReachedException.class))
         .satisfies(why -> assertThat(why.answer().state()).isEqualTo(List.of("one")));

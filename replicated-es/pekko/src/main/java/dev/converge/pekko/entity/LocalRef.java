@@ -247,7 +247,7 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
         deadline,
         (reason, error) ->
             new WriteLevelNotReachedException(
-                "the write is committed on this node and will be replicated; " + reason, answer));
+                "the write is committed locally and will be replicated; " + reason, answer));
   }
 
   /** Waits until enough replicas have the rows of what was written. */
