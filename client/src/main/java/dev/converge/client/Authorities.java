@@ -27,7 +27,7 @@ final class Authorities {
           CertificateFactory.getInstance("X.509").generateCertificates(pem);
       if (all.isEmpty()) {
         throw new IllegalArgumentException(
-            file + " has no certificate in PEM (-----BEGIN CERTIFICATE-----)");
+            file + " contains no PEM certificate (-----BEGIN CERTIFICATE-----)");
       }
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
@@ -41,7 +41,7 @@ final class Authorities {
       context.init(null, trust.getTrustManagers(), null);
       return context;
     } catch (IOException | GeneralSecurityException e) {
-      throw new IllegalArgumentException("the authorities in " + file + " cannot be read: " + e, e);
+      throw new IllegalArgumentException("cannot read the CA certificates in " + file + ": " + e, e);
     }
   }
 }

@@ -69,7 +69,7 @@ final class Connection implements Flow.Subscriber<String> {
           if (error != null) {
             broke(error);
           } else if (response.statusCode() == 200) {
-            broke(new IOException("the node ended it"));
+            broke(new IOException("the node closed the stream"));
           } else {
             refused(Transport.problem(response.statusCode(), response.body()));
           }
@@ -83,7 +83,7 @@ final class Connection implements Flow.Subscriber<String> {
     }
     Duration silent = isListenerBusy ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - since);
     if (silent.compareTo(limit) >= 0) {
-      broke(new IOException("nothing came for " + silent));
+      broke(new IOException("no data or heartbeat received for " + silent));
     } else {
       Later.run(limit.minus(silent), this::listen);
     }
@@ -160,7 +160,7 @@ final class Connection implements Flow.Subscriber<String> {
     try {
       take(line);
     } catch (RuntimeException e) {
-      LOG.warn("the listener of {} failed, the event comes again: {}", reader.path(), e, e);
+      LOG.warn("The listener of {} failed; the event will be redelivered: {}", reader.path(), e, e);
       over(() -> reader.broke(e));
       return;
     }

@@ -278,12 +278,12 @@ public final class ConvergeClient implements AutoCloseable {
     /**
      * Builds the client.
      *
-     * @throws IllegalStateException if no node is configured, or if both {@link #http} and {@link
+     * @throws IllegalStateException if no node is configured, or if both {@link #http(HttpClient)} and {@link
      *     #trust} are set
      */
     public ConvergeClient build() {
       if (nodes.isEmpty()) {
-        throw new IllegalStateException("name at least one node, such as http://127.0.0.1:8551");
+        throw new IllegalStateException("no nodes are configured; add at least one, such as http://127.0.0.1:8551");
       }
       return new ConvergeClient(new Transport(nodes, client(), limits, keys, token), new Session());
     }
@@ -292,7 +292,7 @@ public final class ConvergeClient implements AutoCloseable {
       if (http != null) {
         if (trusted != null) {
           throw new IllegalStateException(
-              "trust(...) is for the HTTP client that is made here; give yours an SSLContext");
+              "trust(...) cannot be combined with http(...); set an SSLContext on your" + " HttpClient instead");
         }
         return http;
       }

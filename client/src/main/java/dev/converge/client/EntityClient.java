@@ -87,7 +87,7 @@ public final class EntityClient {
   public CompletionStage<List<BatchResult>> batch(List<Queued> commands, Write write) {
     if (write.key().isPresent()) {
       throw new IllegalArgumentException(
-          "each command of a batch has a name of its own; give it to Queued, not to Write");
+          "a batch needs one idempotency key per command; set it on Queued, not on Write");
     }
     ObjectNode body = Transport.JSON.createObjectNode();
     ArrayNode all = body.putArray("commands");

@@ -128,7 +128,7 @@ final class EventReader implements Subscription {
   /** Schedules a reconnect after the connection was lost. */
   void broke(Throwable why) {
     if (!end.isDone()) {
-      LOG.debug("{} is followed again: {}", path, why.toString());
+      LOG.debug("Reconnecting the subscription to {}: {}", path, why.toString());
       int before = failures;
       failures = before + 1;
       Later.run(Transport.pause(LEAST_PAUSE + before), this::connect);

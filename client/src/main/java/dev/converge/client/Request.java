@@ -384,18 +384,13 @@ final class Request {
           why instanceof ProblemException
               ? why
               : new NoAnswerException(
-                  "no answer of "
-                      + transport.nodes()
-                      + " within "
-                      + transport.limits().call()
-                      + ": "
-                      + why,
+                  "no response from " + transport.nodes() + " within " + transport.limits().call() + ": " + why,
                   why));
     }
   }
 
   private OutcomeUnknownException unknown(Throwable why) {
     return new OutcomeUnknownException(
-        "the outcome is unknown: a node may have done it, and gave no answer: " + why, why, key);
+        "the outcome is unknown; a node may have committed the write without responding: " + why, why, key);
   }
 }

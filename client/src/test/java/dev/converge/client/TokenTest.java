@@ -81,9 +81,9 @@ class TokenTest {
       client.store().get("k").toCompletableFuture().get(30, TimeUnit.SECONDS);
       assertThat(said).containsExactly("Bearer secret");
       assertThat(failure(broken.store().get("k")))
-          .hasMessage("the token has characters that no token has");
+          .hasMessage("the token must contain only printable ASCII characters and no spaces");
       assertThat(failure(broken.feed("start", event -> {}).ended()))
-          .hasMessage("the token has characters that no token has");
+          .hasMessage("the token must contain only printable ASCII characters and no spaces");
     }
   }
 
@@ -94,9 +94,9 @@ class TokenTest {
     Files.writeString(file, "");
     assertThatThrownBy(() -> builder().trust(file))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("has no certificate in PEM");
+        .hasMessageContaining("contains no PEM certificate");
     Files.writeString(file, "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n");
-    assertThatThrownBy(() -> builder().trust(file)).hasMessageContaining("cannot be read");
+    assertThatThrownBy(() -> builder().trust(file)).hasMessageContaining("cannot read the CA certificates");
   }
 
   @Test
@@ -126,7 +126,7 @@ class TokenTest {
           .matches(entry -> entry.value().asInt() == 7);
       assertThat(failure(other.store().get("k"))).hasMessageContaining("certification path");
       ConvergeClient.Builder both = builder().trust(authority).http(HttpClient.newHttpClient());
-      assertThatThrownBy(both::build).hasMessageContaining("give yours an SSLContext");
+      assertThatThrownBy(both::build).hasMessageContaining("set an SSLContext on your HttpClient");
     } finally {
       server.stop(0);
     }

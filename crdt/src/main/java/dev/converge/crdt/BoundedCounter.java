@@ -94,7 +94,7 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
     ReplicaId overdrawn = counter.overdrawn();
     Shapes.require(
         overdrawn == null,
-        () -> "replica " + overdrawn + " has given away or taken more than it ever had");
+        () -> "replica " + overdrawn + " has transferred or consumed more rights than it had");
     return counter;
   }
 
@@ -214,7 +214,7 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
    */
   public BoundedCounter transfer(ReplicaId from, ReplicaId to, BigInteger amount) {
     Shapes.require(
-        !from.equals(to), () -> "rights are transferred to another replica, not to " + to);
+        !from.equals(to), () -> "replica " + to + " cannot transfer rights to itself");
     requireRights(from, amount);
     BoundedCounter evidence = evidence(from);
     GCounter row = givenBy(from).merge(givenBy(from).increment(to, amount));
@@ -290,10 +290,7 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
     ReplicaId overdrawn = merged.overdrawn();
     if (overdrawn != null) {
       throw new IllegalStateException(
-          "replica "
-              + overdrawn
-              + " has given away or taken more than it ever had: its id has been used by two"
-              + " writers, or it lost its memory and kept its id");
+          "replica " + overdrawn + " has transferred or consumed more rights than it had: two writers shared its" + " id, or it lost its state and kept its id");
     }
     return merged;
   }

@@ -22,7 +22,7 @@ final class Contributions {
 
   static BigInteger positive(BigInteger by) {
     if (by.signum() <= 0) {
-      throw new IllegalArgumentException("a counter changes by a positive number, not by " + by);
+      throw new IllegalArgumentException("the amount must be positive, but was " + by);
     }
     return by;
   }
@@ -55,7 +55,7 @@ final class Contributions {
     for (Map.Entry<Dot, ?> e : store) {
       Shapes.require(
           e.getValue() instanceof BigInteger,
-          () -> "the contribution " + e + " is not a whole number");
+          () -> "the contribution " + e + " is not an integer");
     }
   }
 }

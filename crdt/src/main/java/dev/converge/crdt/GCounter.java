@@ -52,7 +52,7 @@ public final class GCounter implements Crdt<GCounter> {
     counts.forEach(
         (replica, count) ->
             Shapes.require(
-                count.signum() > 0, () -> "a count is positive: " + replica + "=" + count));
+                count.signum() > 0, () -> "a count must be positive, but was " + replica + "=" + count));
     return counts.isEmpty() ? EMPTY : new GCounter(PersistentMap.copyOf(counts));
   }
 

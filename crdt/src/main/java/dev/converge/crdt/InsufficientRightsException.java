@@ -17,13 +17,7 @@ public final class InsufficientRightsException extends IllegalStateException {
 
   InsufficientRightsException(ReplicaId replica, BigInteger wanted, BigInteger rights) {
     super(
-        "replica "
-            + replica
-            + " has rights to "
-            + rights
-            + ", not to "
-            + wanted
-            + "; take less, or have rights transferred to it");
+        "replica " + replica + " has insufficient rights: " + rights + " available, " + wanted + " requested; use a smaller amount or transfer rights to it");
     this.replica = replica;
     this.wanted = wanted;
     this.rights = rights;

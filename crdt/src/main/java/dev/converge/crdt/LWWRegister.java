@@ -101,14 +101,7 @@ public final class LWWRegister<T> implements Crdt<LWWRegister<T>> {
     int order = write.compareOrder(other.write);
     if (order == 0 && !write.value().equals(other.write.value())) {
       throw new IllegalStateException(
-          "replica "
-              + write.writer()
-              + " has written two values at time "
-              + write.time()
-              + ": "
-              + write.value()
-              + " and "
-              + other.write.value());
+          "replica " + write.writer() + " wrote two different values with the timestamp " + write.time() + ": " + write.value() + " and " + other.write.value());
     }
     return order >= 0 ? this : other;
   }

@@ -16,7 +16,7 @@ final class Shapes {
         (key, dots) -> {
           // No message is made for what is right: there may be a million of them.
           if (!(dots instanceof DotSet)) {
-            throw new IllegalArgumentException("the element " + key + " has no set of dots");
+            throw new IllegalArgumentException("the store of element " + key + " is not a DotSet");
           }
         });
   }
@@ -27,7 +27,7 @@ final class Shapes {
         (key, stored) -> {
           // Before the cast that a typed view of the store would make.
           if (!(stored instanceof DotFun<?> writes)) {
-            throw new IllegalArgumentException("what stands under " + key + " is no writes");
+            throw new IllegalArgumentException("the store under key " + key + " is not a DotFun");
           }
           checkWrites.accept(writes);
         });

@@ -65,15 +65,15 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
   private static void check(DotMap<String, DotStore> store) {
     for (Map.Entry<?, DotStore> e : store) {
       Shapes.require(
-          e.getKey() instanceof String, () -> "the name of a type is not text: " + e.getKey());
+          e.getKey() instanceof String, () -> "the type name is not a string: " + e.getKey());
     }
     DotStore marks = store.get(MARKS);
     Shapes.require(
         marks == null || marks instanceof DotFun<?>,
-        () -> "the marks of a variant are no dots with names");
+        () -> "the type markers of a variant are not a DotFun");
     if (marks instanceof DotFun<?> fun) {
       for (Map.Entry<Dot, ?> e : fun) {
-        Shapes.require(e.getValue() instanceof String, () -> "the mark " + e + " names no type");
+        Shapes.require(e.getValue() instanceof String, () -> "the type marker " + e + " is not a type name");
       }
     }
   }
@@ -120,7 +120,7 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
    * type.
    */
   public Variant mark(ReplicaId replica, CausalType<?> type) {
-    Shapes.require(!type.name().equals(MARKS), () -> "no type can be named " + MARKS);
+    Shapes.require(!type.name().equals(MARKS), () -> "the type name " + MARKS + " is reserved");
     DotStore mark = DotFun.of(causal.next(replica), type.name());
     return with(Causal.delta(DotMap.of(MARKS, mark), List.of()));
   }

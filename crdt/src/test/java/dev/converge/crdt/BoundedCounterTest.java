@@ -55,7 +55,7 @@ class BoundedCounterTest {
                 InsufficientRightsException.class, () -> counter.decrement(C, big(3))));
     assertThat(refused)
         .hasMessage(
-            "replica c has rights to 2, not to 3; take less, or have rights transferred to it");
+            "replica c has insufficient rights: 2 available, 3 requested; use a smaller amount or" + " transfer rights to it");
     assertThat(refused.replica()).isEqualTo(C);
     assertThat(refused.wanted()).isEqualTo(3);
     assertThat(refused.rights()).isEqualTo(2);
@@ -78,7 +78,7 @@ class BoundedCounterTest {
   void rightsAreNotTransferredToOneself() {
     assertThatThrownBy(() -> shared().transfer(A, A, 1))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("rights are transferred to another replica, not to a");
+        .hasMessage("replica a cannot transfer rights to itself");
   }
 
   @Test
@@ -114,10 +114,10 @@ class BoundedCounterTest {
     GCounter one = GCounter.of(Map.of(A, big(1)));
     assertThatThrownBy(() -> BoundedCounter.of(Map.of(), one))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("replica a has given away or taken more than it ever had");
+        .hasMessage("replica a has transferred or consumed more rights than it had");
     assertThatThrownBy(() -> BoundedCounter.of(Map.of(B, one), GCounter.empty()))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("replica b has given away or taken more than it ever had");
+        .hasMessage("replica b has transferred or consumed more rights than it had");
     assertThat(BoundedCounter.of(Map.of(A, one), one).value()).isZero();
   }
 

@@ -193,7 +193,7 @@ class CounterexamplesTest {
     BoundedCounter handedOn = copy.merge(copy.transfer(A, B, 5));
     assertThatThrownBy(() -> first.merge(handedOn))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("replica a has given away or taken more than it ever had");
+        .hasMessageContaining("replica a has transferred or consumed more rights than it had");
 
     // A new incarnation has no rights, until one replica that has all of the old one's hands over.
     ReplicaId again = new ReplicaId("a", 1);
@@ -213,7 +213,7 @@ class CounterexamplesTest {
 
     assertThatThrownBy(() -> BoundedCounter.of(Map.of(), spent.taken()))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("replica b has given away or taken more than it ever had");
+        .hasMessageContaining("replica b has transferred or consumed more rights than it had");
     assertThat(BoundedCounter.empty().merge(spent).value()).isZero();
     assertThat(BoundedCounter.empty().merge(spent).rights()).isEmpty();
   }

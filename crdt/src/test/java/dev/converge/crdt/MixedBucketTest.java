@@ -196,13 +196,13 @@ class MixedBucketTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("not in the causal context");
     assertThatThrownBy(() -> DotMap.of(Map.of("x", dots, "y", dots)))
-        .hasMessageContaining("stands under two keys");
+        .hasMessageContaining("appears under two keys");
     assertThatThrownBy(() -> CausalGCounter.type().check(negative))
         .hasMessageContaining("not positive");
     assertThatThrownBy(() -> CausalGCounter.type().check(dots))
-        .hasMessageContaining("is kept in a DotFun, not in a DotSet");
+        .hasMessageContaining("requires a DotFun, but found a DotSet");
     assertThatThrownBy(() -> SET.check(DotMap.of("x", negative)))
-        .hasMessageContaining("has no set of dots");
+        .hasMessageContaining("is not a DotSet");
   }
 
   @Test
@@ -255,7 +255,7 @@ class MixedBucketTest {
             Variant.MARKS, DotMap.<String, DotSet>none(), causal -> ORSet.empty(), store -> {});
     assertThatThrownBy(() -> Variant.empty().mark(A, marks))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("no type can be named @created");
+        .hasMessage("the type name @created is reserved");
   }
 
   @Test
@@ -263,9 +263,9 @@ class MixedBucketTest {
     DotStore text = DotFun.of(Dot.of(A, 1), "5");
     assertThatThrownBy(() -> CausalPNCounter.type().check(text))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("the contribution a:1=5 is not a whole number");
+        .hasMessage("the contribution a:1=5 is not an integer");
     assertThatThrownBy(() -> CausalGCounter.type().check(text))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("the contribution a:1=5 is not a whole number");
+        .hasMessage("the contribution a:1=5 is not an integer");
   }
 }

@@ -227,20 +227,20 @@ class RecordedTypesTest {
     DotMap<String, DotStore> sets = DotMap.of("x", DotSet.of(dot));
     DotMap<String, DotStore> texts = DotMap.of("x", DotFun.of(dot, "true"));
     Timestamped<String> timed = new Timestamped<>(at(1), "true");
-    refused(RWSet.type(), sets, "what stands under x is no writes");
-    refused(RWSet.type(), texts, "the write a:1=true is neither true nor false");
-    refused(LWWElementSet.type(), sets, "what stands under x is no writes");
-    refused(LWWElementSet.type(), texts, "the write a:1=true has no time");
+    refused(RWSet.type(), sets, "the store under key x is not a DotFun");
+    refused(RWSet.type(), texts, "the write a:1=true is not a boolean");
+    refused(LWWElementSet.type(), sets, "the store under key x is not a DotFun");
+    refused(LWWElementSet.type(), texts, "the write a:1=true has no timestamp");
     refused(
         LWWElementSet.type(),
         DotMap.of("x", DotFun.of(dot, timed)),
-        "the write a:1=true @ 1.0 is neither true nor false");
-    refused(LWWMap.type(), sets, "what stands under x is no writes");
-    refused(LWWMap.type(), texts, "the write a:1=true has no time");
-    refused(DisableWinsFlag.type(), DotFun.of(dot, "true"), "neither true nor false");
-    refused(CausalLWWRegister.type(), DotFun.of(dot, "true"), "has no time");
-    refused(EnableWinsFlag.type(), DotFun.of(dot, true), "kept in a DotSet");
-    refused(MVRegister.type(), DotSet.of(dot), "kept in a DotFun");
+        "the write a:1=true @ 1.0 is not a boolean");
+    refused(LWWMap.type(), sets, "the store under key x is not a DotFun");
+    refused(LWWMap.type(), texts, "the write a:1=true has no timestamp");
+    refused(DisableWinsFlag.type(), DotFun.of(dot, "true"), "not a boolean");
+    refused(CausalLWWRegister.type(), DotFun.of(dot, "true"), "has no timestamp");
+    refused(EnableWinsFlag.type(), DotFun.of(dot, true), "requires a DotSet");
+    refused(MVRegister.type(), DotSet.of(dot), "requires a DotFun");
   }
 
   @Test

@@ -58,7 +58,7 @@ class TypesTest {
       for (ThrowingCallable call : calls) {
         assertThatThrownBy(call)
             .isInstanceOf(IllegalArgumentException.class)
-            .hasMessage("a counter changes by a positive number, not by " + by);
+            .hasMessage("the amount must be positive, but was " + by);
       }
     }
   }
@@ -71,7 +71,7 @@ class TypesTest {
     assertThat(GCounter.of(counter.counts())).isEqualTo(counter);
     assertThat(counter.count(ReplicaId.of("c"))).isZero();
     assertThatThrownBy(() -> GCounter.of(Map.of(A, BigInteger.ZERO)))
-        .hasMessageContaining("a count is positive: a=0");
+        .hasMessageContaining("a count must be positive, but was a=0");
   }
 
   @Test
@@ -130,7 +130,7 @@ class TypesTest {
     LWWRegister<String> one = LWWRegister.of(A, at(1), "one");
     assertThatThrownBy(() -> one.merge(LWWRegister.of(A, at(1), "two")))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("replica a has written two values at time 1.0: one and two");
+        .hasMessageContaining("replica a wrote two different values with the timestamp 1.0: one and two");
   }
 
   @Test
@@ -244,9 +244,9 @@ class TypesTest {
     assertThat(ORMap.<String, ORSet<String>>type(ORSet.type()).restore(state)).isEqualTo(carts);
     assertThatThrownBy(() -> ORMap.type(CausalGCounter.type()).restore(state))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("a value of type gcounter is kept in a DotFun, not in a DotMap");
+        .hasMessageContaining("a value of type gcounter requires a DotFun, but found a DotMap");
     assertThatThrownBy(() -> Variant.type().restore(Causal.empty(CausalGCounter.type().shape())))
-        .hasMessageContaining("a value of type variant is kept in a DotMap, not in a DotFun");
+        .hasMessageContaining("a value of type variant requires a DotMap, but found a DotFun");
   }
 
   @Test

@@ -46,9 +46,7 @@ public final class ReplicatedValueSerializer extends SerializerWithStringManifes
     CrdtCodec<?> codec = codecs.find(manifest);
     if (codec == null) {
       throw new NotSerializableException(
-          "no codec is named '"
-              + manifest
-              + "' here; add it at the start of every node, by CodecRegistry.get(system).add");
+          "codec '" + manifest + "' not found; register it with CodecRegistry.get(system).add at startup on every node");
     }
     return decode(codec, bytes);
   }

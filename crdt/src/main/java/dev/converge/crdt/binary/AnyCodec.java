@@ -63,11 +63,11 @@ public final class AnyCodec implements ElementCodec<Object> {
   public <E> AnyCodec with(int number, Class<E> type, ElementCodec<E> codec) {
     if (number < FIRST_OWN || number >= MAX_TYPES) {
       throw new IllegalArgumentException(
-          "types of one's own are numbered 16 to 127, not " + number);
+          "a custom type number must be between 16 and 127, but was " + number);
     }
     if (byNumber.containsKey(number) || byClass.containsKey(type)) {
       throw new IllegalArgumentException(
-          "number " + number + " or " + type + " is taken: each is given once");
+          "type number " + number + " or " + type + " is already registered");
     }
     AnyCodec wider = new AnyCodec(this);
     wider.add(new Known<>(number, type, Objects.requireNonNull(codec, "codec")));
@@ -83,9 +83,7 @@ public final class AnyCodec implements ElementCodec<Object> {
     Known<?> known = byClass.get(value.getClass());
     if (known == null) {
       throw new IllegalArgumentException(
-          "a value of "
-              + value.getClass()
-              + " has no binary form here; add one by AnyCodec.with(number, class, codec)");
+          "no codec is registered for " + value.getClass() + "; add one with AnyCodec.with(number, class, codec)");
     }
     return known;
   }
@@ -146,7 +144,7 @@ public final class AnyCodec implements ElementCodec<Object> {
     int[] counts = new int[MAX_TYPES];
     for (byte number : numbers) {
       if (number != OF_TIME && !byNumber.containsKey((int) number)) {
-        throw in.malformed("a value of type number " + (number & 0xFF) + ", which is not known");
+        throw in.malformed("unknown type number " + (number & 0xFF));
       }
       counts[number]++;
     }

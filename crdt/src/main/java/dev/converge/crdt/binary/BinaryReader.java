@@ -36,7 +36,7 @@ public final class BinaryReader {
    */
   public BinaryReader(byte[] bytes, int from, int to, DecodingLimits limits) {
     if (from < 0 || to < from || to > bytes.length) {
-      throw new IndexOutOfBoundsException("no bytes " + from + " to " + to);
+      throw new IndexOutOfBoundsException("the byte range " + from + " to " + to + " is out of bounds");
     }
     this.bytes = bytes;
     this.position = from;
@@ -44,7 +44,7 @@ public final class BinaryReader {
     this.limits = limits;
     if (to - from > limits.maxBytes()) {
       throw malformed(
-          (to - from) + " bytes are more than the " + limits.maxBytes() + " that are allowed");
+          "input of " + (to - from) + " bytes exceeds the limit of " + limits.maxBytes());
     }
   }
 
@@ -70,14 +70,14 @@ public final class BinaryReader {
   /** Checks that all input has been consumed. */
   public void expectEnd() {
     if (position != end) {
-      throw malformed(remaining() + " bytes too many");
+      throw malformed(remaining() + " unexpected trailing bytes");
     }
   }
 
   /** Enters a nesting level and checks the depth limit. Must be paired with {@link #leave}. */
   public void enter() {
     if (++depth > limits.maxDepth()) {
-      throw malformed("nested deeper than the " + limits.maxDepth() + " levels that are allowed");
+      throw malformed("nesting exceeds the limit of " + limits.maxDepth() + " levels");
     }
   }
 
@@ -88,7 +88,7 @@ public final class BinaryReader {
 
   void require(int count) {
     if (count > end - position) {
-      throw malformed("cut off: " + count + " bytes wanted, " + remaining() + " left");
+      throw malformed("truncated input: " + count + " bytes needed, " + remaining() + " left");
     }
   }
 
@@ -102,7 +102,7 @@ public final class BinaryReader {
   public boolean readBoolean() {
     int value = readByte();
     if (value > 1) {
-      throw malformed("a truth value is 0 or 1, not " + value);
+      throw malformed("a boolean must be 0 or 1, but was " + value);
     }
     return value == 1;
   }
@@ -125,19 +125,19 @@ public final class BinaryReader {
       value |= (long) (next & 0x7F) << shift;
       if (next < 0x80) {
         if ((next == 0 && shift > 0) || (shift == 63 && next > 1)) {
-          throw malformed("a number in too many bytes");
+          throw malformed("varint is encoded in too many bytes");
         }
         return value;
       }
     }
-    throw malformed("a number of more than 64 bits");
+    throw malformed("varint exceeds 64 bits");
   }
 
   /** Reads a varint from 0 to 2<sup>63</sup>−1. */
   public long readNatural() {
     long value = readVarint();
     if (value < 0) {
-      throw malformed("a number above 2^63-1");
+      throw malformed("number exceeds 2^63-1");
     }
     return value;
   }
@@ -147,7 +147,7 @@ public final class BinaryReader {
     long value = readVarint();
     if (value < 0 || value > max) {
       throw malformed(
-          "the number " + Long.toUnsignedString(value) + " is above " + max + ", the most here");
+          "the number " + Long.toUnsignedString(value) + " exceeds the maximum of " + max);
     }
     return (int) value;
   }
@@ -165,13 +165,10 @@ public final class BinaryReader {
   public int checkCount(long count, int bytesEach) {
     if (count < 0 || count > limits.maxElements()) {
       throw malformed(
-          Long.toUnsignedString(count)
-              + " elements are more than the "
-              + limits.maxElements()
-              + " that are allowed");
+          Long.toUnsignedString(count) + " elements exceed the limit of " + limits.maxElements());
     }
     if (count * bytesEach > remaining()) {
-      throw malformed("cut off: " + count + " elements cannot be in " + remaining() + " bytes");
+      throw malformed("truncated input: " + count + " elements do not fit in " + remaining() + " bytes");
     }
     return (int) count;
   }
@@ -212,7 +209,7 @@ public final class BinaryReader {
     long bits = readLong();
     double value = Double.longBitsToDouble(bits);
     if (Double.doubleToLongBits(value) != bits) {
-      throw malformed("a NaN of another spelling");
+      throw malformed("non-canonical NaN encoding");
     }
     return value;
   }
@@ -267,11 +264,7 @@ public final class BinaryReader {
   private int checkLength(long length) {
     if (length < 0 || length > limits.maxStringBytes()) {
       throw malformed(
-          "a string of "
-              + Long.toUnsignedString(length)
-              + " bytes is longer than the "
-              + limits.maxStringBytes()
-              + " that are allowed");
+          "a string of " + Long.toUnsignedString(length) + " bytes exceeds the limit of " + limits.maxStringBytes());
     }
     require((int) length);
     return (int) length;
@@ -286,11 +279,11 @@ public final class BinaryReader {
   public BigInteger readBigInteger() {
     byte[] magnitude = readBytes();
     if (magnitude.length == 0) {
-      throw malformed("a whole number without digits");
+      throw malformed("integer has a length of 0 bytes");
     }
     BigInteger value = new BigInteger(magnitude);
     if (value.bitLength() / 8 + 1 != magnitude.length) {
-      throw malformed("a whole number in too many bytes");
+      throw malformed("integer is encoded in too many bytes");
     }
     return value;
   }
@@ -309,7 +302,7 @@ public final class BinaryReader {
       return new DataInputStream(new ByteArrayInputStream(bytes, start, position - start))
           .readUTF();
     } catch (IOException e) {
-      throw new DecodingException("not modified UTF-8 from byte " + start, e);
+      throw new DecodingException("invalid modified UTF-8 in the string at byte " + start, e);
     }
   }
 

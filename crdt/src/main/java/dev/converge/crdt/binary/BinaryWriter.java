@@ -180,7 +180,7 @@ public final class BinaryWriter {
     int length = size - start - 2;
     size = start;
     if (length > 0xFFFF) {
-      throw new IllegalArgumentException("a text of " + length + " bytes; at most 65,535 fit");
+      throw new IllegalArgumentException("a string of " + length + " bytes exceeds the limit of 65,535");
     }
     writeFixed16(length);
     size += length;

@@ -55,13 +55,13 @@ final class BoundedCounterCodec extends CrdtCodec<BoundedCounter> {
       last = readIndex(in, replicas, last, used);
       GCounter row = readRow(in, replicas, used);
       if (row.equals(GCounter.empty())) {
-        throw in.malformed("replica " + replicas.get(last) + " gave nothing to nobody");
+        throw in.malformed("replica " + replicas.get(last) + " has an empty transfer entry");
       }
       given.put(replicas.get(last), row);
     }
     GCounter taken = readRow(in, replicas, used);
     if (used.cardinality() < replicas.size()) {
-      throw in.malformed("a replica that did nothing");
+      throw in.malformed("the replica table has an unused entry");
     }
     return BoundedCounter.of(given, taken);
   }
@@ -80,7 +80,7 @@ final class BoundedCounterCodec extends CrdtCodec<BoundedCounter> {
   private static int readIndex(BinaryReader in, Replicas replicas, int after, BitSet used) {
     int index = in.readInt(Integer.MAX_VALUE);
     if (index <= after || index >= replicas.size()) {
-      throw in.malformed("replica number " + index + " stands twice, out of order, or nowhere");
+      throw in.malformed("replica number " + index + " is duplicated, out of order or out of range");
     }
     used.set(index);
     return index;

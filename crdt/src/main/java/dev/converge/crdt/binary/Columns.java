@@ -119,7 +119,7 @@ final class Columns {
         // The replicas are in order, so their numbers are too.
         if (replica < lastReplica || (replica == lastReplica && sequence <= last)) {
           throw in.malformed(
-              "dot " + new Dot(replicas.get(replica), sequence) + " stands twice, or out of order");
+              "dot " + new Dot(replicas.get(replica), sequence) + " is duplicated or out of order");
         }
         lastReplica = replica;
         last = sequence;
@@ -139,7 +139,7 @@ final class Columns {
     for (int i = 0; i < several; i++) {
       at += 1 + in.readInt(Integer.MAX_VALUE / 2);
       if (at < 0 || at >= count) {
-        throw in.malformed("more dots for a store that is not there");
+        throw in.malformed("additional dots refer to a nonexistent store");
       }
       Dot[] dots = new Dot[in.readCount(2) + 2];
       dots[0] = maker.first(stores.get(at));
@@ -147,7 +147,7 @@ final class Columns {
         int replica = replica(in, replicas, in.readVarint());
         dots[k] = new Dot(replicas.get(replica), sequence(in, seen, replica, in.readZigZag()));
         if (dots[k].compareTo(dots[k - 1]) <= 0) {
-          throw in.malformed("dot " + dots[k] + " stands twice, or out of order");
+          throw in.malformed("dot " + dots[k] + " is duplicated or out of order");
         }
       }
       stores.set(at, maker.several(dots));
@@ -157,10 +157,7 @@ final class Columns {
   private static int replica(BinaryReader in, Replicas replicas, long number) {
     if (number < 0 || number >= replicas.size()) {
       throw in.malformed(
-          "a dot of replica number "
-              + Long.toUnsignedString(number)
-              + ", and there are "
-              + replicas.size());
+          "a dot refers to replica number " + Long.toUnsignedString(number) + ", but the table has " + replicas.size() + " replicas");
     }
     return (int) number;
   }
@@ -170,9 +167,7 @@ final class Columns {
     long sequence = seen.replicas().sequence(replica, step, in);
     if (!seen.contains(replica, sequence)) {
       throw in.malformed(
-          "dot "
-              + new Dot(seen.replicas().get(replica), sequence)
-              + " is alive but not in the causal context");
+          "dot " + new Dot(seen.replicas().get(replica), sequence) + " is in the store but not in the causal context");
     }
     return sequence;
   }

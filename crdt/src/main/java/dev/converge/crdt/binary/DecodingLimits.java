@@ -29,14 +29,7 @@ public record DecodingLimits(int maxBytes, int maxDepth, int maxElements, int ma
   public DecodingLimits {
     if (maxBytes < 1 || maxDepth < 1 || maxElements < 1 || maxStringBytes < 1) {
       throw new IllegalArgumentException(
-          "limits are positive: "
-              + maxBytes
-              + " bytes, "
-              + maxDepth
-              + " levels, "
-              + maxElements
-              + " elements, strings of "
-              + maxStringBytes);
+          "all limits must be positive, but were " + maxBytes + " bytes, " + maxDepth + " levels, " + maxElements + " elements and " + maxStringBytes + " bytes per string");
     }
   }
 

@@ -45,7 +45,7 @@ final class DotMapCodec<K, S extends DotStore> extends StoreCodec<DotMap<K, S>> 
       sizes[i] = in.readCount(1);
       total += sizes[i];
       if (sizes[i] == 0) {
-        throw in.malformed("a map without keys");
+        throw in.malformed("unexpected empty map");
       }
     }
     in.enter();
@@ -72,7 +72,7 @@ final class DotMapCodec<K, S extends DotStore> extends StoreCodec<DotMap<K, S>> 
     try {
       return DotMap.ofLists(keys, stores);
     } catch (IllegalArgumentException e) {
-      throw in.malformed("a key stands twice in one map, or a dot under two keys");
+      throw in.malformed("a map has a duplicate key, or a dot appears under two keys");
     }
   }
 }

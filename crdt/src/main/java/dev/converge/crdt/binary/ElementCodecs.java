@@ -78,7 +78,7 @@ final class ElementCodecs {
 
   private static int toInt(long value) {
     if (value != (int) value) {
-      throw new DecodingException("not a number of 32 bits: " + value, null);
+      throw new DecodingException("not a 32-bit integer: " + value, null);
     }
     return (int) value;
   }

@@ -76,27 +76,23 @@ final class Envelope {
     int compression = readHeader(in);
     String found = readName(in);
     if (!found.equals(name)) {
-      throw in.malformed("a value of type " + found + " where " + name + " is wanted");
+      throw in.malformed("expected a value of type " + name + ", but found " + found);
     }
     return compression == STORED ? in : inflate(in, limits);
   }
 
   private static int readHeader(BinaryReader in) {
     if (in.readByte() != MAGIC_1 || in.readByte() != MAGIC_2) {
-      throw in.malformed("not the bytes of a replicated value");
+      throw in.malformed("not an encoded CRDT: invalid magic bytes");
     }
     int version = in.readByte();
     if (version != VERSION) {
       throw in.malformed(
-          "version "
-              + version
-              + " of the format; this reader knows version "
-              + VERSION
-              + " and must be upgraded to read others");
+          "unsupported format version " + version + "; this reader supports version " + VERSION + " and must be upgraded to read others");
     }
     int compression = in.readByte();
     if (compression > DEFLATED) {
-      throw in.malformed("compression " + compression + " is not known");
+      throw in.malformed("unknown compression method " + compression);
     }
     return compression;
   }
@@ -134,13 +130,13 @@ final class Envelope {
       }
       // The end of the stream may take one more step after the last byte.
       if (filled == size && !inflater.finished() && inflater.inflate(new byte[1]) != 0) {
-        throw in.malformed("decompression gives more than the " + size + " bytes announced");
+        throw in.malformed("the decompressed data exceeds its declared size of " + size + " bytes");
       }
       if (filled < size || !inflater.finished() || inflater.getRemaining() != 0) {
-        throw in.malformed("the compressed part is damaged");
+        throw in.malformed("the compressed data is corrupt");
       }
     } catch (DataFormatException e) {
-      throw new DecodingException("the compressed part is damaged: " + e.getMessage(), e);
+      throw new DecodingException("the compressed data is corrupt: " + e.getMessage(), e);
     } finally {
       inflater.end();
     }

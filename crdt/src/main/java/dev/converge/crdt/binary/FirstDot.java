@@ -33,7 +33,7 @@ final class FirstDot implements DotStore.DotParts {
   ReplicaId replica() {
     ReplicaId found = replica;
     if (found == null) {
-      throw new IllegalArgumentException("a store without dots");
+      throw new IllegalArgumentException("the store has no dots");
     }
     return found;
   }

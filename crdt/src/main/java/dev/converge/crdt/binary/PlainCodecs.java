@@ -96,7 +96,7 @@ final class PlainCodecs {
     List<E> elements = element.readAll(in, count);
     for (int i = 1; i < count; i++) {
       if (element.compare(elements.get(i - 1), elements.get(i)) >= 0) {
-        throw in.malformed("an element that stands twice, or out of order");
+        throw in.malformed("an element is duplicated or out of order");
       }
     }
     return elements;

@@ -80,7 +80,7 @@ final class Replicas {
   long sequence(int replica, long step, BinaryReader in) {
     long sequence = cursor[replica] + 1 + step;
     if (sequence < 1) {
-      throw in.malformed("a dot's sequence number starts at 1, not " + sequence);
+      throw in.malformed("a dot's sequence number must be at least 1, but was " + sequence);
     }
     cursor[replica] = sequence;
     return sequence;
@@ -94,7 +94,7 @@ final class Replicas {
     String name = in.readString();
     long incarnation = in.readNatural();
     if (!ReplicaId.isValidName(name)) {
-      throw in.malformed("not the name of a replica");
+      throw in.malformed("invalid replica name");
     }
     return new ReplicaId(name, incarnation);
   }
@@ -117,7 +117,7 @@ final class Replicas {
   private static ReplicaId readNext(BinaryReader in, List<ReplicaId> before) {
     ReplicaId replica = read(in);
     if (!before.isEmpty() && before.get(before.size() - 1).compareTo(replica) >= 0) {
-      throw in.malformed("replica " + replica + " stands twice, or out of order");
+      throw in.malformed("replica " + replica + " is duplicated or out of order");
     }
     return replica;
   }
@@ -174,7 +174,7 @@ final class Replicas {
       }
       int runs = in.readCount(2);
       if (last == 0 && runs == 0) {
-        throw in.malformed("replica " + replica + " is said to have done nothing");
+        throw in.malformed("replica " + replica + " has no dots in the causal context");
       }
       for (int k = 0; k < runs; k++) {
         long first = last + 2 + in.readNatural();
@@ -194,12 +194,12 @@ final class Replicas {
    */
   private static void checkRun(BinaryReader in, long first, long length, long[] beyond) {
     if (first < 2 || length < 1 || first > Long.MAX_VALUE - length) {
-      throw in.malformed("a dot beyond the last there can be");
+      throw in.malformed("a run of dots is out of range");
     }
     int allowed = in.limits().maxElements();
     if (length > allowed - beyond[0]) {
       throw in.malformed(
-          "more than the " + allowed + " dots that are allowed beyond the contiguous ones");
+          "the causal context exceeds the limit of " + allowed + " non-contiguous dots");
     }
     beyond[0] += length;
   }

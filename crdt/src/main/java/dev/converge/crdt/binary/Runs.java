@@ -24,7 +24,7 @@ final class Runs {
       long number = in.readZigZag();
       int length = in.readInt(count - i);
       if (length == 0 || (size > 0 && number == runs.numbers[size - 1])) {
-        throw in.malformed("a run that is empty, or that continues the one before");
+        throw in.malformed("a run is empty or continues the previous run");
       }
       if (size == runs.ends.length) {
         runs.numbers = Arrays.copyOf(runs.numbers, 2 * size);

@@ -63,7 +63,7 @@ final class SelfDescribingCodec extends StoreCodec<DotStore> {
     int[] counts = new int[MAP + 1];
     for (byte shape : shapes) {
       if (shape < SET || shape > MAP) {
-        throw in.malformed("a store of shape " + (shape & 0xFF) + ", which is not known");
+        throw in.malformed("unknown store shape " + (shape & 0xFF));
       }
       counts[shape]++;
     }

@@ -78,7 +78,7 @@ public abstract class StoreCodec<S extends DotStore> {
       for (int i = size == 1 ? 1 : 0; i < size; i++) {
         Dot first = Columns.firstOf(stores.get(next + i));
         if (last != null && last.compareTo(first) >= 0) {
-          throw in.malformed("dot " + first + " stands twice, or out of order");
+          throw in.malformed("dot " + first + " is duplicated or out of order");
         }
         last = first;
       }

@@ -77,7 +77,7 @@ final class StringCodec implements ElementCodec<String> {
   public List<String> readAll(BinaryReader in, int count) {
     int form = in.readByte();
     if (form > UUIDS || (form == UUIDS && count == 0)) {
-      throw in.malformed("strings in form " + form + ", which is not known");
+      throw in.malformed("invalid string encoding " + form);
     }
     return form == UUIDS ? UuidText.readAll(in, count) : readFrontCoded(in, count);
   }
@@ -103,7 +103,7 @@ final class StringCodec implements ElementCodec<String> {
       int from = shared[i] & 0xFF;
       length = from + lengths[i];
       if (from > before || length > in.limits().maxStringBytes()) {
-        throw in.malformed("a string that begins with more than there is, or is too long");
+        throw in.malformed("a string is too long, or its shared prefix is longer than the previous string");
       }
       in.require(lengths[i]);
       if (length > bytes.length) {
@@ -113,12 +113,12 @@ final class StringCodec implements ElementCodec<String> {
       int added = in.readShort(bytes, from, lengths[i]);
       high = from == 0 ? added : high | added;
       if (lengths[i] > 0 && from < before && from < MAX_SHARED && bytes[from] == old) {
-        throw in.malformed("a string that leaves out too little");
+        throw in.malformed("non-canonical string encoding: the shared prefix is too short");
       }
       lately.add(high >= 0 ? Utf8.ascii(bytes, 0, length) : Utf8.string(bytes, 0, length, in));
     }
     if (UuidText.areAll(values)) {
-      throw in.malformed("UUIDs that are not written as such");
+      throw in.malformed("non-canonical string encoding: UUIDs must use the UUID encoding");
     }
     return values;
   }

@@ -121,7 +121,7 @@ final class Utf8 {
     try {
       return decode(bytes, from, to);
     } catch (DecodingException e) {
-      throw in.malformed("not UTF-8");
+      throw in.malformed("invalid UTF-8");
     }
   }
 
@@ -148,6 +148,6 @@ final class Utf8 {
   }
 
   private static DecodingException invalid(int offset) {
-    return new DecodingException("not UTF-8", offset);
+    return new DecodingException("invalid UTF-8", offset);
   }
 }

@@ -111,7 +111,7 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
 
   static CausalContext contextOf(DotStore store, Dot dot, Collection<Dot> replaced) {
     if (store.size() != 1 || !store.contains(dot)) {
-      throw new IllegalArgumentException("the store has other dots than " + dot + ": " + store);
+      throw new IllegalArgumentException("the store must contain only the dot " + dot + ", but was " + store);
     }
     if (replaced.isEmpty()) {
       return CausalContext.ofDots(dot);

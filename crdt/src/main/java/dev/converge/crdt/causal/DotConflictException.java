@@ -15,15 +15,7 @@ public final class DotConflictException extends IllegalStateException {
   /** Reports that {@code dot} was seen with {@code first} and with {@code second}. */
   public DotConflictException(Dot dot, Object first, Object second) {
     super(
-        "dot "
-            + dot
-            + " stands for two things: "
-            + first
-            + " and "
-            + second
-            + "; replica "
-            + dot.replica()
-            + " has been used by two writers, or lost its memory and kept its id");
+        "dot " + dot + " has two different contents: " + first + " and " + second + "; two writers shared the replica id " + dot.replica() + ", or that replica lost its state and kept its id");
     this.dot = dot;
   }
 

@@ -72,7 +72,7 @@ public final class DotFun<V> extends DotStore implements Iterable<Map.Entry<Dot,
     public DotFun<V> build() {
       PersistentMap<Dot, V> built = values.build();
       if (built.size() != count) {
-        throw new IllegalArgumentException("a dot comes twice");
+        throw new IllegalArgumentException("duplicate dot");
       }
       return count == 0 ? none() : new DotFun<>(built);
     }

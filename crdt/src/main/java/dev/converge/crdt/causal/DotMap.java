@@ -100,7 +100,7 @@ public final class DotMap<K, S extends DotStore> extends DotStore
   public static <K, S extends DotStore> DotMap<K, S> ofLists(List<K> keys, List<S> stores) {
     int count = keys.size();
     if (stores.size() != count) {
-      throw new IllegalArgumentException(count + " keys and " + stores.size() + " stores");
+      throw new IllegalArgumentException("the lists differ in length: " + count + " keys and " + stores.size() + " stores");
     }
     DotMap<K, S> few = count <= FEW ? ofFew(keys, stores) : null;
     if (few != null) {
@@ -119,7 +119,7 @@ public final class DotMap<K, S extends DotStore> extends DotStore
     }
     PersistentMap<K, S> built = PersistentMap.ofLists(keys, stores);
     if (built.size() != count) {
-      throw new IllegalArgumentException("a key comes twice");
+      throw new IllegalArgumentException("duplicate key");
     }
     return new DotMap<>(built, index, count);
   }
@@ -180,7 +180,7 @@ public final class DotMap<K, S extends DotStore> extends DotStore
     public DotMap<K, S> build() {
       PersistentMap<K, S> built = stores.build();
       if (built.size() != keys) {
-        throw new IllegalArgumentException("a key comes twice");
+        throw new IllegalArgumentException("duplicate key");
       }
       // Also of few dots it is built: it finds a dot that stands under two keys.
       DotIndex<K> dotIndex = index.build();

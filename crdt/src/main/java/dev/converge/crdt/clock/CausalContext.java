@@ -132,7 +132,7 @@ public final class CausalContext implements Crdt<CausalContext> {
    */
   public CausalContext withRange(ReplicaId replica, long first, long last) {
     if (first < 1 || first > last) {
-      throw new IllegalArgumentException("no sequence numbers: " + first + " to " + last);
+      throw new IllegalArgumentException("invalid range of sequence numbers: " + first + " to " + last);
     }
     long seen = vector.get(replica);
     if (first - 1 <= seen) {

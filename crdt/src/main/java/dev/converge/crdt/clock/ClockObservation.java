@@ -44,10 +44,7 @@ public record ClockObservation(HybridLogicalClock clock, long aheadMillis, long 
   public ClockObservation {
     if (aheadMillis < 0 || boundMillis < 0) {
       throw new IllegalArgumentException(
-          "milliseconds ahead and their bound are not negative, not "
-              + aheadMillis
-              + " and "
-              + boundMillis);
+          "aheadMillis and boundMillis must not be negative, but were " + aheadMillis + " and " + boundMillis);
     }
   }
 

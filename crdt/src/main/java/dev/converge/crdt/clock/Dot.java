@@ -27,7 +27,7 @@ public record Dot(ReplicaId replica, long sequence) implements Comparable<Dot> {
   public Dot {
     Objects.requireNonNull(replica, "replica");
     if (sequence < 1) {
-      throw new IllegalArgumentException("a dot's sequence number starts at 1, not " + sequence);
+      throw new IllegalArgumentException("a dot's sequence number must be at least 1, but was " + sequence);
     }
   }
 
@@ -76,7 +76,7 @@ public record Dot(ReplicaId replica, long sequence) implements Comparable<Dot> {
               ReplicaId.parse(text.substring(0, colon)), Long.parseLong(text.substring(colon + 1)));
       if (!dot.toString().equals(text)) {
         throw new IllegalArgumentException(
-            "not a dot: '" + text + "'; it is written '" + dot + "'");
+            "not a dot: '" + text + "'; the canonical form is '" + dot + "'");
       }
       return dot;
     } catch (NumberFormatException e) {

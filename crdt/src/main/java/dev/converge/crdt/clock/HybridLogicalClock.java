@@ -63,7 +63,7 @@ public record HybridLogicalClock(HybridTimestamp last) {
    */
   public static long aheadMillis(HybridTimestamp remote, long nowMillis) {
     if (nowMillis < 0) {
-      throw new IllegalArgumentException("wall time is not negative, not " + nowMillis);
+      throw new IllegalArgumentException("the wall-clock time must not be negative, but was " + nowMillis);
     }
     return Math.max(0, remote.millis() - nowMillis);
   }

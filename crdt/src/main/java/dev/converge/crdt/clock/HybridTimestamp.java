@@ -48,7 +48,7 @@ public record HybridTimestamp(long millis, int counter) implements Comparable<Hy
   public HybridTimestamp next() {
     if (millis == MAX_MILLIS && counter == MAX_COUNTER) {
       throw new IllegalStateException(
-          "no hybrid time is left after " + this + ": some clock is set thousands of years ahead");
+          "hybrid timestamp overflow after " + this + ": a clock is set thousands of years ahead");
     }
     return counter == MAX_COUNTER
         ? new HybridTimestamp(millis + 1, 0)

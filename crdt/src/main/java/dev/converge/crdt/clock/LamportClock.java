@@ -38,7 +38,7 @@ public record LamportClock(long time) implements Comparable<LamportClock> {
 
   private static void requireReading(long time) {
     if (time < 0) {
-      throw new IllegalArgumentException("a Lamport time is not negative, not " + time);
+      throw new IllegalArgumentException("a Lamport timestamp must not be negative, but was " + time);
     }
   }
 
@@ -50,7 +50,7 @@ public record LamportClock(long time) implements Comparable<LamportClock> {
   public LamportClock tick() {
     if (time == Long.MAX_VALUE) {
       throw new IllegalStateException(
-          "no Lamport time is left: some replica has sent a reading that it never counted up to");
+          "Lamport clock overflow: a replica has sent an invalid timestamp");
     }
     return new LamportClock(time + 1);
   }

@@ -34,10 +34,10 @@ public record ReplicaId(String name, long incarnation) implements Comparable<Rep
     Objects.requireNonNull(name, "name");
     if (!isValidName(name)) {
       throw new IllegalArgumentException(
-          "a replica's name has 1 to 64 characters of [A-Za-z0-9._-], not '" + name + "'");
+          "a replica name must have 1 to 64 characters from [A-Za-z0-9._-], but was '" + name + "'");
     }
     if (incarnation < 0) {
-      throw new IllegalArgumentException("an incarnation is not negative, not " + incarnation);
+      throw new IllegalArgumentException("an incarnation must not be negative, but was " + incarnation);
     }
   }
 
@@ -111,7 +111,7 @@ public record ReplicaId(String name, long incarnation) implements Comparable<Rep
           new ReplicaId(text.substring(0, tilde), Long.parseLong(text.substring(tilde + 1), 36));
       if (!id.toString().equals(text)) {
         throw new IllegalArgumentException(
-            "not a replica id: '" + text + "'; it is written '" + id + "'");
+            "not a replica id: '" + text + "'; the canonical form is '" + id + "'");
       }
       return id;
     } catch (NumberFormatException e) {

@@ -57,7 +57,7 @@ public final class VersionVector implements Crdt<VersionVector> {
         (replica, sequence) -> {
           if (sequence < 0) {
             throw new IllegalArgumentException(
-                "a version vector's entries are not negative: " + replica + "=" + sequence);
+                "version vector entries must not be negative, but found " + replica + "=" + sequence);
           }
           if (sequence > 0) {
             copy.put(replica, sequence);
@@ -80,7 +80,7 @@ public final class VersionVector implements Crdt<VersionVector> {
       replicas[i] = sorted[i].replica();
       sequences[i] = sorted[i].sequence();
       if (i > 0 && replicas[i].equals(replicas[i - 1])) {
-        throw new IllegalArgumentException("a vector names " + replicas[i] + " twice");
+        throw new IllegalArgumentException("the version vector has two entries for " + replicas[i]);
       }
     }
     return sorted.length == 0 ? EMPTY : new VersionVector(replicas, sequences);

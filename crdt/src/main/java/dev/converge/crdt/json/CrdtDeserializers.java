@@ -68,10 +68,10 @@ final class CrdtDeserializers extends Deserializers.Base {
       for (String field = in.field(); field != null; field = in.field()) {
         switch (field) {
           case "type" -> {
-            String found = in.text("the name of a type");
+            String found = in.text("a type name");
             if (!found.equals(name)) {
               throw in.malformed(
-                  "a value of type " + DotText.shown(found) + " where " + name + " is wanted");
+                  "expected a value of type " + name + ", but found " + DotText.shown(found));
             }
             typed = true;
           }
@@ -83,7 +83,7 @@ final class CrdtDeserializers extends Deserializers.Base {
         }
       }
       if (!typed || !versioned) {
-        throw in.malformed("a replicated value says its type and the version of its form");
+        throw in.malformed("a CRDT must specify its type and format version");
       }
       return finish(in);
     }
@@ -91,11 +91,7 @@ final class CrdtDeserializers extends Deserializers.Base {
     private static void checkVersion(JsonInput in) throws IOException {
       if (!in.parser().getText().equals(String.valueOf(CrdtSerializers.VERSION))) {
         throw in.malformed(
-            "version "
-                + DotText.shown(in.parser().getText())
-                + " of the form; this reader knows version "
-                + CrdtSerializers.VERSION
-                + " and must be upgraded to read others");
+            "unsupported format version " + DotText.shown(in.parser().getText()) + "; this reader supports version " + CrdtSerializers.VERSION + " and must be upgraded to read others");
       }
     }
 
@@ -128,21 +124,21 @@ final class CrdtDeserializers extends Deserializers.Base {
       } else if (known.shape().isField(field) && store == null) {
         store = known.shape().read(in, field);
       } else {
-        throw in.malformed(known.name() + " has no field " + DotText.shown(field) + " here");
+        throw in.malformed("unexpected field " + DotText.shown(field) + " in " + known.name());
       }
     }
 
     @Override
     Object finish(JsonInput in) throws IOException {
       if (store == null || context == null) {
-        throw in.malformed("a value of type " + known.name() + " has a store and a context");
+        throw in.malformed("a value of type " + known.name() + " requires a store and a context");
       }
       CausalContext seen = context;
       store.forEachDot(
           dot -> {
             if (!seen.contains(dot)) {
               throw new IllegalArgumentException(
-                  "dot " + dot + " is alive but not in the causal context");
+                  "dot " + dot + " is in the store but not in the causal context");
             }
           });
       // An empty store has no shape of its own to be asked for.

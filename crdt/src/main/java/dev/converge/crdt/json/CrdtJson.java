@@ -87,7 +87,7 @@ public final class CrdtJson {
     try {
       return mapper.writeValueAsString(value);
     } catch (JacksonException e) {
-      throw new IllegalArgumentException("cannot be written as JSON: " + e.getMessage(), e);
+      throw new IllegalArgumentException("cannot serialize the value as JSON: " + e.getMessage(), e);
     }
   }
 
@@ -96,7 +96,7 @@ public final class CrdtJson {
     try {
       return mapper.writeValueAsBytes(value);
     } catch (JacksonException e) {
-      throw new IllegalArgumentException("cannot be written as JSON: " + e.getMessage(), e);
+      throw new IllegalArgumentException("cannot serialize the value as JSON: " + e.getMessage(), e);
     }
   }
 
@@ -118,21 +118,21 @@ public final class CrdtJson {
     Objects.requireNonNull(type, "type");
     if (bytes.length > limits.maxBytes()) {
       throw new DecodingException(
-          bytes.length + " bytes are more than the " + limits.maxBytes() + " that are allowed",
+          "input of " + bytes.length + " bytes exceeds the limit of " + limits.maxBytes(),
           null);
     }
     try {
       T value = mapper.readValue(bytes, type);
       if (value == null) {
-        throw new DecodingException("null is not a replicated value", null);
+        throw new DecodingException("null is not a valid CRDT", null);
       }
       return value;
     } catch (DecodingException e) {
       throw e;
     } catch (JacksonException e) {
-      throw new DecodingException("not such a value: " + e.getOriginalMessage(), e);
+      throw new DecodingException("invalid JSON for the requested type: " + e.getOriginalMessage(), e);
     } catch (IOException | RuntimeException e) {
-      throw new DecodingException("not such a value: " + e.getMessage(), e);
+      throw new DecodingException("invalid JSON for the requested type: " + e.getMessage(), e);
     }
   }
 }

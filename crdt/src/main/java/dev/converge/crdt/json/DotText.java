@@ -68,7 +68,7 @@ final class DotText {
   private static long number(String digits) {
     long number = digits.isEmpty() ? -1 : Long.parseLong(digits);
     if (!Long.toString(number).equals(digits)) {
-      throw new NumberFormatException("not a whole number as it is written: " + shown(digits));
+      throw new NumberFormatException("not an integer in canonical form: " + shown(digits));
     }
     return number;
   }
@@ -76,7 +76,7 @@ final class DotText {
   private static int colon(String text) {
     int colon = text.lastIndexOf(':');
     if (colon < 0) {
-      throw new IllegalArgumentException("no dot: " + shown(text) + "; one is node-1:7");
+      throw new IllegalArgumentException("invalid dot " + shown(text) + "; expected a value such as node-1:7");
     }
     return colon;
   }
@@ -102,7 +102,7 @@ final class DotText {
     long to = dash < 0 ? from : number(text.substring(dash + 1));
     if (from < 1 || to < from || (dash > 0 && to == from)) {
       throw new IllegalArgumentException(
-          "the run " + shown(text) + " is none; one is node-1:1-7, or node-1:9");
+          "invalid run " + shown(text) + "; expected a value such as node-1:1-7 or node-1:9");
     }
     return new Run(replica(text.substring(0, colon)), from, to);
   }
@@ -110,11 +110,11 @@ final class DotText {
   static HybridTimestamp time(String text) {
     int point = text.indexOf('.');
     if (point < 0) {
-      throw new IllegalArgumentException("no time: " + shown(text) + "; one is 1763712000000.5");
+      throw new IllegalArgumentException("invalid timestamp " + shown(text) + "; expected a value such as 1763712000000.5");
     }
     long counter = number(text.substring(point + 1));
     if (counter > HybridTimestamp.MAX_COUNTER) {
-      throw new IllegalArgumentException("the counter of a time is at most 65535: " + shown(text));
+      throw new IllegalArgumentException("the counter of a timestamp must be at most 65535: " + shown(text));
     }
     return new HybridTimestamp(number(text.substring(0, point)), (int) counter);
   }
@@ -134,12 +134,12 @@ final class DotText {
       boolean inOrder = same ? from - 1 > last : before == null || before.compareTo(replica) < 0;
       if (!inOrder) {
         throw new IllegalArgumentException(
-            "the run " + shown(text) + " is out of order, or touches the one before");
+            "the run " + shown(text) + " is out of order or adjacent to the previous run");
       }
       // What is contiguous is one number in memory; the rest takes a bit for each dot.
       if (from > 1 && to - from >= maxCloud - beyond) {
         throw new IllegalArgumentException(
-            "more than the " + maxCloud + " dots that are allowed beyond the contiguous ones");
+            "the causal context exceeds the limit of " + maxCloud + " non-contiguous dots");
       }
       beyond += from > 1 ? to - from + 1 : 0;
       context = context.withRange(replica, from, to);

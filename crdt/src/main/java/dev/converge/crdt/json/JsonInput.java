@@ -67,7 +67,7 @@ final class JsonInput {
 
   void enter() throws IOException {
     if (++depth > limits.maxDepth()) {
-      throw malformed("nested deeper than the " + limits.maxDepth() + " levels that are allowed");
+      throw malformed("nesting exceeds the limit of " + limits.maxDepth() + " levels");
     }
   }
 
@@ -84,19 +84,19 @@ final class JsonInput {
   void count(int more) throws IOException {
     elements += more;
     if (elements > limits.maxElements()) {
-      throw malformed("more than the " + limits.maxElements() + " elements that are allowed");
+      throw malformed("the collection exceeds the limit of " + limits.maxElements() + " elements");
     }
   }
 
   void startObject() throws IOException {
     if (parser.currentToken() != JsonToken.START_OBJECT) {
-      throw malformed("an object is wanted here");
+      throw malformed("expected an object");
     }
   }
 
   void startArray() throws IOException {
     if (parser.currentToken() != JsonToken.START_ARRAY) {
-      throw malformed("an array is wanted here");
+      throw malformed("expected an array");
     }
   }
 
@@ -107,7 +107,7 @@ final class JsonInput {
       return null;
     }
     if (token != JsonToken.FIELD_NAME) {
-      throw malformed("a field is wanted here");
+      throw malformed("expected a field name");
     }
     String name = parser.currentName();
     parser.nextToken();
@@ -118,14 +118,14 @@ final class JsonInput {
   boolean element() throws IOException {
     JsonToken token = parser.nextToken();
     if (token == null) {
-      throw malformed("cut off");
+      throw malformed("truncated input");
     }
     return token != JsonToken.END_ARRAY;
   }
 
   String text(String what) throws IOException {
     if (parser.currentToken() != JsonToken.VALUE_STRING) {
-      throw malformed(what + " is wanted here");
+      throw malformed("expected " + what);
     }
     return parser.getText();
   }
@@ -149,11 +149,11 @@ final class JsonInput {
   }
 
   HybridTimestamp time() throws IOException {
-    String text = text("a time");
+    String text = text("a timestamp");
     try {
       return DotText.time(text);
     } catch (IllegalArgumentException e) {
-      throw malformed("not a time: " + e.getMessage());
+      throw malformed("not a timestamp: " + e.getMessage());
     }
   }
 
@@ -161,7 +161,7 @@ final class JsonInput {
     try {
       return dots.replica(text);
     } catch (IllegalArgumentException e) {
-      throw malformed("not a replica: " + DotText.shown(text));
+      throw malformed("not a replica id: " + DotText.shown(text));
     }
   }
 }

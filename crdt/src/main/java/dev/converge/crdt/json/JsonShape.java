@@ -57,7 +57,7 @@ abstract class JsonShape {
         in.count();
         Dot dot = in.dot();
         if (!dots.add(dot)) {
-          throw in.malformed("dot " + dot + " stands twice");
+          throw in.malformed("duplicate dot " + dot);
         }
       }
       return DotSet.of(dots);
@@ -106,18 +106,18 @@ abstract class JsonShape {
           case "dot" -> dot = in.dot();
           case "time" -> time = in.time();
           case "value" -> content = value.read(in);
-          default -> throw in.malformed("a write has no field " + DotText.shown(field));
+          default -> throw in.malformed("unexpected field " + DotText.shown(field) + " in a write");
         }
       }
       if (dot == null || content == null) {
-        throw in.malformed("a write has a dot and a value");
+        throw in.malformed("a write requires a dot and a value");
       }
       if (timing == Timing.ALWAYS ? time == null : timing == Timing.NEVER && time != null) {
-        throw in.malformed("a write has a time in types where the last one wins, and only there");
+        throw in.malformed("a time is required for writes of last-writer-wins types and not allowed for others");
       }
       Object write = time == null ? content : new Timestamped<>(time, content);
       if (writes.put(dot, write) != null) {
-        throw in.malformed("dot " + dot + " stands twice");
+        throw in.malformed("duplicate dot " + dot);
       }
     }
   }
@@ -149,7 +149,7 @@ abstract class JsonShape {
       try {
         return DotMap.of(stores);
       } catch (IllegalArgumentException e) {
-        throw in.malformed("a dot stands under two keys");
+        throw in.malformed("a dot appears under two keys");
       }
     }
 
@@ -163,14 +163,14 @@ abstract class JsonShape {
         } else if (nested.isField(field) && store == null) {
           store = nested.read(in, field);
         } else {
-          throw in.malformed("an entry has no field " + DotText.shown(field) + " here");
+          throw in.malformed("unexpected field " + DotText.shown(field) + " in a map entry");
         }
       }
       if (itsKey == null || store == null || store.isEmpty()) {
-        throw in.malformed("an entry has a key, and something alive under it");
+        throw in.malformed("a map entry requires a key and a non-empty store");
       }
       if (stores.put(itsKey, store) != null) {
-        throw in.malformed("a key stands twice in one map");
+        throw in.malformed("duplicate key in a map");
       }
     }
   }

@@ -97,8 +97,7 @@ final class JsonTypes {
     Known known = find(nested);
     if (known == null) {
       throw new IllegalArgumentException(
-          "an ORMap is read as ORMap<key type, replicated type>, by a TypeReference, not as "
-              + type);
+          "cannot read an ORMap as " + type + "; use a TypeReference of ORMap<key type, CRDT type>");
     }
     return new Known("ormap", mapType(known.type()), set(type, known.shape()));
   }
@@ -118,7 +117,7 @@ final class JsonTypes {
   static String nameOf(CausalCrdt<?> value) {
     Entry entry = ENTRIES.get(value.getClass());
     if (entry == null) {
-      throw new IllegalArgumentException("no JSON form is known of " + value.getClass());
+      throw new IllegalArgumentException("no JSON encoding is defined for " + value.getClass());
     }
     return entry.name();
   }

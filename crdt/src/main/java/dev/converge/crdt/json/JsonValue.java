@@ -38,11 +38,11 @@ abstract class JsonValue {
     Object read(JsonInput in) throws IOException {
       JsonDeserializer<Object> deserializer = in.deserializer(type);
       if (in.parser().currentToken() == JsonToken.VALUE_NULL) {
-        throw in.malformed("null is no element, key or value");
+        throw in.malformed("an element, key or value must not be null");
       }
       Object value = deserializer.deserialize(in.parser(), in.context());
       if (value == null) {
-        throw in.malformed("null is no element, key or value");
+        throw in.malformed("an element, key or value must not be null");
       }
       return value;
     }
@@ -60,7 +60,7 @@ abstract class JsonValue {
     Object read(JsonInput in) throws IOException {
       JsonToken token = in.parser().currentToken();
       if (token != JsonToken.VALUE_TRUE && token != JsonToken.VALUE_FALSE) {
-        throw in.malformed("true or false is wanted here");
+        throw in.malformed("expected true or false");
       }
       return token == JsonToken.VALUE_TRUE;
     }
@@ -72,7 +72,7 @@ abstract class JsonValue {
     Object read(JsonInput in) throws IOException {
       JsonToken token = in.parser().currentToken();
       if (token != JsonToken.VALUE_NUMBER_INT && token != JsonToken.VALUE_STRING) {
-        throw in.malformed("a whole number is wanted here");
+        throw in.malformed("expected an integer");
       }
       return wholeNumber(in, in.parser().getText());
     }
@@ -81,16 +81,16 @@ abstract class JsonValue {
   static BigInteger wholeNumber(JsonInput in, String digits) throws IOException {
     // Digits beyond this many take time that grows with their square.
     if (digits.length() > 10_000) {
-      throw in.malformed("a whole number of more than 10000 digits");
+      throw in.malformed("integer exceeds 10000 digits");
     }
     try {
       BigInteger number = new BigInteger(digits);
       if (!number.toString().equals(digits)) {
-        throw in.malformed("a whole number in another spelling: " + DotText.shown(digits));
+        throw in.malformed("not an integer in canonical form: " + DotText.shown(digits));
       }
       return number;
     } catch (NumberFormatException e) {
-      throw in.malformed("not a whole number: " + DotText.shown(digits));
+      throw in.malformed("not an integer: " + DotText.shown(digits));
     }
   }
 
@@ -108,12 +108,12 @@ abstract class JsonValue {
       in.startObject();
       String type = in.field();
       if (type == null) {
-        throw in.malformed("a value in a variant says its type, as in {\"long\": \"5\"}");
+        throw in.malformed("a value in a variant must specify its type, as in {\"long\": \"5\"}");
       }
-      String text = in.text("the text of a value");
+      String text = in.text("a value as a string");
       Object value = typed(in, type, text);
       if (in.field() != null) {
-        throw in.malformed("a value in a variant has one field");
+        throw in.malformed("a value in a variant must have exactly one field");
       }
       return value;
     }
@@ -128,10 +128,10 @@ abstract class JsonValue {
               case "double" -> Double.valueOf(text);
               case "uuid" -> UUID.fromString(text);
               case "bytes" -> Bytes.of(Hex.parse(text));
-              default -> throw in.malformed("no type of values is named " + DotText.shown(type));
+              default -> throw in.malformed("unknown value type " + DotText.shown(type));
             };
         if (!value.toString().equals(text)) {
-          throw in.malformed("a value in another spelling: " + DotText.shown(text));
+          throw in.malformed("not a value in canonical form: " + DotText.shown(text));
         }
         return value;
       } catch (IllegalArgumentException e) {

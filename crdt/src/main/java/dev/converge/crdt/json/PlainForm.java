@@ -46,14 +46,14 @@ abstract class PlainForm<T> {
 
     final void read(JsonInput in, String field) throws IOException {
       if (!seen.add(field) || !readField(in, field)) {
-        throw in.malformed(name() + " has no field " + DotText.shown(field) + " here");
+        throw in.malformed("unexpected field " + DotText.shown(field) + " in " + name());
       }
     }
 
     final T finish(JsonInput in) throws IOException {
       for (String field : fields()) {
         if (!seen.contains(field)) {
-          throw in.malformed("a value of type " + name() + " has a field " + field);
+          throw in.malformed("a value of type " + name() + " requires the field " + field);
         }
       }
       return make();
@@ -114,7 +114,7 @@ abstract class PlainForm<T> {
       in.count();
       BigInteger count = (BigInteger) JsonValue.INTEGER.read(in);
       if (counts.put(in.replica(field), count) != null) {
-        throw in.malformed("replica " + field + " stands twice");
+        throw in.malformed("duplicate replica " + field);
       }
     }
     return GCounter.of(counts);
@@ -242,7 +242,7 @@ abstract class PlainForm<T> {
             in.count();
             GCounter row = readCounts(in);
             if (row.equals(GCounter.empty()) || given.put(in.replica(giver), row) != null) {
-              throw in.malformed("replica " + giver + " stands twice, or gave nothing");
+              throw in.malformed("replica " + giver + " is duplicated or has no transfers");
             }
           }
           return true;
@@ -315,7 +315,7 @@ abstract class PlainForm<T> {
           while (in.element()) {
             in.count();
             if (!elements.add(element.read(in))) {
-              throw in.malformed("an element stands twice");
+              throw in.malformed("duplicate element");
             }
           }
           return true;
@@ -367,7 +367,7 @@ abstract class PlainForm<T> {
         @Override
         boolean readField(JsonInput in, String field) throws IOException {
           switch (field) {
-            case "writer" -> writer = in.replica(in.text("a replica"));
+            case "writer" -> writer = in.replica(in.text("a replica id"));
             case "time" -> time = in.time();
             case "value" -> value = content.read(in);
             default -> {
@@ -383,7 +383,7 @@ abstract class PlainForm<T> {
             return LWWRegister.empty();
           }
           if (writer == null || time == null || value == null) {
-            throw new IllegalArgumentException("a write has a writer, a time and a value");
+            throw new IllegalArgumentException("a write requires a writer, a time and a value");
           }
           return LWWRegister.of(writer, time, value);
         }

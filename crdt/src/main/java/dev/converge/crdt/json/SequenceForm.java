@@ -128,11 +128,11 @@ abstract class SequenceForm<T, C> extends PlainForm<T> {
       } else if (field.equals(contentField()) && content == null) {
         content = readContent(in);
       } else {
-        throw in.malformed("a run of a " + name() + " has no field " + DotText.shown(field));
+        throw in.malformed("unexpected field " + DotText.shown(field) + " in a run of a " + name());
       }
     }
     if (dots == null || dots.to() - dots.from() >= Integer.MAX_VALUE) {
-      throw in.malformed("a run has dots, at most 2147483647");
+      throw in.malformed("a run requires between 1 and 2147483647 dots");
     }
     return new Run<>(first(dots), (int) (dots.to() - dots.from() + 1), after, before, content);
   }

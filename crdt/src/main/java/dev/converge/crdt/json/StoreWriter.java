@@ -137,7 +137,7 @@ final class StoreWriter {
       return "bytes";
     }
     throw new IllegalArgumentException(
-        "a value of " + value.getClass() + " in a variant has no JSON form");
+        "a value of " + value.getClass() + " in a variant has no JSON encoding");
   }
 
   private record First<E>(Dot dot, E entry) {}

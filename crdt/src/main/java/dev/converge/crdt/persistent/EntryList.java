@@ -28,7 +28,7 @@ final class EntryList implements Entries {
 
   private Object[][] chunks() {
     if (chunks == null) {
-      throw new IllegalStateException("this builder has built already; make a new one");
+      throw new IllegalStateException("build() was already called; create a new builder");
     }
     return chunks;
   }

@@ -96,7 +96,7 @@ public final class PersistentLongMap<V> {
     }
     for (int i = from; i < end; i++) {
       if (keys[i] < 0 || (i > from && keys[i] <= keys[i - 1])) {
-        throw new IllegalArgumentException("the keys do not ascend at " + keys[i]);
+        throw new IllegalArgumentException("keys must be non-negative and strictly ascending, but found " + keys[i]);
       }
     }
     return new PersistentLongMap<>(
@@ -137,7 +137,7 @@ public final class PersistentLongMap<V> {
   public PersistentLongMap<V> put(long key, V value) {
     Objects.requireNonNull(value, "value");
     if (key < 0) {
-      throw new IllegalArgumentException("a key is not negative, not " + key);
+      throw new IllegalArgumentException("a key must not be negative, but was " + key);
     }
     if (root == null) {
       return new PersistentLongMap<>(new LongNode.Leaf(key, value), 1);

@@ -81,7 +81,7 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
    */
   public static <K, V> PersistentMap<K, V> ofLists(List<K> keys, List<V> values) {
     if (keys.size() != values.size()) {
-      throw new IllegalArgumentException(keys.size() + " keys and " + values.size() + " values");
+      throw new IllegalArgumentException("the lists differ in length: " + keys.size() + " keys and " + values.size() + " values");
     }
     return keys.isEmpty()
         ? empty()

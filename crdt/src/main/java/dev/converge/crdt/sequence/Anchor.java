@@ -67,7 +67,7 @@ public record Anchor(Optional<Dot> element, Side side) {
   public static Anchor parse(String text) {
     if (!text.startsWith("<") && !text.startsWith(">")) {
       throw new IllegalArgumentException(
-          "not an anchor: '" + text + "'; one begins with '<' or '>'");
+          "not an anchor: '" + text + "'; an anchor starts with '<' or '>'");
     }
     Side side = text.charAt(0) == '<' ? Side.BEFORE : Side.AFTER;
     return new Anchor(

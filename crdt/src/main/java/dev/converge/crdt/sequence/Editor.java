@@ -137,20 +137,20 @@ final class Editor {
         }
       }
     }
-    throw new IllegalStateException("no element " + replica + ":" + sequence);
+    throw new IllegalStateException("element " + replica + ":" + sequence + " not found");
   }
 
   static void checkIndex(int index, int length) {
     if (index < 0 || index > length) {
       throw new IndexOutOfBoundsException(
-          "index " + index + " is not in 0.." + length + ", the length");
+          "index " + index + " is out of bounds for length " + length);
     }
   }
 
   static void checkRange(int index, int count, int length) {
     if (index < 0 || count < 0 || index > length - count) {
       throw new IndexOutOfBoundsException(
-          count + " elements from index " + index + " on are not in 0.." + length + ", the length");
+          "a range of " + count + " elements from index " + index + " is out of bounds for length " + length);
     }
   }
 

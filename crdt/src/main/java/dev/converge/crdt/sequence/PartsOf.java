@@ -125,7 +125,7 @@ abstract class PartsOf<C> {
       end = first.sequence() + deletion.length();
       if (integration.knowsAny(first.replica(), first.sequence(), end)) {
         throw new IllegalArgumentException(
-            "a deletion of missing elements from " + first + " on, one of which is there");
+            "the pending deletion from " + first + " includes an element that is present");
       }
       integration.delete(first.replica(), first.sequence(), end);
     }
@@ -134,13 +134,13 @@ abstract class PartsOf<C> {
 
   private static void checkApart(@Nullable Dot before, long end, Dot next) {
     if (before != null && before.replica().equals(next.replica()) && next.sequence() < end) {
-      throw new IllegalArgumentException(next + " stands twice");
+      throw new IllegalArgumentException("duplicate element id " + next);
     }
   }
 
   private static IllegalArgumentException wrongLength(int found, int length) {
     return new IllegalArgumentException(
-        "a run of " + length + " elements with a content of " + found);
+        "a run of length " + length + " has content of length " + found);
   }
 
   private static final class OfText extends PartsOf<String> {

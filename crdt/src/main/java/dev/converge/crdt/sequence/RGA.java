@@ -115,7 +115,7 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
     // Another copy: a collection may return an array that it keeps.
     Object[] content = Arrays.copyOf(elements.toArray(), elements.size(), Object[].class);
     for (Object element : content) {
-      Objects.requireNonNull(element, "a list has no null elements");
+      Objects.requireNonNull(element, "list elements must not be null");
     }
     return content;
   }

@@ -91,7 +91,7 @@ abstract class SequenceCodec {
     origins.checkAllUsed(in);
     if (visible < 0 || visible > in.limits().maxElements()) {
       throw in.malformed(
-          visible + " elements are more than the " + in.limits().maxElements() + " allowed");
+          visible + " elements exceed the limit of " + in.limits().maxElements());
     }
     List<Object> content = cut(readContent(in, visible), lengths);
     Editor editor = new Editor(empty);
@@ -110,7 +110,7 @@ abstract class SequenceCodec {
     String name = in.readString();
     long incarnation = in.readNatural();
     if (!ReplicaId.isValidName(name)) {
-      throw in.malformed("not a replica's name");
+      throw in.malformed("invalid replica name");
     }
     ReplicaId id = new ReplicaId(name, incarnation);
     if (before != null && before.compareTo(id) >= 0) {
@@ -138,7 +138,7 @@ abstract class SequenceCodec {
 
     @Nullable ReplicaId at(long index, BinaryReader in) {
       if (index < 0 || index > table.size()) {
-        throw in.malformed("no replica " + index + " in the table");
+        throw in.malformed("replica " + index + " not found in the table");
       }
       if (index == 0) {
         return null;
@@ -154,7 +154,7 @@ abstract class SequenceCodec {
     void checkAllUsed(BinaryReader in) {
       for (boolean one : used) {
         if (!one) {
-          throw in.malformed("a replica without elements, that nothing refers to");
+          throw in.malformed("the replica table has an unused entry");
         }
       }
     }

@@ -90,7 +90,7 @@ public record SequenceParts<C>(List<Run<C>> runs, List<Deletion> deletions) {
     Objects.requireNonNull(first, "first");
     if (length < 1 || first.sequence() > Long.MAX_VALUE - length) {
       throw new IllegalArgumentException(
-          length + " ids from " + first + " on: there is at least one, and none beyond the last");
+          "invalid range of " + length + " ids from " + first + ": the length must be at least 1 and must not overflow the sequence number");
     }
   }
 }

@@ -171,7 +171,7 @@ final class SequenceRuns {
     for (int i = 0; i < count; i++) {
       starts[i] = end + gaps[i];
       if (gaps[i] < 0 || starts[i] < 0 || starts[i] > Long.MAX_VALUE - lengths[i]) {
-        throw in.malformed("a run that overlaps another, or goes beyond the last id");
+        throw in.malformed("a run overlaps another or overflows the sequence number");
       }
       end = starts[i] + lengths[i];
     }
@@ -204,7 +204,7 @@ final class SequenceRuns {
               sequence,
               null);
       if (i > 0 && continues(result.runs.get(i - 1), run)) {
-        throw in.malformed("a run that continues the one before it");
+        throw in.malformed("a run continues the previous run");
       }
       result.runs.add(run);
     }
@@ -218,7 +218,7 @@ final class SequenceRuns {
 
   private static long positive(BinaryReader in, long number) {
     if (number == 0) {
-      throw in.malformed("a length of 0");
+      throw in.malformed("a length must not be 0");
     }
     return number;
   }
@@ -226,7 +226,7 @@ final class SequenceRuns {
   private static long sequence(BinaryReader in, long base, long difference) {
     long sequence = base + difference;
     if (sequence < 1) {
-      throw in.malformed("an origin before the first id");
+      throw in.malformed("an origin's sequence number is less than 1");
     }
     return sequence;
   }
@@ -241,12 +241,12 @@ final class SequenceRuns {
       long length = in.readNatural();
       stretches.add(i == 0 ? length : positive(in, length));
       if (length > all) {
-        throw in.malformed("more that is deleted, or not, than there is");
+        throw in.malformed("the deleted and visible ranges exceed the number of elements");
       }
       all -= length;
     }
     if (all != 0 || (count == 1 && stretches.get(0) == 0)) {
-      throw in.malformed("what is deleted, and what is not, is not all");
+      throw in.malformed("the deleted and visible ranges do not match the number of elements");
     }
   }
 
@@ -258,7 +258,7 @@ final class SequenceRuns {
       long length = in.readNatural();
       long from = before + gap;
       if (gap == 0 || length == 0 || from < 0 || from > Long.MAX_VALUE - length) {
-        throw in.malformed("deletions out of order, or beyond the last id");
+        throw in.malformed("pending deletions are out of order or overflow the sequence number");
       }
       before = from + length;
       orphans.add(from);
@@ -330,7 +330,7 @@ final class SequenceRuns {
   void addOrphansTo(Integration integration, BinaryReader in) {
     for (int i = 0; i < orphans.size(); i += 2) {
       if (integration.knowsAny(replica, orphans.get(i), orphans.get(i + 1))) {
-        throw in.malformed("a missing element that is not missing");
+        throw in.malformed("a pending deletion includes an element that is present");
       }
       integration.delete(replica, orphans.get(i), orphans.get(i + 1));
     }

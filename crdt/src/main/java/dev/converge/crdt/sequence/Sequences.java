@@ -35,7 +35,7 @@ final class Sequences {
   static Object contentAt(State state, int index) {
     if (index < 0 || index >= state.visible) {
       throw new IndexOutOfBoundsException(
-          "there is no element " + index + "; the length is " + state.visible);
+          "index " + index + " is out of bounds for length " + state.visible);
     }
     Editor editor = new Editor(state);
     Position at = new Position();

@@ -201,7 +201,7 @@ public final class Text implements Crdt<Text> {
             || i + 1 == text.length()
             || !Character.isLowSurrogate(text.charAt(i + 1))) {
           throw new IllegalArgumentException(
-              "there is a lone surrogate at char " + i + "; insert whole code points");
+              "unpaired surrogate at char " + i + "; insert complete code points");
         }
         i++;
       }

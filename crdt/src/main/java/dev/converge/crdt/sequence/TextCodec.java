@@ -48,10 +48,10 @@ final class TextCodec extends CrdtCodec<Text> {
       try {
         length = Text.checkedLength(text);
       } catch (IllegalArgumentException e) {
-        throw in.malformed("text with half of a surrogate pair");
+        throw in.malformed("the text contains an unpaired surrogate");
       }
       if (length != count) {
-        throw in.malformed(length + " code points where " + count + " are said to be");
+        throw in.malformed("expected " + count + " code points, but found " + length);
       }
       return text;
     }

@@ -79,11 +79,11 @@ class HostileBytesTest {
     byte[] bytes = SETS.encode(ORSet.empty());
     bytes[2] = 2;
     refused(bytes, SETS, "version 2");
-    refused("{\"type\"".getBytes(java.nio.charset.StandardCharsets.UTF_8), SETS, "not the bytes");
-    refused(new byte[0], SETS, "cut off");
+    refused("{\"type\"".getBytes(java.nio.charset.StandardCharsets.UTF_8), SETS, "not an encoded CRDT");
+    refused(new byte[0], SETS, "truncated input");
     bytes[2] = 1;
     bytes[3] = 7;
-    refused(bytes, SETS, "compression 7");
+    refused(bytes, SETS, "compression method 7");
   }
 
   @Test
@@ -93,7 +93,7 @@ class HostileBytesTest {
       byte[] cut = java.util.Arrays.copyOf(bytes, length);
       assertThatThrownBy(() -> SETS.decode(cut)).isExactlyInstanceOf(DecodingException.class);
     }
-    refused(java.util.Arrays.copyOf(bytes, bytes.length + 1), SETS, "1 bytes too many");
+    refused(java.util.Arrays.copyOf(bytes, bytes.length + 1), SETS, "1 unexpected trailing bytes");
   }
 
   @Test
@@ -101,7 +101,7 @@ class HostileBytesTest {
     BinaryWriter out = set(1).writeBoolean(true).writeVarint(1);
     strings(out, "x");
     out.writeRuns(new long[] {0}, 1).writeRuns(new long[] {1}, 1).writeVarint(0);
-    refused(out, "a:2 is alive but not in the causal context");
+    refused(out, "a:2 is in the store but not in the causal context");
   }
 
   @Test
@@ -109,7 +109,7 @@ class HostileBytesTest {
     BinaryWriter out = set(2).writeBoolean(true).writeVarint(2);
     strings(out, "x", "y");
     out.writeRuns(new long[] {0, 0}, 2).writeRuns(new long[] {0, -1}, 2).writeVarint(0);
-    refused(out, "a:1 stands twice, or out of order");
+    refused(out, "a:1 is duplicated or out of order");
   }
 
   @Test
@@ -118,7 +118,7 @@ class HostileBytesTest {
     strings(out, "x", "y");
     out.writeRuns(new long[] {0, 0}, 2).writeRuns(new long[] {0, 0}, 2);
     out.writeVarint(1).writeVarint(0).writeVarint(0).writeVarint(0).writeZigZag(-1);
-    refused(out, "a dot under two keys");
+    refused(out, "a dot appears under two keys");
   }
 
   @Test
@@ -127,7 +127,7 @@ class HostileBytesTest {
     strings(out, "x");
     out.writeRuns(new long[] {0}, 1).writeRuns(new long[] {0}, 1);
     out.writeVarint(1).writeVarint(0).writeVarint(0).writeVarint(0).writeZigZag(-1);
-    refused(out, "a:1 stands twice, or out of order");
+    refused(out, "a:1 is duplicated or out of order");
   }
 
   @Test
@@ -136,7 +136,7 @@ class HostileBytesTest {
     // Front-coded as it should be, so that nothing else is wrong.
     out.writeByte(0).writeByte(1).writeVarint(1).writeVarint(0).writeByte('x');
     out.writeRuns(new long[] {0, 0}, 2).writeRuns(new long[] {0, 0}, 2).writeVarint(0);
-    refused(out, "a key stands twice");
+    refused(out, "a duplicate key");
   }
 
   @Test
@@ -146,15 +146,15 @@ class HostileBytesTest {
       for (String name : List.of("a", second)) {
         out.writeString(name).writeVarint(0).writeVarint(1).writeVarint(0);
       }
-      refused(out.writeBoolean(false), "stands twice, or out of order");
+      refused(out.writeBoolean(false), "is duplicated or out of order");
     }
   }
 
   @Test
   void aReplicaOfNoNameOrThatDidNothingIsRefused() {
     BinaryWriter out = header("orset<string>").writeVarint(1).writeString("a b").writeVarint(0);
-    refused(out.writeVarint(1).writeVarint(0).writeBoolean(false), "not the name of a replica");
-    refused(set(0).writeBoolean(false), "done nothing");
+    refused(out.writeVarint(1).writeVarint(0).writeBoolean(false), "invalid replica name");
+    refused(set(0).writeBoolean(false), "has no dots in the causal context");
   }
 
   @Test
@@ -162,7 +162,7 @@ class HostileBytesTest {
     for (int count : new int[] {0, -1}) {
       BinaryWriter out = header("gcounter").writeVarint(1).writeString("a").writeVarint(0);
       out.writeBigInteger(java.math.BigInteger.valueOf(count));
-      refused(out.toByteArray(), Codecs.gCounter(), "a count is positive: a=" + count);
+      refused(out.toByteArray(), Codecs.gCounter(), "a count must be positive, but was a=" + count);
     }
   }
 
@@ -170,7 +170,7 @@ class HostileBytesTest {
   void elementsOutOfOrderAreRefused() {
     BinaryWriter out = header("gset<string>").writeVarint(2);
     strings(out, "y", "x");
-    refused(out.toByteArray(), Codecs.gSet(Codecs.string()), "twice, or out of order");
+    refused(out.toByteArray(), Codecs.gSet(Codecs.string()), "duplicated or out of order");
     assertThat(
             Codecs.gSet(Codecs.string())
                 .decode(Codecs.gSet(Codecs.string()).encode(GSet.of(List.of("y", "x"))))
@@ -183,7 +183,7 @@ class HostileBytesTest {
     BinaryWriter out = set(2).writeBoolean(true).writeVarint(2);
     strings(out, "xa", "xb");
     out.writeRuns(new long[] {0, 0}, 2).writeRuns(new long[] {0, 0}, 2).writeVarint(0);
-    refused(out, "leaves out too little");
+    refused(out, "the shared prefix is too short");
   }
 
   @Test
@@ -287,7 +287,7 @@ class HostileBytesTest {
       out.writeByte(2).writeVarint(1).writeByte(0);
       strings(out, "x");
     }
-    refused(out.toByteArray(), Codecs.variant(Codecs.any()), "nested deeper than the 32 levels");
+    refused(out.toByteArray(), Codecs.variant(Codecs.any()), "nesting exceeds the limit of 32 levels");
   }
 
   @Test
@@ -310,7 +310,7 @@ class HostileBytesTest {
         ORSet.empty().merge(ORSet.empty().add(A, new java.util.concurrent.atomic.AtomicLong()));
     assertThatThrownBy(() -> own.encode(unknown))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("has no binary form");
+        .hasMessageContaining("no codec is registered");
     assertThatThrownBy(
             () ->
                 any.with(

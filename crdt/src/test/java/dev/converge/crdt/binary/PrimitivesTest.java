@@ -111,7 +111,7 @@ class PrimitivesTest {
   void aNumberHasOneSpelling() {
     assertThatThrownBy(() -> reader(0x80, 0x00).readVarint())
         .isInstanceOf(DecodingException.class)
-        .hasMessage("a number in too many bytes (at byte 2)");
+        .hasMessage("varint is encoded in too many bytes (at byte 2)");
     assertThatThrownBy(() -> reader(255, 255, 255, 255, 255, 255, 255, 255, 255, 0x02).readVarint())
         .isInstanceOf(DecodingException.class);
     assertThatThrownBy(
@@ -131,16 +131,16 @@ class PrimitivesTest {
   void aLengthIsBelievedOnlyAsFarAsThereAreBytes() {
     assertThatThrownBy(() -> reader(0xFF, 0xFF, 0x03, 1).readString())
         .isInstanceOf(DecodingException.class)
-        .hasMessage("cut off: 65535 bytes wanted, 1 left (at byte 3)");
+        .hasMessage("truncated input: 65535 bytes needed, 1 left (at byte 3)");
     assertThatThrownBy(() -> reader(0xFF, 0xFF, 0x03, 1).readCount(1))
         .isInstanceOf(DecodingException.class)
-        .hasMessageContaining("65535 elements cannot be in 1 bytes");
+        .hasMessageContaining("65535 elements do not fit in 1 bytes");
     assertThatThrownBy(() -> reader(0xFF, 0xFF, 0xFF, 0xFF, 0x7F).readCount(1))
         .isInstanceOf(DecodingException.class)
-        .hasMessageContaining("more than the 4000000 that are allowed");
+        .hasMessageContaining("elements exceed the limit of 4000000");
     assertThatThrownBy(() -> reader(0xFF, 0xFF, 0xFF, 0xFF, 0x7F).readBytes())
         .isInstanceOf(DecodingException.class)
-        .hasMessageContaining("longer than the");
+        .hasMessageContaining("bytes exceeds the limit of");
   }
 
   @Test
@@ -148,7 +148,7 @@ class PrimitivesTest {
     DecodingLimits limits = DecodingLimits.DEFAULT.withMaxBytes(4).withMaxDepth(2);
     assertThatThrownBy(() -> new BinaryReader(new byte[5], limits))
         .isInstanceOf(DecodingException.class)
-        .hasMessageContaining("5 bytes are more than the 4");
+        .hasMessageContaining("5 bytes exceeds the limit of 4");
     BinaryReader in = new BinaryReader(new byte[4], limits);
     in.enter();
     in.enter();
@@ -180,7 +180,7 @@ class PrimitivesTest {
     assertThat(new BinaryWriter().writeSteps(run, run.length).size()).isEqualTo(3);
     assertThatThrownBy(() -> reader(2, 1, 2, 1).readSteps(2))
         .isInstanceOf(DecodingException.class)
-        .hasMessageContaining("continues the one before");
+        .hasMessageContaining("continues the previous run");
     assertThatThrownBy(() -> reader(2, 0, 2, 2).readSteps(2)).isInstanceOf(DecodingException.class);
     assertThatThrownBy(() -> reader(2, 3).readSteps(2)).isInstanceOf(DecodingException.class);
   }

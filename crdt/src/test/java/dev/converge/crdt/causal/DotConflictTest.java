@@ -27,7 +27,7 @@ class DotConflictTest {
         .hasMessageContaining("a:1")
         .hasMessageContaining("milk")
         .hasMessageContaining("bread")
-        .hasMessageContaining("replica a has been used by two writers");
+        .hasMessageContaining("two writers shared the replica id a");
     Causal<DotMap<String, DotSet>> one = Causal.delta(DotMap.of("x", DotSet.of(dot)), List.of());
     Causal<DotMap<String, DotSet>> two = Causal.delta(DotMap.of("y", DotSet.of(dot)), List.of());
     assertThatThrownBy(() -> one.merge(two))

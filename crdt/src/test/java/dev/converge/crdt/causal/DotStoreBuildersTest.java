@@ -20,7 +20,7 @@ class DotStoreBuildersTest {
     DotSet one = DotSet.of(A, 1);
     assertThatThrownBy(() -> DotMap.builder().put("x", one).put("x", DotSet.of(A, 2)).build())
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("a key comes twice");
+        .hasMessageContaining("duplicate key");
     for (long farApart : List.of(3L, 1L << 40)) {
       DotMap.Builder<String, DotSet> builder =
           DotMap.<String, DotSet>builder()
@@ -29,11 +29,11 @@ class DotStoreBuildersTest {
               .put("z", DotSet.of(A, farApart));
       assertThatThrownBy(builder::build)
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("dot a:" + farApart + " stands under two keys");
+          .hasMessageContaining("dot a:" + farApart + " appears under two keys");
     }
     assertThatThrownBy(() -> DotFun.builder().put(Dot.of(A, 1), "x").put(Dot.of(A, 1), "y").build())
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("a dot comes twice");
+        .hasMessageContaining("duplicate dot");
   }
 
   @Test
@@ -94,7 +94,7 @@ class DotStoreBuildersTest {
       keys.add("key" + i);
       stores.add(DotSet.of(A, i));
     }
-    assertRefused(keys, stores, 7, "key1", DotSet.of(A, 8), "a key comes twice");
+    assertRefused(keys, stores, 7, "key1", DotSet.of(A, 8), "duplicate key");
     assertRefused(keys, stores, 7, "key8", DotSet.of(A, 7), "under two keys");
     assertRefused(keys, stores, 7, "key8", DotSet.of(A, 1), "under two keys");
     assertRefused(keys, stores, 7, "key8", DotSet.none(), "is empty");

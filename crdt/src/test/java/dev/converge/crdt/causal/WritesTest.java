@@ -263,7 +263,7 @@ class WritesTest {
         .hasMessageContaining("the values are of different types");
     assertThatThrownBy(() -> Causal.put(state, "y", DotSet.of(one), two))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("has other dots than a:2");
+        .hasMessageContaining("must contain only the dot a:2");
   }
 
   @Test

@@ -148,7 +148,7 @@ class ClocksTest {
     assertThat(end).isGreaterThan(full);
     assertThatThrownBy(end::next)
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("no hybrid time is left");
+        .hasMessageContaining("hybrid timestamp overflow");
   }
 
   @Test
@@ -205,12 +205,12 @@ class ClocksTest {
     assertThat(past.isBeyondBound()).isFalse();
     assertThatThrownBy(() -> clock.observe(remote, 1_100, -1))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("not negative, not 600 and -1");
+        .hasMessageContaining("must not be negative, but were 600 and -1");
     assertThatThrownBy(() -> new ClockObservation(clock, -1, 0))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> clock.observe(remote, -1, 0))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("wall time is not negative, not -1");
+        .hasMessage("the wall-clock time must not be negative, but was -1");
   }
 
   @Test
@@ -230,13 +230,13 @@ class ClocksTest {
   void aLamportTimeIsNeverNegativeAndComesToAnEnd() {
     assertThatThrownBy(() -> new LamportClock(-1))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("a Lamport time is not negative, not -1");
+        .hasMessage("a Lamport timestamp must not be negative, but was -1");
     assertThatThrownBy(() -> LamportClock.START.observe(-1))
         .isInstanceOf(IllegalArgumentException.class);
     LamportClock last = new LamportClock(Long.MAX_VALUE);
     assertThatThrownBy(last::tick)
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("no Lamport time is left");
+        .hasMessageContaining("Lamport clock overflow");
   }
 
   @ParameterizedTest
@@ -252,7 +252,7 @@ class ClocksTest {
     assertThat(ReplicaId.isValidName(name)).isFalse();
     assertThatThrownBy(() -> ReplicaId.of(name))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("a replica's name has 1 to 64 characters");
+        .hasMessageContaining("a replica name must have 1 to 64 characters");
   }
 
   @Test
@@ -265,10 +265,10 @@ class ClocksTest {
   void whatHasNoNameIsRefusedWithItsReason() {
     assertThatThrownBy(() -> ReplicaId.parse("~1"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageEndingWith("of [A-Za-z0-9._-], not ''");
+        .hasMessageEndingWith("from [A-Za-z0-9._-], but was ''");
     assertThatThrownBy(() -> Dot.parse(":1"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageEndingWith("of [A-Za-z0-9._-], not ''");
+        .hasMessageEndingWith("from [A-Za-z0-9._-], but was ''");
   }
 
   @Test

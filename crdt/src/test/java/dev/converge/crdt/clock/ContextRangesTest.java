@@ -140,6 +140,6 @@ class ContextRangesTest {
         .isEqualTo(VersionVector.empty().with(a, 7).with(b, 2));
     assertThatThrownBy(
             () -> VersionVector.ofLastDots(List.of(new Dot(a, 1), new Dot(b, 2), new Dot(a, 7))))
-        .hasMessage("a vector names a twice");
+        .hasMessage("the version vector has two entries for a");
   }
 }

@@ -96,31 +96,31 @@ class CrdtJsonTest {
       value = {
         "{'type':'orset','version':1,'entries':[]}|a store and a context",
         "{'type':'orset','version':1,'context':[]}|a store and a context",
-        "{'type':'gset','version':1,'entries':[],'context':[]}|type 'gset' where orset is wanted",
-        "{'type':'orset','version':2,'entries':[],'context':[]}|version '2' of the form",
-        "{'type':'orset','entries':[],'context':[]}|says its type and the version",
-        "{'type':'orset','version':1,'entries':[],'context':[],'x':1}|no field 'x'",
+        "{'type':'gset','version':1,'entries':[],'context':[]}|type orset, but found 'gset'",
+        "{'type':'orset','version':2,'entries':[],'context':[]}|unsupported format version '2'",
+        "{'type':'orset','entries':[],'context':[]}|must specify its type and format version",
+        "{'type':'orset','version':1,'entries':[],'context':[],'x':1}|unexpected field 'x'",
         "{'type':'orset','version':1,'entries':[],'entries':[],'context':[]}|Duplicate field",
-        "{'type':'orset','version':1,'writes':[],'context':[]}|no field 'writes'",
-        "{'type':'orset','version':1,'entries':[],'context':['a:1-2','a:3']}|touches the one before",
-        "{'type':'orset','version':1,'entries':[],'context':['a:2-1']}|is none",
+        "{'type':'orset','version':1,'writes':[],'context':[]}|unexpected field 'writes'",
+        "{'type':'orset','version':1,'entries':[],'context':['a:1-2','a:3']}|adjacent to the previous run",
+        "{'type':'orset','version':1,'entries':[],'context':['a:2-1']}|invalid run",
         "{'type':'orset','version':1,'entries':[],'context':['b:1','a:1']}|out of order",
         "{'type':'orset','version':1,'entries':[],'context':['a:5-7','a:6']}|out of order",
-        "{'type':'orset','version':1,'entries':[],'context':['a:01']}|not a whole number as it is written",
-        "{'type':'orset','version':1,'entries':[],'context':['a:0']}|is none",
+        "{'type':'orset','version':1,'entries':[],'context':['a:01']}|not an integer in canonical form",
+        "{'type':'orset','version':1,'entries':[],'context':['a:0']}|invalid run",
         "{'type':'orset','version':1,'entries':[],'context':['a b:1']}|name",
-        "{'type':'orset','version':1,'entries':[],'context':['a:2-9000000000000000000']}|beyond the contiguous",
+        "{'type':'orset','version':1,'entries':[],'context':['a:2-9000000000000000000']}|non-contiguous dots",
         "{'type':'orset','version':1,'entries':[{'key':'x','dots':['a:1']}],'context':[]}|not in the causal context",
-        "{'type':'orset','version':1,'entries':[{'key':'x','dots':['a:1','a:1']}],'context':['a:1']}|stands twice",
+        "{'type':'orset','version':1,'entries':[{'key':'x','dots':['a:1','a:1']}],'context':['a:1']}|duplicate dot",
         "{'type':'orset','version':1,'entries':[{'key':'x','dots':['a:1']},{'key':'y','dots':['a:1']}],'context':['a:1']}|under two keys",
-        "{'type':'orset','version':1,'entries':[{'key':'x','dots':['a:1']},{'key':'x','dots':['a:2']}],'context':['a:1-2']}|stands twice",
-        "{'type':'orset','version':1,'entries':[{'key':'x','dots':[]}],'context':[]}|something alive",
+        "{'type':'orset','version':1,'entries':[{'key':'x','dots':['a:1']},{'key':'x','dots':['a:2']}],'context':['a:1-2']}|duplicate key",
+        "{'type':'orset','version':1,'entries':[{'key':'x','dots':[]}],'context':[]}|a non-empty store",
         "{'type':'orset','version':1,'entries':[{'key':null,'dots':['a:1']}],'context':['a:1']}|null",
         "{'type':'orset','version':1,'entries':[{'key':{},'dots':['a:1']}],'context':['a:1']}|String",
-        "{'type':'orset','version':1,'entries':[],'context':[]} {}|not such a value",
+        "{'type':'orset','version':1,'entries':[],'context':[]} {}|invalid JSON for the requested type",
         "null|null is not",
-        "[]|an object is wanted",
-        "{'type':|not such a value",
+        "[]|expected an object",
+        "{'type':|invalid JSON for the requested type",
       })
   void whatIsWrongIsSaid(String json, String why) {
     assertThatThrownBy(() -> JSON.read(json.replace('\'', '"'), SET))
@@ -136,7 +136,7 @@ class CrdtJsonTest {
                     "{\"type\":\"gcounter\",\"version\":1,\"counts\":{\"a\":-1}}",
                     new TypeReference<GCounter>() {}))
         .isExactlyInstanceOf(DecodingException.class)
-        .hasMessageContaining("a count is positive");
+        .hasMessageContaining("a count must be positive");
   }
 
   @Test
@@ -144,7 +144,7 @@ class CrdtJsonTest {
     ObjectMapper mapper = JsonMapper.builder().addModule(new CrdtModule()).build();
     assertThatThrownBy(() -> mapper.readValue("{\"type\":\"orset\"}", SET))
         .isInstanceOf(JsonMappingException.class)
-        .hasMessageContaining("says its type and the version");
+        .hasMessageContaining("must specify its type and format version");
   }
 
   @Test
@@ -175,7 +175,7 @@ class CrdtJsonTest {
   void whatJacksonCannotWriteIsSaid() {
     assertThatThrownBy(() -> JSON.write(GSet.of(List.of(new Object()))))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("cannot be written as JSON");
+        .hasMessageContaining("cannot serialize the value as JSON");
   }
 
   @Test

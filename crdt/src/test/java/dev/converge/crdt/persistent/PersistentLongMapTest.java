@@ -199,10 +199,10 @@ class PersistentLongMapTest {
   @Test
   void badKeysAreRefused() {
     PersistentLongMap<String> map = PersistentLongMap.empty();
-    assertThatThrownBy(() -> map.put(-1, "x")).hasMessageContaining("not negative");
+    assertThatThrownBy(() -> map.put(-1, "x")).hasMessageContaining("must not be negative");
     assertThatThrownBy(
             () -> PersistentLongMap.ofAscending(new long[] {2, 2}, List.of("a", "b")::get, 2))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("do not ascend at 2");
+        .hasMessageContaining("strictly ascending, but found 2");
   }
 }

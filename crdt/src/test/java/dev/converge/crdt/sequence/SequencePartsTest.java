@@ -68,18 +68,18 @@ class SequencePartsTest {
     Run<List<Integer>> wrong = new Run<>(Dot.of(phone, 1), 2, null, null, List.of(1));
     assertThatThrownBy(() -> RGA.of(new SequenceParts<>(List.of(wrong), List.of())))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("a run of 2 elements with a content of 1");
+        .hasMessageContaining("a run of length 2 has content of length 1");
   }
 
   @Test
   void whatCannotBeASequenceIsRefused() {
     Deletion second = new Deletion(Dot.of(phone, 2), 1);
-    refused("phone:2 stands twice", List.of(run(1, 2, "ab"), run(2, 1, "b")), List.of());
-    refused("phone:2 stands twice", List.of(), List.of(second, second));
-    refused("one of which is there", List.of(run(1, 2, "ab")), List.of(second));
+    refused("duplicate element id phone:2", List.of(run(1, 2, "ab"), run(2, 1, "b")), List.of());
+    refused("duplicate element id phone:2", List.of(), List.of(second, second));
+    refused("includes an element that is present", List.of(run(1, 2, "ab")), List.of(second));
     refused(
-        "a run of 2 elements with a content of 1", List.of(run(1, 2, "\uD83D\uDE00")), List.of());
-    refused("lone surrogate", List.of(run(1, 1, "\uD83D")), List.of());
+        "a run of length 2 has content of length 1", List.of(run(1, 2, "\uD83D\uDE00")), List.of());
+    refused("unpaired surrogate", List.of(run(1, 1, "\uD83D")), List.of());
   }
 
   private static void refused(String why, List<Run<String>> runs, List<Deletion> deletions) {
@@ -94,6 +94,6 @@ class SequencePartsTest {
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> new Run<>(Dot.of(phone, 5), 0, null, null, "x"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("at least one");
+        .hasMessageContaining("must be at least 1");
   }
 }

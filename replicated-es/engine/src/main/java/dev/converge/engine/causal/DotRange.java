@@ -17,7 +17,7 @@ public record DotRange(ReplicaId replica, long first, long last) {
    */
   public DotRange {
     if (first < 1 || last < first) {
-      throw new IllegalArgumentException("not a range of dots: " + first + " to " + last);
+      throw new IllegalArgumentException("invalid range of dots: " + first + " to " + last);
     }
   }
 

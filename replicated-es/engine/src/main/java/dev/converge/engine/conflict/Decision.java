@@ -150,7 +150,7 @@ public sealed interface Decision<E> {
   private static void requireReason(String reason) {
     if (Backports.isBlank(reason)) {
       throw new IllegalArgumentException(
-          "a decision that changes what happens says why: give a reason");
+          "a decision to discard, replace or escalate an event requires a reason");
     }
   }
 }

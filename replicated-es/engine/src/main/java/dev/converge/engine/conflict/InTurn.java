@@ -24,8 +24,7 @@ final class InTurn<S, E> implements ConflictResolver<S, E> {
   static <S, E> void requireAlike(List<ConflictResolver<S, E>> resolvers) {
     if (resolvers.stream().map(ConflictResolver::seesDiscarded).distinct().count() != 1) {
       throw new IllegalArgumentException(
-          "resolvers used together must be one or more, and agree about seesDiscarded(): "
-              + resolvers);
+          "combined resolvers must not be empty and must agree on seesDiscarded(): " + resolvers);
     }
   }
 

@@ -71,7 +71,7 @@ public sealed interface ListEdit<T> {
     for (T entry : list) {
       if (entries.put(id.apply(entry), entry) != null) {
         throw new IllegalArgumentException(
-            "two entries of a list have the id '" + id.apply(entry) + "': " + list);
+            "duplicate id '" + id.apply(entry) + "' in the list " + list);
       }
     }
     return entries;

@@ -97,7 +97,7 @@ public final class ContentHash {
   public static ContentHash ofBytes(byte[] bytes) {
     if (bytes.length != LENGTH) {
       throw new IllegalArgumentException(
-          "a content hash has " + LENGTH + " bytes, not " + bytes.length);
+          "a content hash must have " + LENGTH + " bytes, but had " + bytes.length);
     }
     return new ContentHash(bytes.clone());
   }

@@ -73,7 +73,7 @@ public final class EventFields {
    */
   public static EventFields of(int rules, @Nullable Long commandHash) {
     if (rules < 1 || rules > 255) {
-      throw new IllegalArgumentException("rules have a number from 1 to 255, not " + rules);
+      throw new IllegalArgumentException("the rules version must be between 1 and 255, but was " + rules);
     }
     if (commandHash == null && rules < RULES_ALONE.length) {
       return RULES_ALONE[rules];
@@ -106,7 +106,7 @@ public final class EventFields {
         || !hasLength(sorted.get(COMMAND), Long.BYTES)
         || !hasLength(sorted.get(REVISION), Integer.BYTES)
         || !hasLength(sorted.get(SETTINGS), 1)) {
-      throw new IllegalArgumentException("not the fields of an event: " + sorted.keySet());
+      throw new IllegalArgumentException("invalid event fields: " + sorted.keySet());
     }
     return shared(sorted);
   }
@@ -150,7 +150,7 @@ public final class EventFields {
    */
   public EventFields withRevision(int revision) {
     if (revision < 1) {
-      throw new IllegalArgumentException("revisions start at 1, not at " + revision);
+      throw new IllegalArgumentException("the revision must be at least 1, but was " + revision);
     }
     return revision == revision()
         ? this
@@ -165,7 +165,7 @@ public final class EventFields {
    */
   public EventFields withSettings(int code) {
     if (code < 0 || code > 255) {
-      throw new IllegalArgumentException("settings have a code from 0 to 255, not " + code);
+      throw new IllegalArgumentException("the settings code must be between 0 and 255, but was " + code);
     }
     return with(SETTINGS, new byte[] {(byte) code});
   }
@@ -185,13 +185,7 @@ public final class EventFields {
     int length = name.getBytes(StandardCharsets.UTF_8).length;
     if (length == 0 || length > MAX_AUTHOR) {
       throw new IllegalArgumentException(
-          "the name of an author has 1 to "
-              + MAX_AUTHOR
-              + " bytes of UTF-8, not "
-              + length
-              + ": '"
-              + name
-              + "'");
+          "an author name must have 1 to " + MAX_AUTHOR + " bytes of UTF-8, but had " + length + ": '" + name + "'");
     }
     return name;
   }

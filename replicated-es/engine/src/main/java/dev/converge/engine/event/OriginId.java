@@ -52,17 +52,17 @@ public record OriginId(String value) {
     int length = mark < 0 ? value.length() : mark;
     if (length == 0 || length > MAX_LENGTH) {
       throw new IllegalArgumentException(
-          "an origin id has 1 to " + MAX_LENGTH + " characters, not " + length);
+          "an origin id must have 1 to " + MAX_LENGTH + " characters, but had " + length);
     }
     if (mark >= 0 && !MARKS.matcher(value.substring(mark + 1)).matches()) {
       throw new IllegalArgumentException(
-          "an origin id has no U+001F; that is kept for the number of one of several events");
+          "an origin id must not contain U+001F, which is reserved for numbering a" + " request's events");
     }
     try {
       StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(value));
     } catch (CharacterCodingException e) {
       throw new IllegalArgumentException(
-          "an origin id is well-formed Unicode; this one has half a surrogate pair", e);
+          "an origin id must be well-formed Unicode, but contains an unpaired surrogate", e);
     }
   }
 
@@ -118,7 +118,7 @@ public record OriginId(String value) {
    */
   public long numberByAuthor() {
     if (author() == null) {
-      throw new IllegalStateException("the name '" + this + "' has no number");
+      throw new IllegalStateException("the origin id '" + this + "' is not numbered");
     }
     return Long.parseLong(value.substring(value.lastIndexOf('.') + 1));
   }

@@ -58,7 +58,7 @@ public record ReplicatedEvent<E>(
     Objects.requireNonNull(payload, "payload");
     if (schemaVersion < 1) {
       throw new IllegalArgumentException(
-          "event " + dot + ": a schema version starts at 1, not " + schemaVersion);
+          "event " + dot + ": the schema version must be at least 1, but was " + schemaVersion);
     }
     if (context.next(dot.replica()).sequence() > dot.sequence()) {
       throw new IllegalArgumentException(

@@ -76,20 +76,17 @@ final class Caller<S, E> {
     S after = applyOnce(before, effect, first);
     S again = applyOnce(before, effect, context.get());
     if (before.hashCode() != stateWas) {
-      throw impure(event, "changed the state it was given", "it is now " + before);
+      throw impure(event, "modified its input state", "it is now " + before);
     }
     if (effect.hashCode() != effectWas) {
-      throw impure(event, "changed the event it was given", "it is now " + effect);
+      throw impure(event, "modified its input event", "it is now " + effect);
     }
     if (!after.equals(again)) {
       boolean looksAlike = after.toString().equals(again.toString());
       throw impure(
           event,
-          "gave two states for one input",
-          after
-              + " and "
-              + again
-              + (looksAlike ? ", or the states lack equals by value, if these are equal" : ""));
+          "returned different states for the same input",
+          after + " and " + again + (looksAlike ? "; if these should be equal, implement equals by value for the state" : ""));
     }
     return after;
   }
@@ -100,7 +97,7 @@ final class Caller<S, E> {
 
   private S applyOnce(S before, E effect, EventContext context) {
     try {
-      return Objects.requireNonNull(model.apply(before, effect, context), "the handler's answer");
+      return Objects.requireNonNull(model.apply(before, effect, context), "the event handler returned null");
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
       throw FoldException.threw(options, context.dot(), handlerName(), e);
@@ -118,7 +115,7 @@ final class Caller<S, E> {
             options,
             dot,
             resolverName(method),
-            "gave two answers for one input",
+            "returned different results for the same input",
             answer + " and " + again);
       }
     }
@@ -127,7 +124,7 @@ final class Caller<S, E> {
 
   private <T> T askOnce(Dot dot, String method, Supplier<T> question) {
     try {
-      return Objects.requireNonNull(question.get(), "the resolver's answer");
+      return Objects.requireNonNull(question.get(), "the resolver returned null");
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
       throw FoldException.threw(options, dot, resolverName(method), e);

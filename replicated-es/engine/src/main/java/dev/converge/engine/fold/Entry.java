@@ -103,7 +103,7 @@ final class Entry<S, E> implements Comparable<Entry<S, E>> {
   }
 
   Decision<E> decision() {
-    return Objects.requireNonNull(decision, "judged in the total order, so before it is looked at");
+    return Objects.requireNonNull(decision, "the decision was read before the event was resolved");
   }
 
   @Nullable Dot duplicateOf() {

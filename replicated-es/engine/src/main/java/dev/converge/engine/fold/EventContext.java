@@ -120,9 +120,7 @@ public final class EventContext {
   private Supplier<List<Dot>> requireValid() {
     if (rivals == null) {
       throw new IllegalStateException(
-          "an EventContext is valid only while its event is applied: keep what you need of "
-              + dot()
-              + "'s, not the context");
+          "the EventContext of " + dot() + " is valid only while the event is applied; copy the values that you need" + " instead of keeping the context");
     }
     return rivals;
   }

@@ -95,7 +95,7 @@ public record FoldCheckpoint<S, E>(
   public FoldCheckpoint {
     if (!vector.covers(dropped)) {
       throw new IllegalArgumentException(
-          "a checkpoint of " + vector + " cannot have dropped " + dropped);
+          "invalid snapshot: its vector " + vector + " does not cover the dropped events " + dropped);
     }
     kept = List.copyOf(kept);
     requests = List.copyOf(requests);

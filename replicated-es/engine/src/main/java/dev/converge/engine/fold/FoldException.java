@@ -16,13 +16,7 @@ public final class FoldException extends RuntimeException {
   private FoldException(
       FoldOptions options, Dot dot, String what, String detail, @Nullable Throwable cause) {
     super(
-        what
-            + " at event "
-            + dot
-            + (options.entity().isEmpty() ? "" : " of " + options.entity())
-            + ": "
-            + detail
-            + "; correct it and replay the entity.",
+        what + " at event " + dot + (options.entity().isEmpty() ? "" : " of " + options.entity()) + ": " + detail + "; fix the code and replay the entity.",
         cause);
     this.dot = dot;
   }
@@ -32,7 +26,7 @@ public final class FoldException extends RuntimeException {
         options,
         dot,
         who + " threw",
-        cause + ". Handlers and resolvers must answer for every event in every state",
+        cause + ". Handlers and resolvers must accept every event in every state",
         cause);
   }
 
@@ -47,9 +41,7 @@ public final class FoldException extends RuntimeException {
         options,
         dot,
         who + " " + did,
-        evidence
-            + ". Handlers and resolvers give the same answer for the same input, without a clock,"
-            + " randomness or anything from outside, and never change their input",
+        evidence + ". Handlers and resolvers must be deterministic: they must not use clocks," + " randomness or external state, or modify their input",
         null);
   }
 

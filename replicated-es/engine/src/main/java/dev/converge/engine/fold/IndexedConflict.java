@@ -45,8 +45,7 @@ final class IndexedConflict<S, E> implements Conflict<S, E> {
   }
 
   static final String STATE_NOT_READ =
-      "the resolver says that it does not read the state, so it is not asked again when that"
-          + " changes: let readsState() return true";
+      "the resolver read the state although readsState() returns false, so it would" + " not be called again when the state changes; return true from readsState()";
 
   @Override
   public ReplicatedEvent<E> event() {

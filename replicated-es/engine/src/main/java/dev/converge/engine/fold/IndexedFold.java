@@ -435,10 +435,7 @@ public final class IndexedFold<S, E> {
   public HistoryPage<E> historySoFar(int from, int limit) {
     if (from < 0 || limit < 1) {
       throw new IllegalArgumentException(
-          "a page of history starts at 0 or later and has room for 1 or more: from "
-              + from
-              + ", limit "
-              + limit);
+          "a history page requires from >= 0 and limit >= 1, but got from " + from + ", limit " + limit);
     }
     int gone = Math.toIntExact(released.size());
     int start = Math.min(Math.max(from, gone), gone + tail.size());

@@ -54,7 +54,7 @@ public final class NumberedRequests {
       isWhole = isApart && isSorted && ranges[i + 1] >= 1 && ranges[i + 2] >= ranges[i + 1];
     }
     if (!isWhole) {
-      throw new IllegalArgumentException("not the ranges of numbered requests");
+      throw new IllegalArgumentException("invalid ranges of numbered requests");
     }
     return new NumberedRequests(events, ranges);
   }
@@ -124,7 +124,7 @@ public final class NumberedRequests {
       OriginId request = one.id().request();
       String author = request.author();
       if (author == null) {
-        throw new IllegalArgumentException("the request " + request + " has no number");
+        throw new IllegalArgumentException("the request " + request + " is not numbered");
       }
       long number = request.numberByAuthor();
       added.add(new long[] {hash(author), number, number, one.time().millis() / HOUR + 1});

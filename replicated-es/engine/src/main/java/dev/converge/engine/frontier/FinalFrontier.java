@@ -114,7 +114,7 @@ public final class FinalFrontier {
     }
     if (start.compareTo(time) < 0) {
       throw new IllegalArgumentException(
-          replica + " joins with events from " + start + " on, but " + time + " is final already");
+          replica + " cannot join with events from " + start + ", because events up to " + time + " are already final");
     }
     members.put(replica, new Member(new Promise(0, start)));
     advance();
@@ -156,7 +156,7 @@ public final class FinalFrontier {
     Member member = member(replica);
     if (member.cutOff != STAYS && member.cutOff != cutOff) {
       throw new IllegalArgumentException(
-          replica + " was retired at " + member.cutOff + ", and now at " + cutOff);
+          replica + " was retired at LSN " + member.cutOff + " and cannot be retired again at " + cutOff);
     }
     member.cutOff = cutOff;
     advance();
@@ -165,7 +165,7 @@ public final class FinalFrontier {
   private Member member(ReplicaId replica) {
     Member member = members.get(replica);
     if (member == null) {
-      throw new IllegalArgumentException(replica + " is no member; let it join first");
+      throw new IllegalArgumentException(replica + " is not a member; it must join first");
     }
     return member;
   }

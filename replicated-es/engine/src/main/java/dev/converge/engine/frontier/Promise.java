@@ -17,7 +17,7 @@ public record Promise(long lsn, HybridTimestamp time) {
    */
   public Promise {
     if (lsn < 0) {
-      throw new IllegalArgumentException("a log sequence number is not negative: " + lsn);
+      throw new IllegalArgumentException("a log sequence number must not be negative, but was " + lsn);
     }
   }
 
@@ -30,7 +30,7 @@ public record Promise(long lsn, HybridTimestamp time) {
     int byTime = time.compareTo(other.time);
     if ((byTime < 0 && lsn > other.lsn) || (byTime > 0 && lsn < other.lsn)) {
       throw new IllegalArgumentException(
-          "a replica gave promises that contradict each other: " + other + " and " + this);
+          "a replica published contradictory watermarks: " + other + " and " + this);
     }
     return byTime > 0;
   }

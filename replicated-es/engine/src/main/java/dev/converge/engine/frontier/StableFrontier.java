@@ -46,7 +46,7 @@ public final class StableFrontier {
     }
     if (!holds.covers(stable)) {
       throw new IllegalArgumentException(
-          replica + " joins with " + holds + ", but " + stable + " is stable already");
+          replica + " cannot join with " + holds + ", which does not cover the stable vector " + stable);
     }
     rows.put(replica, holds);
     advance();

@@ -28,7 +28,7 @@ public record EpochChange(
   public EpochChange {
     retired = Sets.of(retired);
     if (epoch < 1) {
-      throw new IllegalArgumentException("a change begins an epoch from 1, not " + epoch);
+      throw new IllegalArgumentException("the new epoch must be at least 1, but was " + epoch);
     }
   }
 

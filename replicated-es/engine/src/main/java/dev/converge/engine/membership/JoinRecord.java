@@ -23,7 +23,7 @@ public record JoinRecord(EpochChange change, HybridTimestamp time, VersionVector
    */
   public JoinRecord {
     if (change.admission() == null) {
-      throw new IllegalArgumentException("epoch " + change.epoch() + " admits nobody");
+      throw new IllegalArgumentException("epoch " + change.epoch() + " admits no replica");
     }
   }
 
@@ -39,7 +39,7 @@ public record JoinRecord(EpochChange change, HybridTimestamp time, VersionVector
       EpochChange change, Promise promise, HybridTimestamp reading, VersionVector holds) {
     if (reading.compareTo(promise.time()) <= 0) {
       throw new IllegalArgumentException(
-          "a join record at " + reading + " is not later than the promise " + promise.time());
+          "a join record at " + reading + " is not later than the watermark " + promise.time());
     }
     return new JoinRecord(change, reading, holds);
   }
@@ -48,7 +48,7 @@ public record JoinRecord(EpochChange change, HybridTimestamp time, VersionVector
   public ReplicaId joiner() {
     Admission admission = change.admission();
     if (admission == null) {
-      throw new AssertionError("checked when it was made");
+      throw new AssertionError("the constructor checks that there is an admission");
     }
     return admission.joiner();
   }

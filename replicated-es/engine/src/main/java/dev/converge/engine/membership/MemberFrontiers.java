@@ -114,7 +114,7 @@ public final class MemberFrontiers {
   public void received(ReplicaId replica, long lsn) {
     if (!isKnown(replica)) {
       throw new IllegalArgumentException(
-          "the log of " + replica + " came before the record that lets it join");
+          "the log of " + replica + " arrived before its join record");
     }
     held = held.with(replica, lsn);
     if (!isOver()) {

@@ -83,7 +83,7 @@ final class MembershipTurn {
       effects.add(new MembershipEffect.Refused(change, fault));
       return;
     }
-    giveUp("another proposal took its place");
+    giveUp("another proposal replaced it");
     promised = promised.next(self);
     proposal = Proposal.of(promised, change);
     fence(change.retired());
@@ -95,33 +95,29 @@ final class MembershipTurn {
     NavigableSet<ReplicaId> stay = stayers(change);
     Admission admission = change.admission();
     if (!set.contains(self)) {
-      return self + " is no member";
+      return self + " is not a member";
     }
     if (!set.isVoter(self)) {
       return self + " has a successor";
     }
     if (!before.hasBase()) {
-      return self + " has not got all that belongs to epoch " + set.epoch() + " yet";
+      return self + " has not yet received all events of epoch " + set.epoch();
     }
     if (change.retired().contains(self)) {
-      return "a replica does not retire itself; ask another one";
+      return "a replica cannot retire itself; send the request to another node";
     }
     if (!set.members().containsAll(change.retired())) {
       return "not all of " + change.retired() + " are members: " + set.members();
     }
     if (admission != null
         && (set.contains(admission.joiner()) || before.retirementOf(admission.joiner()) != null)) {
-      return admission.joiner() + " is or was a member; a replica joins with a new incarnation";
+      return admission.joiner() + " is or was a member; a replica must join with a new incarnation";
     }
     if (admission != null && !stay.contains(admission.sponsor())) {
-      return "the sponsor " + admission.sponsor() + " does not stay";
+      return "the sponsor " + admission.sponsor() + " would not be a member after the change";
     }
     if (!change.force() && !before.quorum().isAmong(stay)) {
-      return "those who stay, "
-          + stay
-          + ", are no majority of "
-          + set.members()
-          + "; only force can do that, and it is unsafe if one of the others lives";
+      return "the remaining members " + stay + " are not a majority of " + set.members() + "; the change requires force, which is unsafe if any of the others is still running";
     }
     return null;
   }
@@ -160,7 +156,7 @@ final class MembershipTurn {
     } else if (message instanceof Overtaken overtaken) {
       if (overtaken.epoch() == set.epoch() && overtaken.promised().compareTo(promised) > 0) {
         promised = overtaken.promised();
-        giveUp("overtaken by " + overtaken.promised());
+        giveUp("superseded by ballot " + overtaken.promised());
       }
     } else if (message instanceof Decided decided) {
       decided(from, decided.changes());
@@ -199,7 +195,7 @@ final class MembershipTurn {
       return;
     }
     if (prepare.ballot().compareTo(promised) > 0) {
-      giveUp("overtaken by " + prepare.ballot());
+      giveUp("superseded by ballot " + prepare.ballot());
     }
     promised = prepare.ballot();
     fence(prepare.retired());
@@ -256,7 +252,7 @@ final class MembershipTurn {
   }
 
   private void begin(EpochChange change) {
-    giveUp("epoch " + change.epoch() + " began with another change");
+    giveUp("epoch " + change.epoch() + " began with a different change");
     set = set.after(change);
     List<EpochChange> more = new ArrayList<>(changes);
     more.add(change);

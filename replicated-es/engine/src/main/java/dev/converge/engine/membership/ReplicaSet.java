@@ -27,7 +27,7 @@ public record ReplicaSet(long epoch, NavigableSet<ReplicaId> members) {
     members = Sets.of(members);
     if (members.isEmpty() || epoch < 0) {
       throw new IllegalArgumentException(
-          "a set of replicas has members and an epoch from 0: " + members + " in epoch " + epoch);
+          "a replica set requires at least one member and a non-negative epoch, but was " + members + " in epoch " + epoch);
     }
   }
 

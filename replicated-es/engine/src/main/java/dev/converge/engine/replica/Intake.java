@@ -97,7 +97,7 @@ final class Intake<S, E> {
         fresh.add(event);
       } else if (!held.log().vector().contains(event.dot())) {
         throw new IllegalArgumentException(
-            "event " + event.dot() + " was neither minted nor admitted here");
+            "event " + event.dot() + " was neither created nor admitted by this replica");
       }
     }
     held.fold().insert(fresh);

@@ -54,15 +54,11 @@ final class Minting<S, E> {
       CausalContext context) {
     if (time.compareTo(latestTime()) <= 0) {
       throw new IllegalArgumentException(
-          "an own event at "
-              + time
-              + " must be later than all that is held, "
-              + latestTime()
-              + ": let the clock observe latestTime() before it ticks");
+          "a local event at " + time + " must be later than the latest event, at " + latestTime() + "; have the clock observe latestTime() before it ticks");
     }
     if (!context().covers(context)) {
       throw new IllegalArgumentException(
-          "an own event depends on " + context + ", and only " + context() + " is held");
+          "a local event depends on " + context + ", but this replica has only " + context());
     }
     ReplicatedEvent<E> event =
         ReplicatedEvent.of(
@@ -76,7 +72,7 @@ final class Minting<S, E> {
             payloadBytes);
     held.requireTail(event);
     if (!(buffer.offer(event) instanceof Offered.Delivered<E> delivered)) {
-      throw new AssertionError("an own event has nothing to wait for: " + event.dot());
+      throw new AssertionError("a local event must have no missing dependencies: " + event.dot());
     }
     inFlight.add(event);
     for (ReplicatedEvent<E> other : delivered.events()) {
@@ -99,7 +95,7 @@ final class Minting<S, E> {
     VersionVector vector = held.log().vector();
     if (!vector.covers(seen)) {
       throw new IllegalArgumentException(
-          "a floor of " + seen + " cannot be promised, as only " + vector + " is held");
+          "cannot raise the floor to " + seen + ", because this replica has only " + vector);
     }
     ownFloor = ownFloor.merge(seen);
   }

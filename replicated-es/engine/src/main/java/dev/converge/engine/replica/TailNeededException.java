@@ -14,12 +14,7 @@ public final class TailNeededException extends IllegalStateException {
 
   TailNeededException(TailNeeded needed) {
     super(
-        "event "
-            + needed.dot()
-            + ", which follows "
-            + needed.context()
-            + ", may meet events that have left memory: restore the entity from an older"
-            + " checkpoint and the journal first");
+        "event " + needed.dot() + " with context " + needed.context() + " may conflict with events that have left memory; restore the entity from an" + " older snapshot and the journal first");
     this.needed = needed;
   }
 

@@ -47,7 +47,7 @@ public final class BatchApplier<E> {
     }
     for (ReplicatedEvent<E> event : batch) {
       if (!origins.test(event.replica())) {
-        String detail = event.dot() + " is of a replica that is no member here and never was";
+        String detail = event.dot() + " is from a replica that has never been a member";
         refused.add(new Refusal<>(event, Refusal.Reason.WRONG_ORIGIN, detail, null));
         continue;
       }
@@ -64,7 +64,7 @@ public final class BatchApplier<E> {
       } else if (offered instanceof Offered.Impossible<E> one) {
         refused.add(malformed(one));
       } else if (offered instanceof Offered.Full<E> full) {
-        String detail = "waits for " + full.missing() + ", and the causal buffer is full";
+        String detail = "the dependencies " + full.missing() + " are missing and the causal buffer is full";
         refused.add(new Refusal<>(event, Refusal.Reason.GAP, detail, null));
       }
     }
@@ -82,14 +82,7 @@ public final class BatchApplier<E> {
     }
     if (batch.size() > limits.maxEvents() || (batch.size() > 1 && bytes > limits.maxBytes())) {
       String detail =
-          "a batch of "
-              + batch.size()
-              + " events, "
-              + bytes
-              + " bytes; at most "
-              + limits.maxEvents()
-              + " and "
-              + limits.maxBytes();
+          "a batch of " + batch.size() + " events and " + bytes + " bytes exceeds the limit of " + limits.maxEvents() + " events and " + limits.maxBytes() + " bytes";
       batch.forEach(
           event -> refused.add(new Refusal<>(event, Refusal.Reason.OVER_LIMITS, detail, null)));
       return refused;
@@ -97,10 +90,7 @@ public final class BatchApplier<E> {
     for (int i = 1; i < batch.size(); i++) {
       if (ReplicatedEvent.TOTAL_ORDER.compare(batch.get(i - 1), batch.get(i)) >= 0) {
         String detail =
-            batch.get(i).dot()
-                + " comes after "
-                + batch.get(i - 1).dot()
-                + " in the batch, not in the total order";
+            batch.get(i).dot() + " follows " + batch.get(i - 1).dot() + " in the batch, but not in the total order";
         batch.forEach(
             event -> refused.add(new Refusal<>(event, Refusal.Reason.UNSORTED, detail, null)));
         return refused;
@@ -111,24 +101,13 @@ public final class BatchApplier<E> {
 
   private static <E> Refusal<E> malformed(Offered.Impossible<E> one) {
     String detail =
-        one.event().dot()
-            + " at "
-            + one.event().time()
-            + " is not later than "
-            + one.cause().dot()
-            + " at "
-            + one.cause().time()
-            + ", which it follows";
+        one.event().dot() + " at " + one.event().time() + " is not later than its predecessor " + one.cause().dot() + " at " + one.cause().time();
     return new Refusal<>(one.event(), Refusal.Reason.MALFORMED, detail, one.cause());
   }
 
   private static <E> Refusal<E> contradiction(Offered.Contradiction<E> two) {
     String detail =
-        two.offered().dot()
-            + " was held with content "
-            + two.held().hash()
-            + " and came with "
-            + two.offered().hash();
+        two.offered().dot() + " is stored with content hash " + two.held().hash() + ", but was received with " + two.offered().hash();
     return new Refusal<>(two.offered(), Refusal.Reason.CONTRADICTION, detail, two.held());
   }
 }

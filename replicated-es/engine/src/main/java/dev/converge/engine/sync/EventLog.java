@@ -61,11 +61,11 @@ public final class EventLog<E> {
         byReplica.computeIfAbsent(event.replica(), replica -> new ArrayList<>());
     if (event.dot().sequence() != vector.get(event.replica()) + 1) {
       throw new IllegalArgumentException(
-          "event " + event.dot() + " is not the next of its replica; held: " + vector);
+          "event " + event.dot() + " is not the next event of its replica; the log contains " + vector);
     }
     if (!events.isEmpty() && events.get(events.size() - 1).time().compareTo(event.time()) >= 0) {
       throw new IllegalArgumentException(
-          "event " + event.dot() + " is not later than the one before it");
+          "event " + event.dot() + " is not later than the previous event of its replica");
     }
     events.add(event);
     vector = vector.with(event.replica(), event.dot().sequence());
@@ -112,7 +112,7 @@ public final class EventLog<E> {
         .forEach(longer::add);
     if (!longer.vector().equals(vector)) {
       throw new IllegalArgumentException(
-          "the checkpoint and the journal lead to " + longer.vector() + ", not " + vector);
+          "the snapshot and the journal produce " + longer.vector() + ", but " + vector + " was expected");
     }
     return longer;
   }

@@ -22,7 +22,7 @@ public record SyncLimits<E>(
   public SyncLimits {
     if (maxEvents < 1 || maxBytes < 1) {
       throw new IllegalArgumentException(
-          "a batch must have room for an event: " + maxEvents + " events, " + maxBytes + " bytes");
+          "batch limits must be at least 1, but were " + maxEvents + " events and " + maxBytes + " bytes");
     }
   }
 

@@ -22,7 +22,7 @@ record Breach<E>(EntityLaws.Law law, String evidence, List<History<E>> histories
       text.append("the shortest history found:\n");
       events.forEach(event -> describe(event, text));
     } else {
-      text.append("the two shortest histories found that differ:\n");
+      text.append("the two shortest diverging histories found:\n");
       for (History<E> history : histories) {
         text.append(history.how()).append('\n');
         int batch = 1;
@@ -32,10 +32,10 @@ record Breach<E>(EntityLaws.Law law, String evidence, List<History<E>> histories
           }
           part.forEach(event -> describe(event, text));
         }
-        text.append("  comes to ").append(history.outcome()).append('\n');
+        text.append("  result: ").append(history.outcome()).append('\n');
       }
     }
-    return text.append("again, alone: .seed(").append(seed).append(")").toString();
+    return text.append("to reproduce: .seed(").append(seed).append(")").toString();
   }
 
   private static void describe(ReplicatedEvent<?> event, StringBuilder text) {

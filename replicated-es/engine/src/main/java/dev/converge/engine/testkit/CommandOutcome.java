@@ -22,7 +22,7 @@ public record CommandOutcome<E>(List<E> events, @Nullable Object answer, @Nullab
   public CommandOutcome {
     events = List.copyOf(events);
     if (refusal != null && !events.isEmpty()) {
-      throw new IllegalArgumentException("a command that is refused persists nothing: " + events);
+      throw new IllegalArgumentException("a rejected command must not persist events: " + events);
     }
   }
 

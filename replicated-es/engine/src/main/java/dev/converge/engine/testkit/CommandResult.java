@@ -59,9 +59,9 @@ public record CommandResult<S, E, C>(
    */
   public <R> R reply(Class<R> type) {
     Object answer =
-        reply.orElseThrow(() -> new AssertionError(command + " was answered with the state alone"));
+        reply.orElseThrow(() -> new AssertionError(command + " produced no reply"));
     if (!type.isInstance(answer)) {
-      throw new AssertionError(command + " was answered with " + answer + ", not a " + type);
+      throw new AssertionError(command + " replied with " + answer + ", which is not a " + type);
     }
     return type.cast(answer);
   }
@@ -74,11 +74,7 @@ public record CommandResult<S, E, C>(
   private ReplicatedEvent<E> one() {
     if (persisted.size() != 1) {
       throw new AssertionError(
-          command
-              + " persisted "
-              + events()
-              + ", not one event"
-              + refusal.map(reason -> "; it was refused: " + reason).orElse(""));
+          command + " persisted " + events() + ", but exactly one event was expected" + refusal.map(reason -> "; it was rejected: " + reason).orElse(""));
     }
     return persisted.get(0);
   }

@@ -48,15 +48,15 @@ public final class EntityLaws<S, E> {
   /** A property that every model must have. */
   public enum Law {
     /** The event handler and the resolver accept every event in every state. */
-    TOTAL("the handler and the resolver answer for every event in every state"),
+    TOTAL("the handler and the resolver accept every event in every state"),
     /** The event handler and the resolver are deterministic and do not modify their input. */
-    PURE("the handler and the resolver are functions of their input, which they do not change"),
+    PURE("the handler and the resolver are deterministic and do not modify their input"),
     /** Folding the same events again later produces equal states and decisions. */
-    REPEATABLE("the same events give equal states and decisions at any time"),
+    REPEATABLE("the same events always produce equal states and decisions"),
     /**
      * Every delivery order produces the same result, even if the model declares that it commutes.
      */
-    CONVERGENT("replicas that hold the same events agree, in whichever order these came");
+    CONVERGENT("replicas with the same events converge, regardless of delivery order");
 
     private final String text;
 
@@ -119,7 +119,7 @@ public final class EntityLaws<S, E> {
 
   private static int requirePositive(String what, int count) {
     if (count < 1) {
-      throw new IllegalArgumentException("the " + what + " is at least 1, not " + count);
+      throw new IllegalArgumentException("the " + what + " must be at least 1, but was " + count);
     }
     return count;
   }
@@ -149,7 +149,7 @@ public final class EntityLaws<S, E> {
     EventGenerator<S, E> events = generator;
     if (events == null) {
       throw new IllegalStateException(
-          "say where events come from before check(): EntityLaws.of(model).events(...)");
+          "no event generator is set; call EntityLaws.of(model).events(...) before check()");
     }
     Random random = new Random(seed);
     List<ReplicatedEvent<E>> history;
@@ -233,8 +233,8 @@ public final class EntityLaws<S, E> {
     return new Breach<>(
         Law.REPEATABLE,
         one.toString().equals(two.toString())
-            ? "if the two are equal to you, states or events lack equals by value"
-            : "is there a clock, randomness or something from outside?",
+            ? "if the two results should be equal, implement equals by value for states and events"
+            : "check for use of a clock, randomness or external state",
         List.of(
             new Breach.History<>("folded once", List.of(events), differing(one, two)),
             new Breach.History<>("folded again", List.of(events), differing(two, one))));
@@ -274,15 +274,15 @@ public final class EntityLaws<S, E> {
         new Breach<>(
             Law.CONVERGENT,
             model.commutes()
-                ? "the model says that it commutes; does it?"
-                : "is something from outside at work, or remembered between calls?",
+                ? "commutes() returns true; check that the events really commute"
+                : "check for external state, or state that is kept between calls",
             List.of(
                 new Breach.History<>(
-                    "at a replica that got all at once",
+                    "on a replica that received all events in one batch",
                     List.of(inOrder),
                     differing(expected, actual)),
                 new Breach.History<>(
-                    "at a replica that got them in this order",
+                    "on a replica that received them in this order",
                     batches,
                     differing(actual, expected)))));
   }

@@ -56,7 +56,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
       TestReplica<S, E, C> replica =
           new TestReplica<>(name, model, commands, () -> passTime(1).now);
       if (replicas.put(name, replica) != null) {
-        throw new IllegalArgumentException("there are two replicas " + name);
+        throw new IllegalArgumentException("duplicate replica name " + name);
       }
     }
   }
@@ -70,7 +70,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   public static <S, E, C> ReplicatedEntityTestKit<S, E, C> create(
       EntityModel<S, E> model, CommandHandler<S, E, C> commands, String... replicas) {
     if (replicas.length == 0) {
-      throw new IllegalArgumentException("name the replicas, as in create(model, commands, \"a\")");
+      throw new IllegalArgumentException("at least one replica name is required, as in create(model, commands, \"a\")");
     }
     return new ReplicatedEntityTestKit<>(model, commands, List.of(replicas));
   }
@@ -90,7 +90,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
     TestReplica<S, E, C> replica = replicas.get(name);
     if (replica == null) {
       throw new IllegalArgumentException(
-          "there is no replica " + name + " among " + replicas.keySet());
+          "replica " + name + " not found; the replicas are " + replicas.keySet());
     }
     return replica;
   }
@@ -103,7 +103,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   /** Advances time on all replicas. Each command also advances it by one millisecond. */
   public ReplicatedEntityTestKit<S, E, C> passTime(long millis) {
     if (millis < 0) {
-      throw new IllegalArgumentException("time does not go back: " + millis);
+      throw new IllegalArgumentException("millis must not be negative, but was " + millis);
     }
     now += millis;
     return this;
@@ -148,7 +148,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   public ReplicatedEntityTestKit<S, E, C> deliver(String from, String to) {
     if (cut.contains(link(from, to))) {
       throw new IllegalStateException(
-          "the link between " + from + " and " + to + " is cut: heal it first");
+          "the link between " + from + " and " + to + " is cut; call heal first");
     }
     at(to).takeAllFrom(at(from));
     return this;
@@ -178,7 +178,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
         return this;
       }
     }
-    throw new IllegalArgumentException("no replica holds " + event);
+    throw new IllegalArgumentException("event " + event + " not found on any replica");
   }
 
   /** Delivers all events to all reachable replicas, relaying around cut links. */
@@ -202,9 +202,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
     for (TestReplica<S, E, C> replica : replicas.values()) {
       if (!replica.vector().equals(first)) {
         throw new IllegalStateException(
-            "nothing more becomes final while replicas lack events: "
-                + all()
-                + "; deliverAll() first");
+            "events cannot become final while replicas are missing events: " + all() + "; call deliverAll() first");
       }
       latest = latest.max(replica.latestTime());
     }
@@ -226,7 +224,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
     for (TestReplica<S, E, C> replica : replicas.values()) {
       require(
           replica.waiting() == 0 && replica.vector().equals(first.vector()),
-          "not all replicas hold all events: " + all());
+          "some replicas are missing events: " + all());
       requireEqual("the states", first.name(), first.state(), replica.name(), replica.state());
       requireEqual("the histories", first.name(), decided(first), replica.name(), decided(replica));
       requireEqual(

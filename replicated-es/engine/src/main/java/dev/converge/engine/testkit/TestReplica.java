@@ -178,7 +178,7 @@ public final class TestReplica<S, E, C> {
   void take(List<ReplicatedEvent<E>> events) {
     AdmitResult<E> result = replica.admit(events);
     if (!result.refused().isEmpty()) {
-      throw new AssertionError(name + " refuses " + result.refused());
+      throw new AssertionError(name + " rejected " + result.refused());
     }
     store(result.toPersist());
   }
@@ -223,7 +223,7 @@ public final class TestReplica<S, E, C> {
   public Folded<E> became(Dot event) {
     return replica
         .eventByDot(event)
-        .orElseThrow(() -> new AssertionError(event + " is not held at " + this));
+        .orElseThrow(() -> new AssertionError("event " + event + " not found on " + this));
   }
 
   /** Returns the conflicts that await manual resolution on this replica, in the total order. */

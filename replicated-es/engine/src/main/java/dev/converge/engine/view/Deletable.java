@@ -11,28 +11,30 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that can be deleted, as a part of a fold state. A deletion is a mark that remembers
- * what was there, because an update that had not seen it may come later in the total order: under
- * {@code update-wins} it goes on with what was deleted. Whoever has seen the deletion starts
- * afresh.
+ * A deletable value within an entity state. Deleting it only marks it as deleted and retains
+ * the value, because a concurrent update may follow in the total order. Under {@code
+ * update-wins}, that update applies to the retained value. An update that has observed the
+ * deletion starts from an empty value.
  *
  * <table>
- * <caption>Transitions</caption>
- * <tr><th>is</th><th>on</th><th>becomes</th></tr>
- * <tr><td>absent</td><td>update</td><td>live, changed from empty</td></tr>
- * <tr><td>live</td><td>update</td><td>live, changed</td></tr>
- * <tr><td>live or absent</td><td>delete</td><td>deleted, with what was there</td></tr>
- * <tr><td>deleted</td><td>delete</td><td>deleted, with one more mark</td></tr>
- * <tr><td>deleted</td><td>update that has seen a deletion</td><td>live, from empty</td></tr>
- * <tr><td>deleted</td><td>update that has not</td><td>live, changed from the remembered</td></tr>
- * <tr><td>deleted</td><td>forget, all marks stable</td><td>absent</td></tr>
+ *   <caption>State transitions</caption>
+ *   <tr><th>State</th><th>Input</th><th>Result</th></tr>
+ *   <tr><td>absent</td><td>update</td><td>live, starting from the empty value</td></tr>
+ *   <tr><td>live</td><td>update</td><td>live, updated</td></tr>
+ *   <tr><td>live or absent</td><td>delete</td><td>deleted, retaining the value</td></tr>
+ *   <tr><td>deleted</td><td>delete</td><td>deleted, with one more recorded deletion</td></tr>
+ *   <tr><td>deleted</td><td>update that has observed a deletion</td><td>live, starting from the
+ *       empty value</td></tr>
+ *   <tr><td>deleted</td><td>concurrent update</td><td>live, starting from the retained
+ *       value</td></tr>
+ *   <tr><td>deleted</td><td>forget, all deletions are stable</td><td>absent</td></tr>
  * </table>
  *
- * <p>Immutable and thread-safe, if the value is.
+ * <p>Immutable and thread-safe if the value is.
  *
- * @param value what is there, or was before the deletion; null: nothing
- * @param deletions the events that deleted it; none while it is live or absent
- * @param <V> the type of values, with {@code equals} by value
+ * @param value the current or retained value, or null if there is none
+ * @param deletions the events that deleted the value; empty while it is live or absent
+ * @param <V> the value type, which must implement {@code equals} by value
  */
 public record Deletable<V>(@Nullable V value, SortedSet<Dot> deletions) {
   private static final Deletable<?> ABSENT = new Deletable<>(null, Collections.emptySortedSet());
@@ -62,8 +64,8 @@ public record Deletable<V>(@Nullable V value, SortedSet<Dot> deletions) {
   /**
    * Returns the state after an update or a creation.
    *
-   * @param empty what a new one starts from
-   * @param change makes the new value of the one before
+   * @param empty the initial value for a creation
+   * @param change computes the new value from the previous one
    */
   public Deletable<V> update(EventContext by, V empty, UnaryOperator<V> change) {
     boolean afresh = value == null || deletions.stream().anyMatch(by.dependencies()::contains);
@@ -72,7 +74,7 @@ public record Deletable<V>(@Nullable V value, SortedSet<Dot> deletions) {
   }
 
   /**
-   * Lets go of what is remembered, once no update can come that has not seen the deletion.
+   * Discards a deleted value once all its deletions are stable.
    *
    * @param stable the events that every replica is known to have
    */

@@ -101,6 +101,6 @@ class IntentMergeTest {
     assertThat(ListEdit.apply(items("tea"), edits, Item::id))
         .isEqualTo(items("eggs", "tea", "jam"));
     assertThatThrownBy(() -> ListEdit.between(BASE, items("a", "a"), Item::id))
-        .hasMessageContaining("two entries of a list have the id 'a'");
+        .hasMessageContaining("duplicate id 'a' in the list");
   }
 }

@@ -228,7 +228,7 @@ class PoliciesTest {
         .contains("doc: node-2's later value stands over node-1:1");
     assertThat(both.readsState()).isFalse();
     assertThat(both).hasToString("[delete-wins, last-writer-wins]");
-    assertThatThrownBy(() -> Resolvers.inTurn(List.of())).hasMessageContaining("one or more");
+    assertThatThrownBy(() -> Resolvers.inTurn(List.of())).hasMessageContaining("must not be empty");
   }
 
   private sealed interface Event {}

@@ -114,6 +114,6 @@ class ResolversTest {
 
   @Test
   void aDecisionThatChangesWhatHappensGivesAReason() {
-    assertThatThrownBy(() -> Decision.discard(" ")).hasMessageContaining("give a reason");
+    assertThatThrownBy(() -> Decision.discard(" ")).hasMessageContaining("requires a reason");
   }
 }

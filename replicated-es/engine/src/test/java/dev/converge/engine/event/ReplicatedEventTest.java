@@ -55,7 +55,7 @@ class ReplicatedEventTest {
   void anOriginIdHasABoundAndIsWellFormed() {
     assertThat(new OriginId("x".repeat(256)).value()).hasSize(256);
     assertThatThrownBy(() -> new OriginId("")).hasMessageContaining("1 to 256");
-    assertThatThrownBy(() -> new OriginId("x".repeat(257))).hasMessageContaining("not 257");
+    assertThatThrownBy(() -> new OriginId("x".repeat(257))).hasMessageContaining("but had 257");
     assertThatThrownBy(() -> new OriginId("\uD800")).hasMessageContaining("surrogate");
   }
 

@@ -42,7 +42,7 @@ class CheckedFoldTest {
     assertThatThrownBy(fold::state)
         .isInstanceOf(FoldException.class)
         .hasMessageContaining("the conflict resolver (decide of custom)")
-        .hasMessageContaining("gave two answers for one input at event node-2:1 of note/n-17")
+        .hasMessageContaining("returned different results for the same input at event node-2:1 of note/n-17")
         .hasMessageContaining("asked 1 times")
         .hasMessageContaining("asked 2 times");
   }
@@ -78,7 +78,7 @@ class CheckedFoldTest {
             Resolvers.none(),
             false);
     assertThatThrownBy(() -> conflict(counting, CHECKED).state())
-        .hasMessageContaining("gave two states for one input at event node-1:1 of note/n-17");
+        .hasMessageContaining("returned different states for the same input at event node-1:1 of note/n-17");
   }
 
   @Test
@@ -93,7 +93,7 @@ class CheckedFoldTest {
             Resolvers.none(),
             false);
     assertThatThrownBy(() -> conflict(changing, CHECKED).state())
-        .hasMessageContaining("changed the state it was given at event node-1:1");
+        .hasMessageContaining("modified its input state at event node-1:1");
   }
 
   @Test
@@ -117,6 +117,6 @@ class CheckedFoldTest {
           }
         };
     assertThatThrownBy(() -> conflict(Models.append(peeking), FoldOptions.DEFAULT).state())
-        .hasMessageContaining("let readsState() return true");
+        .hasMessageContaining("return true from readsState()");
   }
 }

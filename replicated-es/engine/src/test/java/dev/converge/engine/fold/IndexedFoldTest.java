@@ -225,7 +225,7 @@ class IndexedFoldTest {
     fold(keeps, tail(1, "a"));
     assertThatThrownBy(() -> kept.get(0).concurrentWith())
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("only while its event is applied");
+        .hasMessageContaining("only while the event is applied");
   }
 
   @Test

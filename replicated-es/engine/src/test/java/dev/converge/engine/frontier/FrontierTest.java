@@ -65,10 +65,10 @@ class FrontierTest {
     frontier.promised(R2, new Promise(0, at(10)));
     assertThat(frontier.time()).isEqualTo(at(20));
     assertThatThrownBy(() -> frontier.promised(R2, new Promise(7, at(10))))
-        .hasMessageContaining("contradict each other");
+        .hasMessageContaining("contradictory watermarks");
     assertThatThrownBy(() -> frontier.promised(R3, new Promise(0, at(1))))
-        .hasMessageContaining("no member");
-    assertThatThrownBy(() -> new Promise(-1, at(1))).hasMessageContaining("not negative");
+        .hasMessageContaining("not a member");
+    assertThatThrownBy(() -> new Promise(-1, at(1))).hasMessageContaining("must not be negative");
   }
 
   @Test
@@ -83,7 +83,7 @@ class FrontierTest {
     assertThat(frontier.time()).isEqualTo(at(60));
     assertThat(frontier.heldBackBy()).containsExactly(R3);
     assertThatThrownBy(() -> frontier.join(ReplicaId.of("node-4"), at(59)))
-        .hasMessageContaining("is final already");
+        .hasMessageContaining("are already final");
   }
 
   @Test
@@ -97,7 +97,7 @@ class FrontierTest {
     assertThat(frontier.time()).isEqualTo(at(50));
     frontier.promised(R2, new Promise(9, at(10)));
     assertThat(frontier.time()).isEqualTo(at(50));
-    assertThatThrownBy(() -> frontier.retire(R2, 6)).hasMessageContaining("was retired at 5");
+    assertThatThrownBy(() -> frontier.retire(R2, 6)).hasMessageContaining("was retired at LSN 5");
   }
 
   @Test
@@ -116,7 +116,7 @@ class FrontierTest {
   void aReplicaJoinsWithAllThatIsStableAndARetiredOneHoldsNothingBack() {
     stable.join(R1, vector(R1, 5, R2, 5));
     assertThatThrownBy(() -> stable.join(R3, vector(R1, 5, R2, 4)))
-        .hasMessageContaining("is stable already");
+        .hasMessageContaining("does not cover the stable vector");
     stable.join(R2, vector(R1, 5, R2, 5));
     stable.confirmed(R1, vector(R1, 8, R2, 8));
     assertThat(stable.vector()).isEqualTo(vector(R1, 5, R2, 5));

@@ -95,7 +95,7 @@ class MemberFrontiersTest {
     allPromise(0, 50);
     node.promised(R3_AGAIN, new Promise(9, at(90)));
     node.confirmed(R3_AGAIN, 1, vector(9, 9, 9));
-    assertThatThrownBy(() -> node.received(R3_AGAIN, 1)).hasMessageContaining("came before");
+    assertThatThrownBy(() -> node.received(R3_AGAIN, 1)).hasMessageContaining("arrived before its join record");
     assertThat(node.isKnown(R3_AGAIN)).isFalse();
     EpochChange change = replaced(0, vector(0, 0, 0));
     node.began(THREE.after(change), change);
@@ -114,10 +114,10 @@ class MemberFrontiersTest {
     allPromise(0, 50);
     EpochChange change = replaced(0, vector(0, 0, 0));
     assertThatThrownBy(() -> node.joined(new JoinRecord(change, at(49), vector(0, 0, 0))))
-        .hasMessageContaining("is final already");
+        .hasMessageContaining("are already final");
     assertThatThrownBy(
             () -> JoinRecord.write(change, new Promise(0, at(50)), at(50), vector(0, 0, 0)))
-        .hasMessageContaining("not later than the promise");
+        .hasMessageContaining("not later than the watermark");
   }
 
   @Test

@@ -91,7 +91,7 @@ class MembershipTest {
   @Test
   void aMinorityIsRefusedAndOfTwoOneNeedsForce() {
     assertThat(refusal(three.propose(R1, Change.retire(List.of(R2, R3)))))
-        .contains("no majority", "force");
+        .contains("not a majority", "force");
     Members two = new Members(R1, R2);
     two.cutOff.add(R2);
     two.stored(R1, Map.of(R2, 3L));
@@ -120,10 +120,10 @@ class MembershipTest {
     assertThat(refusal(three.propose(R1, Change.retire(List.of(R4))))).contains("not all");
     assertThat(refusal(three.propose(R1, Change.admit(R3, R1)))).contains("new incarnation");
     assertThat(refusal(three.propose(R1, Change.replace(R3, R3_AGAIN, R3))))
-        .contains("does not stay");
+        .contains("would not be a member");
     three.propose(R1, Change.retire(List.of(R3)));
     assertThat(refusal(three.propose(R1, Change.admit(R3, R1)))).contains("new incarnation");
-    assertThat(refusal(three.propose(R3, Change.admit(R4, R3)))).contains("no member");
+    assertThat(refusal(three.propose(R3, Change.admit(R4, R3)))).contains("not a member");
   }
 
   @Test
@@ -150,7 +150,7 @@ class MembershipTest {
     three.cutOff.add(R3);
     three.propose(R1, Change.retire(List.of(R3)));
     assertThat(three.node(R1).hasBase()).isFalse();
-    assertThat(refusal(three.propose(R1, Change.nothing()))).contains("not got all");
+    assertThat(refusal(three.propose(R1, Change.nothing()))).contains("not yet received all");
     three.propose(R2, Change.nothing());
     assertThat(three.node(R2).set().epoch()).isEqualTo(1);
     three.stored(R1, Map.of(R3, 5L));
@@ -173,7 +173,7 @@ class MembershipTest {
     five.propose(R1, Change.retire(List.of(R4, R5)));
     assertThat(five.node(R3).durable().changes()).containsExactly(value);
     assertThat(five.effects(R1, MembershipEffect.GaveUp.class))
-        .anyMatch(gaveUp -> gaveUp.reason().contains("another change"));
+        .anyMatch(gaveUp -> gaveUp.reason().contains("a different change"));
     five.propose(R1, Change.retire(List.of(R4)));
     assertThat(five.node(R3).set().members()).isEqualTo(Sets.of(List.of(R1, R2, R3, R4)));
   }

@@ -100,7 +100,7 @@ class EntityReplicaTest {
     one.admit(List.of(event("node-2:1", 9, Note.on("a", "x"))));
     assertThatThrownBy(() -> mint(one, 9, "late"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("let the clock observe");
+        .hasMessageContaining("have the clock observe");
   }
 
   @Test
@@ -113,7 +113,7 @@ class EntityReplicaTest {
     assertThat(unaware.concurrentWith(seen)).isTrue();
     CausalContext more = CausalContext.ofDots(Dot.of(R2, 1));
     assertThatThrownBy(() -> one.mint(note, note.bytes(), new HybridTimestamp(3, 0), 1, null, more))
-        .hasMessageContaining("{node-2=1}, and only {node-1=2} is held");
+        .hasMessageContaining("{node-2=1}, but this replica has only {node-1=2}");
   }
 
   @Test
@@ -161,7 +161,7 @@ class EntityReplicaTest {
   void whatWasNeitherMintedNorAdmittedIsNotApplied() {
     ReplicatedEvent<Note> stranger = event("node-2:1", 1, Note.on("a", "x"));
     assertThatThrownBy(() -> replica(R1).applied(List.of(stranger)))
-        .hasMessageContaining("neither minted nor admitted");
+        .hasMessageContaining("neither created nor admitted");
   }
 
   @Test

@@ -175,13 +175,13 @@ class ReleaseBoundsTest {
     assertThat(one.needsTail(one.context())).isFalse();
     assertThatThrownBy(() -> write(one, 3, Note.on("title", "c"), null, old))
         .isInstanceOf(TailNeededException.class)
-        .hasMessageContaining("event node-1:3, which follows {node-1=1}")
-        .hasMessageContaining("restore the entity from an older checkpoint");
+        .hasMessageContaining("event node-1:3 with context {node-1=1}")
+        .hasMessageContaining("restore the entity from an older snapshot");
     assertThat(one.nextDot()).isEqualTo(Dot.of(R1, 3));
 
     assertThatThrownBy(() -> one.restore(FoldCheckpoint.empty(FIELDS), journal.subList(0, 1)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("lead to {node-1=1}, not {node-1=2}");
+        .hasMessageContaining("produce {node-1=1}, but {node-1=2} was expected");
     one.restore(FoldCheckpoint.empty(FIELDS), journal);
     var event = write(one, 3, Note.on("title", "c"), null, old);
     assertThat(one.eventByDot(event.dot()).orElseThrow().concurrentWith())
@@ -230,7 +230,7 @@ class ReleaseBoundsTest {
     write(one, 1, Note.on("title", "a"));
     VersionVector floor = one.vector();
     assertThatThrownBy(() -> one.raiseFloor(floor.with(R2, 1)))
-        .hasMessageContaining("cannot be promised");
+        .hasMessageContaining("cannot raise the floor");
     one.raiseFloor(floor);
     one.advance(new EntityFrontier(at(1), one.vector(), floor));
     assertThat(one.needsTail(CausalContext.empty())).isFalse();

@@ -149,7 +149,7 @@ class SyncSessionTest {
         .extracting(Refusal::reason)
         .containsExactly(Refusal.Reason.WRONG_ORIGIN);
     assertThat(two.refused.get(0).detail())
-        .contains("stranger:1 is of a replica that is no member");
+        .contains("stranger:1 is from a replica that has never been a member");
     assertThat(two.replica.state()).containsExactly("y");
   }
 

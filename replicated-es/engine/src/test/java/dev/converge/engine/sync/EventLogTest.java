@@ -87,6 +87,6 @@ class EventLogTest {
 
   @Test
   void limitsHaveRoomForAnEvent() {
-    assertThatThrownBy(() -> SyncLimits.events(0)).hasMessageContaining("room for an event");
+    assertThatThrownBy(() -> SyncLimits.events(0)).hasMessageContaining("limits must be at least 1");
   }
 }

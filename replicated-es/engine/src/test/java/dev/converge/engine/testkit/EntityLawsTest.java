@@ -87,7 +87,7 @@ class EntityLawsTest {
     assertThat(found)
         .message()
         .containsAnyOf(
-            "the two shortest histories found that differ:\nfolded once\n    node-",
+            "the two shortest diverging histories found:\nfolded once\n    node-",
             "the shortest history found:\n    node-");
     assertThat(found.historySize()).isEqualTo(1);
   }
@@ -104,8 +104,8 @@ class EntityLawsTest {
             Resolvers.none(),
             false);
     assertThat(violation(changing))
-        .hasMessageContaining("broken: the handler and the resolver are functions of their input")
-        .hasMessageContaining("changed the state it was given");
+        .hasMessageContaining("broken: the handler and the resolver are deterministic")
+        .hasMessageContaining("modified its input state");
   }
 
   @Test
@@ -113,11 +113,11 @@ class EntityLawsTest {
     LawViolation found = violation(Models.pretendingToCommute(Models.append(Resolvers.none())));
     assertThat(found.law()).isEqualTo(EntityLaws.Law.CONVERGENT);
     assertThat(found)
-        .hasMessageContaining("the model says that it commutes; does it?")
-        .hasMessageContaining("the two shortest histories found that differ:")
-        .hasMessageContaining("at a replica that got all at once\n    node-")
-        .hasMessageContaining("at a replica that got them in this order\n  batch 1\n    node-")
-        .hasMessageContaining("  comes to state [v");
+        .hasMessageContaining("commutes() returns true; check that the events really commute")
+        .hasMessageContaining("the two shortest diverging histories found:")
+        .hasMessageContaining("on a replica that received all events in one batch\n    node-")
+        .hasMessageContaining("on a replica that received them in this order\n  batch 1\n    node-")
+        .hasMessageContaining("  result: state [v");
     assertThat(found.historySize()).isEqualTo(2);
   }
 
@@ -150,7 +150,7 @@ class EntityLawsTest {
     assertThat(
             violation(
                 new Model<>(new Bare(), (bare, note, c) -> new Bare(), Resolvers.none(), false)))
-        .hasMessageContaining("lack equals by value");
+        .hasMessageContaining("implement equals by value");
   }
 
   @Test
@@ -178,8 +178,8 @@ class EntityLawsTest {
   @Test
   void badSettingsAreRefused() {
     assertThatThrownBy(() -> EntityLaws.of(Models.sum()).check())
-        .hasMessageContaining("say where events come from");
+        .hasMessageContaining("no event generator is set");
     assertThatThrownBy(() -> EntityLaws.of(Models.sum()).histories(0))
-        .hasMessageContaining("at least 1, not 0");
+        .hasMessageContaining("at least 1, but was 0");
   }
 }

@@ -101,8 +101,8 @@ class ReplicatedEntityTestKitTest {
     assertThat(kit.at("a").run(new Book(9, "Bob")).refusal()).contains("Ada has it");
     var impossible = kit.at("a").run(new Book(24, "Bob"));
     assertThat(impossible.refusal()).contains("a day has the hours 0 to 23, not 24");
-    assertThatThrownBy(impossible::event).hasMessageContaining("not one event; it was refused");
-    assertThatThrownBy(() -> impossible.reply(String.class)).hasMessageContaining("state alone");
+    assertThatThrownBy(impossible::event).hasMessageContaining("exactly one event was expected; it was rejected");
+    assertThatThrownBy(() -> impossible.reply(String.class)).hasMessageContaining("produced no reply");
   }
 
   @Test
@@ -111,7 +111,7 @@ class ReplicatedEntityTestKitTest {
     assertThat(kit.at("b").state()).isEmpty();
     assertThatThrownBy(kit::assertConverged)
         .isInstanceOf(AssertionError.class)
-        .hasMessageContaining("not all replicas hold all events: [a {a=1}, b {}, c {}]");
+        .hasMessageContaining("some replicas are missing events: [a {a=1}, b {}, c {}]");
     kit.deliver("a", "b").deliver("b", "c");
     assertThat(kit.at("c").state()).containsEntry(9, "Ada");
     kit.assertConverged();
@@ -153,7 +153,7 @@ class ReplicatedEntityTestKitTest {
     kit.deliver(first.dot(), "c");
     assertThat(kit.at("c").state().keySet()).isEqualTo(new TreeSet<>(List.of(9, 10)));
     assertThatThrownBy(() -> kit.at("a").became(second.dot()))
-        .hasMessageContaining("b:1 is not held at a {a=1}");
+        .hasMessageContaining("b:1 not found on a {a=1}");
   }
 
   @Test
@@ -226,18 +226,18 @@ class ReplicatedEntityTestKitTest {
     var careful = ReplicatedEntityTestKit.create(careless, "a");
     assertThatThrownBy(() -> careful.at("a").run("x"))
         .isInstanceOf(FoldException.class)
-        .hasMessageContaining("changed the state it was given at event a:1 of the entity at a");
+        .hasMessageContaining("modified its input state at event a:1 of the entity at a");
   }
 
   @Test
   void badUseIsRefused() {
-    assertThatThrownBy(() -> kit.at("d")).hasMessageContaining("no replica d among [a, b, c]");
+    assertThatThrownBy(() -> kit.at("d")).hasMessageContaining("replica d not found; the replicas are [a, b, c]");
     assertThatThrownBy(() -> kit.cut("a", "b").deliver("b", "a"))
-        .hasMessageContaining("the link between b and a is cut: heal it first");
-    assertThatThrownBy(() -> kit.passTime(-1)).hasMessageContaining("does not go back");
+        .hasMessageContaining("the link between b and a is cut; call heal first");
+    assertThatThrownBy(() -> kit.passTime(-1)).hasMessageContaining("must not be negative");
     assertThatThrownBy(() -> ReplicatedEntityTestKit.create(new Room()))
-        .hasMessageContaining("name the replicas");
+        .hasMessageContaining("at least one replica name is required");
     assertThatThrownBy(() -> ReplicatedEntityTestKit.create(new Room(), "a", "a"))
-        .hasMessageContaining("two replicas a");
+        .hasMessageContaining("duplicate replica name a");
   }
 }

@@ -95,7 +95,7 @@ class EventRecordCodecTest {
     assertThat(EventRecordCodec.decode(nobodys).fields().author()).isNull();
     assertThat(Erased.of(with(fields.by("shop")))).isEqualTo(Erased.of(EVENT));
     assertThatThrownBy(() -> fields.by("é".repeat(33)))
-        .hasMessageContaining("1 to 64 bytes of UTF-8, not 66");
+        .hasMessageContaining("1 to 64 bytes of UTF-8, but had 66");
     assertThatThrownBy(() -> fields.by("")).hasMessageContaining("not 0");
   }
 
