@@ -58,4 +58,29 @@ class ManyEntitiesOutageTest {
       assertThat(applied.get()).isLessThan(EVENTS / 4);
     }
   }
+
+  @Test
+  void aSurvivorThatHadNoRequestsForAnEntityFoldsFewOfItsEvents(@TempDir Path folder) {
+    EntityType<String, Added, Integer> type =
+        EntityType.<String, Added, Integer>of("tally", Added.class, id -> new Tally())
+            .withStates(Integer.class);
+    try (TestCluster cluster = new TestCluster(folder, "converge.memory.budget = 256 KiB")) {
+      TestCluster.Node writer = cluster.start("n1", type);
+      TestCluster.Node standby = cluster.start("n2", type);
+      cluster.start("n3", type);
+      for (int written = 0; written < EVENTS; written += BATCH) {
+        IntStream.range(0, BATCH)
+            .mapToObj(i -> writer.get(type, "t").run("add"))
+            .toList()
+            .forEach(TestCluster::join);
+        cluster.ship(writer, standby);
+      }
+      TestCluster.eventually(() -> assertThat(applied.get()).isGreaterThanOrEqualTo(2 * EVENTS));
+      standby.close();
+      TestCluster.Node restarted = cluster.start("n2", type);
+      applied.set(0);
+      assertThat(join(restarted.get(type, "t").get()).state()).isEqualTo(EVENTS);
+      assertThat(applied.get()).isLessThan(EVENTS / 4);
+    }
+  }
 }

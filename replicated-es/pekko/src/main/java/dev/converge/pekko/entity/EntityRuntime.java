@@ -88,6 +88,7 @@ public final class EntityRuntime implements EntityHost {
   private final AtomicBoolean frontierTold = new AtomicBoolean();
 
   private final ConflictWatch conflicts;
+  private final Preloader preloader;
   private final OldEventCache oldEvents;
 
   /** Null if no type has a hook: then nothing is done for them. */
@@ -119,6 +120,7 @@ public final class EntityRuntime implements EntityHost {
             "entities",
             Props.empty());
     this.conflicts = new ConflictWatch(this);
+    this.preloader = new Preloader(this::hasCheckpoints, this::preload, executor);
     this.hooks = Hooks.start(this, system.settings().config());
     // The listener first: what is committed from now on is handed out, what is held now was before.
     this.handedOut = new DispatchProgress();
@@ -187,6 +189,8 @@ public final class EntityRuntime implements EntityHost {
         if (slot != null) {
           slot.inbox.rows.add(LoggedEvent.of(row, event), parts.log().self());
           touched.add(slot);
+        } else {
+          preloader.committed(event);
         }
       }
     }
@@ -198,6 +202,17 @@ public final class EntityRuntime implements EntityHost {
     if (handedOut.add(rows)) {
       tellFrontier();
     }
+  }
+
+  private boolean hasCheckpoints(String key) {
+    EntityType<?, ?, ?> type = types.get(Keys.typeOf(key));
+    return type != null && type.states() != null;
+  }
+
+  private CompletionStage<Boolean> preload(String key) {
+    CompletableFuture<Boolean> loaded = new CompletableFuture<>();
+    give(key, new EntityMsg.Look<>(live -> true, loaded, true));
+    return loaded.orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void tellFrontier() {

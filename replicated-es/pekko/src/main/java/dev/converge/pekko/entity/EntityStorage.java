@@ -113,7 +113,8 @@ final class EntityStorage<S, E> {
       // With few rows to fold, a tentative checkpoint is not worth a query.
       fold = new JournalFold<>(this, newest, null, List.of(), load.limits());
       fold.limitEvents(load.maxBytes());
-      if (fold.scan(load.limits().fewEvents(), load.isWanted())) {
+      int few = Math.min(load.limits().fewEvents(), OrderedRows.FIRST_PAGE - 1);
+      if (fold.scan(few, load.isWanted())) {
         fold.run(load.isWanted());
         fold.memory().stateSize().loadedFrom(stored == null ? 0 : DecodedSize.of(stored.bytes()));
       } else {

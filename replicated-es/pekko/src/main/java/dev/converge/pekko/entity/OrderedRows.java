@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
  * merged. Rows that fit the buffers are read only once. Single-threaded; blocks on the database.
  */
 final class OrderedRows {
-  private static final int FIRST_PAGE = 32;
+  /** The rows of the first query, which is the only one for most entities. */
+  static final int FIRST_PAGE = 32;
+
   private static final int PAGE = 500;
   private static final long BUFFER_BYTES = 512 << 10;
 
