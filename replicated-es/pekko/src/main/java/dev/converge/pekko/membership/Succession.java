@@ -32,7 +32,7 @@ final class Succession {
   /** Only active members answer, and only versions that count a superseded member correctly. */
   static final String TOPIC = "sponsor";
 
-  /** The {@link Level} from which members that do not know of successors are refused. */
+  /** The {@link Level} that excludes release 1. Release 2 has it too; see docs/upgrade.md. */
   private static final int LEVEL = 2;
 
   private static final int FORM = 1;
@@ -92,7 +92,7 @@ final class Succession {
     this.successor = successor;
   }
 
-  /** Returns whether all members, also the unreachable ones, count a superseded one correctly. */
+  /** Returns whether no member, reachable or not, runs release 1. */
   boolean isSupported() {
     return level.getAsInt() >= LEVEL;
   }
