@@ -57,11 +57,14 @@ class ConvergeScriptTest {
 
   @Test
   void aNodeEndsWhenItIsOutOfMemoryAndHasTheCollectorOfItsOwner() throws Exception {
-    assertThat(run(17, options("-Xmx8g -XX:+UseG1GC"), "node", "--config", "n.conf"))
+    assertThat(run(22, options("-Xmx8g -XX:+UseG1GC"), "node", "--config", "n.conf"))
         .isEqualTo(
             "de_DE.UTF-8 -XX:+ExitOnOutOfMemoryError -Xmx8g -XX:+UseG1GC"
                 + " dev.converge.node.cli.Main node --config n.conf");
-    assertThat(run(17, options(""), "node")).doesNotContain("GC");
+    assertThat(run(22, options(""), "node")).doesNotContain("GC");
+    assertThat(run(17, options(""), "node"))
+        .doesNotContain("-XX:+Use")
+        .contains("-XX:GCLockerRetryAllocationCount");
   }
 
   @Test

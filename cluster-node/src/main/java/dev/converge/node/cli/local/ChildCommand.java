@@ -19,6 +19,9 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
   /** The first Java that warns of what Pekko's mailboxes and SQLite need; later ones refuse it. */
   private static final int GUARDS_MEMORY = 24;
 
+  /** From this Java version on, native code no longer blocks G1. */
+  private static final int PINS_REGIONS = 22;
+
   private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w*GC\\b");
 
   public ChildCommand {
@@ -56,6 +59,12 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
     } else if (chosen.contains("-XX:+UseSerialGC")) {
       // The store lives in the old generation, which this collector keeps at two thirds by default.
       options.add("-XX:NewRatio=7");
+    }
+    if (javaVersion < PINS_REGIONS) {
+      // Compression blocks collections for a moment. After two tries the JVM would report that it
+      // is out of memory, although the heap is full of garbage.
+      options.add("-XX:+UnlockDiagnosticVMOptions");
+      options.add("-XX:GCLockerRetryAllocationCount=100");
     }
     if (javaVersion >= GUARDS_MEMORY) {
       options.add("--sun-misc-unsafe-memory-access=allow");
