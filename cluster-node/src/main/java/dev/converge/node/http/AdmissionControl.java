@@ -83,28 +83,20 @@ final class AdmissionControl {
    * @throws Problem 429 if the node is overloaded
    */
   Ticket admit(HttpRequest request, Router.Route route, Map<String, String> query, String caller) {
-    String pattern = route.pattern();
-    if (!isForData(route) || isStream(request, route)) {
-      return new Ticket(pattern.equals(SyncRoutes.PATH) ? Kind.DEVICE : Kind.CONTROL, caller);
+    Workload workload = route.workload();
+    if (!workload.isForData() || isStream(request, route)) {
+      return new Ticket(workload == Workload.SYNC ? Kind.DEVICE : Kind.CONTROL, caller);
     }
     checkBacklog(isLight(request, caller));
     inFlight.incrementAndGet();
     inFlightByCaller.add(caller, 1);
     metrics.admitted();
-    if (!pattern.startsWith(STORE)) {
+    if (workload != Workload.STORE) {
       return new Ticket(Kind.ENTITY, caller);
     }
     return new Ticket(
         query.getOrDefault("write", "local").equals("local") ? Kind.STORE : Kind.STORE_QUORUM,
         caller);
-  }
-
-  static boolean isForData(Router.Route route) {
-    String pattern = route.pattern();
-    return route.access() != Access.OPERATE
-        && (pattern.startsWith("/v1/entities")
-            || pattern.startsWith(STORE)
-            || pattern.startsWith("/v1/conflicts"));
   }
 
   /** Streams have limits of their own, and a browser does not reopen one that was refused. */

@@ -43,43 +43,30 @@ record Allowance(CallerLimits limits, String caller) {
    */
   CompletionStage<HttpResponse> serve(
       Router.Route route, Call call, int size, Supplier<CompletionStage<HttpResponse>> handler) {
-    String path = route.pattern();
-    if (route.access() == Access.NODE
-        || route.access() == Access.OPERATE
-        || path.startsWith("/health/")) {
-      return handler.get();
-    }
-    if (path.equals(SyncRoutes.PATH)) {
-      return decode(call.body(), MAX_WAIT, handler).thenCompose(Function.identity());
-    }
-    boolean isScan = isScan(route);
+    return switch (route.workload()) {
+      case VITAL, OPERATOR -> handler.get();
+      case SYNC -> decode(call.body(), MAX_WAIT, handler).thenCompose(Function.identity());
+      case ENTITY_SCAN, JOURNAL_SCAN -> inTurn(SCAN, CallerTurns.LARGE, size, handler);
+      case ENTITY, STORE -> inTurn(mayWait(call) ? REMOTE : DATA, size, size, handler);
+      case OTHER -> inTurn(OTHER, size, size, handler);
+    };
+  }
+
+  private CompletionStage<HttpResponse> inTurn(
+      String queue, long minCost, int size, Supplier<CompletionStage<HttpResponse>> handler) {
     return limits
         .turns()
         .run(
-            (isScan ? SCAN : kind(route, call)) + caller,
-            isScan ? CallerTurns.LARGE : size,
+            queue + caller,
+            minCost,
             MAX_WAIT,
             handler,
             response -> size + response.entity().getContentLengthOption().orElse(0));
   }
 
-  private static String kind(Router.Route route, Call call) {
-    if (!AdmissionControl.isForData(route)) {
-      return OTHER;
-    }
-    boolean mayWait =
-        LEVELS.stream().anyMatch(level -> !call.query(level, "local").equals("local"))
-            || call.header(Answers.CONTEXT_HEADER).isPresent();
-    return mayWait ? REMOTE : DATA;
-  }
-
-  /** Returns whether a route may read far more than it returns. */
-  private static boolean isScan(Router.Route route) {
-    String path = route.pattern();
-    return path.equals("/v1/feed")
-        || path.equals("/v1/conflicts")
-        || path.endsWith("/history")
-        || path.startsWith("/v1/telemetry/");
+  private static boolean mayWait(Call call) {
+    return LEVELS.stream().anyMatch(level -> !call.query(level, "local").equals("local"))
+        || call.header(Answers.CONTEXT_HEADER).isPresent();
   }
 
   /**
@@ -95,6 +82,11 @@ record Allowance(CallerLimits limits, String caller) {
   /** Runs a step of a stream that does not wait, such as encoding a message. */
   <T> CompletionStage<T> compute(Supplier<T> task) {
     return limits.turns().compute(CODEC + caller, 0, null, task);
+  }
+
+  /** Renders a large document, never on a thread that cheap requests need. */
+  <T> CompletionStage<T> render(Supplier<T> task) {
+    return limits.turns().compute(CODEC + caller, CallerTurns.LARGE, MAX_WAIT, task);
   }
 
   /** Reads the next page of a stream from the journal. */

@@ -88,6 +88,7 @@ final class Connections {
   Flow<Message, Message, NotUsed> webSocket(
       Flow<Message, Message, NotUsed> flow, Call call, Consumer<String> reason) {
     checkStreams(call.who());
+    checkRoom(call.allowance().caller());
     return counted(
         watch.whileAllowed(
             flow.via(new LastWord<>(openStreams, MOVING, message -> true)),
@@ -131,11 +132,19 @@ final class Connections {
   }
 
   /**
-   * Keeps connections free for probes and for other callers.
+   * Keeps connections free for probes and for other callers. A caller with few in use is served:
+   * refusing its request would free nothing, as its connection is open already.
    *
    * @throws Problem 429 if the caller may not use another
    */
   void checkHeap(String caller) {
+    if (inUseByCaller.of(caller) > FEW) {
+      checkRoom(caller);
+    }
+  }
+
+  /** Works like {@link #checkHeap} for any caller, before a request that keeps its connection. */
+  void checkRoom(String caller) {
     int limit = limitFor(caller, fitting - FEW);
     if (inUse.get() > limit) {
       throw Problem.tooMany(
@@ -182,6 +191,7 @@ final class Connections {
       boolean isDevice = request.getUri().path().equals(SyncRoutes.PATH);
       if (!isDevice) {
         checkStreams(who);
+        checkRoom(Rates.caller(request, who));
       }
       Flow<ByteString, ByteString, NotUsed> untilTheEnd =
           watch.whileAllowed(

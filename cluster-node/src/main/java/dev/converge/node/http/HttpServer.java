@@ -37,10 +37,6 @@ import org.jspecify.annotations.Nullable;
  * every failure into a problem document.
  */
 public final class HttpServer {
-  /** Asked for by whoever decides whether the node lives: answered however much is to do. */
-  private static final List<String> PROBES =
-      List.of("/health/live", "/health/ready", MetricsRoutes.PATH);
-
   private final AtomicInteger underWay = new AtomicInteger();
   private final NodeRun run = new NodeRun();
 
@@ -214,11 +210,12 @@ public final class HttpServer {
     Router.Route route = match.route();
     Allowance allowance = callers.allowance(Rates.caller(request, who));
     visit.allowance = allowance;
-    visit.isExempt = route.access() == Access.NODE || PROBES.contains(route.pattern());
+    visit.isExempt = route.workload() == Workload.VITAL;
     connections.used(allowance.caller(), 1);
     try {
       if (!visit.isExempt) {
         checkUnderWay(allowance.caller(), others);
+        connections.checkHeap(allowance.caller());
       }
       query = query(request);
       checkContentType(request);
@@ -278,7 +275,6 @@ public final class HttpServer {
       throw Problem.tooMany(limit + " requests are already in progress on this node; retry later or use another"
           + " node");
     }
-    connections.checkHeap(caller);
   }
 
   private static Problem noAnswer() {

@@ -1,6 +1,8 @@
 package dev.converge.node.http;
 
 import dev.converge.node.json.LazyJson;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -16,14 +18,16 @@ final class LargeAnswers {
   private LargeAnswers() {}
 
   /**
-   * Returns a response with all of {@code document}.
-   *
-   * @throws Problem 429 if it does not fit the caller's {@link Outflow}
+   * Returns a response with all of {@code document}. Fails with a {@link Problem} 429 if it does
+   * not fit the caller's {@link Outflow}.
    */
-  static HttpResponse of(Call call, LazyJson document) {
-    if (document.fits(WHOLE)) {
-      return Answers.json(document.tree());
-    }
+  static CompletionStage<HttpResponse> of(Call call, LazyJson document) {
+    return document.fits(WHOLE)
+        ? CompletableFuture.completedFuture(Answers.json(document.tree()))
+        : call.allowance().render(() -> inPieces(call, document));
+  }
+
+  private static HttpResponse inPieces(Call call, LazyJson document) {
     boolean isNumbersAsText = NumbersAsText.isWanted(call);
     DocumentId id = DocumentId.of(document, isNumbersAsText);
     return HttpResponse.create()

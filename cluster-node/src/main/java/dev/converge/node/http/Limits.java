@@ -16,10 +16,10 @@ record Limits(int streams, int each, int underWay) {
   private static final int ORDINARY = 4_096;
 
   /** The heap of a connection in Pekko HTTP. */
-  private static final long CONNECTION_BYTES = 56 << 10;
+  private static final long CONNECTION_BYTES = 52 << 10;
 
   /** The heap that connections leave to everything else. */
-  private static final long OTHER_BYTES = 192 << 20;
+  private static final long OTHER_BYTES = 220 << 20;
 
   private static final int MIN_CONNECTIONS = 500;
 

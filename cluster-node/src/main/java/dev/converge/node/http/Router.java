@@ -34,7 +34,16 @@ final class Router {
    * @param showsValues whether the client may say how numbers are shown
    */
   record Route(
-      String method, String pattern, Access access, Handler handler, boolean showsValues) {}
+      String method,
+      String pattern,
+      Access access,
+      Handler handler,
+      boolean showsValues,
+      Workload workload) {
+    Route(String method, String pattern, Access access, Handler handler, boolean showsValues) {
+      this(method, pattern, access, handler, showsValues, Workload.of(pattern, access));
+    }
+  }
 
   /**
    * A route, taken apart once.

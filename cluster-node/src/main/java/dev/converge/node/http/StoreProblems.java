@@ -8,7 +8,6 @@ import dev.converge.node.store.StoreLimitException;
 import dev.converge.pekko.threads.Failures;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /** A mapping from store failures to client problems. */
@@ -67,8 +66,7 @@ final class StoreProblems {
   }
 
   /** Returns the answer {@code success} makes, or the problem. */
-  static <T> BiFunction<@Nullable T, @Nullable Throwable, HttpResponse> orElse(
-      Function<T, HttpResponse> success) {
+  static <T, R> BiFunction<@Nullable T, @Nullable Throwable, R> orElse(Function<T, R> success) {
     return (value, error) -> {
       if (error != null || value == null) {
         throw of(error == null ? new IllegalStateException("the store returned neither a value nor an error") : error);

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/data}: the store of CRDTs. */
@@ -79,9 +80,9 @@ final class StoreRoutes {
     }
     return store
         .find(key, consistency(call, ReadParameter.name(call), level))
-        .handle(
-            StoreProblems.orElse(
-                entry -> Answers.seen(call, answer(call, key, entry), store.seen(key))));
+        .handle(StoreProblems.orElse(entry -> answer(call, key, entry)))
+        .thenCompose(Function.identity())
+        .thenApply(response -> Answers.seen(call, response, store.seen(key)));
   }
 
   private CompletionStage<HttpResponse> inSession(Call call, String key) {
@@ -95,12 +96,13 @@ final class StoreRoutes {
                             + "' with the value from an earlier response"));
     return store
         .find(key, seen.store(), timeout(call))
-        .handle(
-            StoreProblems.orElse(
-                entry -> Answers.caughtUp(call, answer(call, key, entry), store.seen(key))));
+        .handle(StoreProblems.orElse(entry -> answer(call, key, entry)))
+        .thenCompose(Function.identity())
+        .thenApply(response -> Answers.caughtUp(call, response, store.seen(key)));
   }
 
-  private HttpResponse answer(Call call, String key, Optional<Entry> entry) {
+  private static CompletionStage<HttpResponse> answer(
+      Call call, String key, Optional<Entry> entry) {
     return LargeAnswers.of(call, shown(entry.orElseThrow(() -> StoreProblems.noKey(key))));
   }
 
@@ -147,7 +149,7 @@ final class StoreRoutes {
     Map<String, LazyJson> body = new LinkedHashMap<>();
     body.put("keys", LazyJson.array(keys, null, key -> key));
     body.put("next", LazyJson.of(next));
-    return CompletableFuture.completedFuture(LargeAnswers.of(call, LazyJson.object(body)));
+    return LargeAnswers.of(call, LazyJson.object(body));
   }
 
   private static ObjectNode named(Entry entry) {

@@ -85,6 +85,7 @@ final class SyncRoutes {
 
   private CompletionStage<HttpResponse> follow(Call call) {
     admit(call);
+    connections.checkRoom(call.allowance().caller());
     return call.request()
         .getAttribute(AttributeKeys.webSocketUpgrade)
         .<CompletionStage<HttpResponse>>map(

@@ -17,9 +17,12 @@ import dev.converge.node.sync.SyncLink;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.NotUsed;
@@ -56,6 +59,9 @@ final class SyncSocket {
   /** Few enough that devices leave a gateway which is stuck. */
   private static final int MOST_SIGNALS = 10;
 
+  /** The milliseconds for which a device is asked to wait after a message that found no memory. */
+  private static final long NO_MEMORY_PAUSE = 1_000;
+
   private static final Message STOPS =
       TextMessage.create(new String(FrameCodec.write(List.of(Gateway.STOPS)), UTF_8));
 
@@ -65,7 +71,7 @@ final class SyncSocket {
               Frame.Problem.passing(
                   Frame.Problem.OVERLOADED,
                   "in-flight messages have exhausted their share of converge.memory.budget",
-                  1_000)));
+                  NO_MEMORY_PAUSE)));
 
   private final Gateway gateway;
   private final Connections connections;
@@ -111,6 +117,7 @@ final class SyncSocket {
     Outflow outflow = allowance.outflow();
     Deltas received = new Deltas();
     Deltas sent = new Deltas();
+    Pause pause = new Pause();
     Source<Outgoing, NotUsed> pushed =
         pushes(link)
             .mapAsync(
@@ -118,7 +125,10 @@ final class SyncSocket {
                 frames -> allowance.compute(() -> encode(FrameCodec.write(frames), link, outflow)));
     Flow<Message, Message, NotUsed> flow =
         Flow.<Message>create()
-            .mapAsync(1, message -> submit(link, allowance, outflow, message, received))
+            .mapAsync(
+                1,
+                message ->
+                    pause.then(() -> submit(link, allowance, outflow, message, received, pause)))
             .watchTermination(
                 (none, ended) -> {
                   StreamEnd.then(ended, link::close);
@@ -149,7 +159,12 @@ final class SyncSocket {
    * Completes, with the future answer, once the next message may follow.
    */
   private CompletionStage<CompletionStage<Outgoing>> submit(
-      SyncLink link, Allowance allowance, Outflow outflow, Message message, Deltas deltas) {
+      SyncLink link,
+      Allowance allowance,
+      Outflow outflow,
+      Message message,
+      Deltas deltas,
+      Pause pause) {
     ByteLimit.Reservation reservation = bytes.reservation(allowance.caller());
     AtomicBoolean isAwaited = new AtomicBoolean(true);
     signalProgress(link, isAwaited, MOST_SIGNALS);
@@ -159,6 +174,7 @@ final class SyncSocket {
               byte[] content = whole.map(ByteString::toArray).orElse(null);
               if (content == null || !reserveUnpacked(content, reservation)) {
                 metrics.problem(Frame.Problem.OVERLOADED);
+                pause.begin();
                 return completedFuture(completedFuture(encode(NO_MEMORY, link, outflow)));
               }
               metrics.bytes("up", "sent", content.length);
@@ -237,6 +253,24 @@ final class SyncSocket {
                     .map(all -> all.size() > limit ? all : all.concat(piece))
                     .filter(all -> reservation.growTo(all.size())),
             materializer);
+  }
+
+  /**
+   * Stops reading from a device that was asked to wait. Otherwise it could keep the node busy with
+   * receiving large messages only to refuse them.
+   */
+  private final class Pause {
+    private volatile CompletableFuture<Boolean> ended = completedFuture(true);
+
+    void begin() {
+      ended =
+          new CompletableFuture<Boolean>()
+              .completeOnTimeout(true, NO_MEMORY_PAUSE, TimeUnit.MILLISECONDS);
+    }
+
+    <T> CompletionStage<T> then(Supplier<CompletionStage<T>> next) {
+      return ended.isDone() ? next.get() : ended.thenComposeAsync(done -> next.get(), workers);
+    }
   }
 
   /** A message that is ready to be sent, except for delta encoding, which depends on the order. */

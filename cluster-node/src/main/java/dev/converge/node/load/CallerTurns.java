@@ -67,7 +67,7 @@ public final class CallerTurns {
    *
    * @param minCost what the task is known to cost at least
    * @param maxWait after which it fails with {@link NoTurnException}; null for no limit
-   * @param cost tells from the result what the task has cost
+   * @param cost tells from the result what the task has cost, if more than the time to start it
    */
   public <T> CompletionStage<T> run(
       String caller,
@@ -102,29 +102,23 @@ public final class CallerTurns {
   /** Works like {@link #run} for a task that does not wait, whose cost is its processor time. */
   public <T> CompletionStage<T> compute(
       String caller, long minCost, @Nullable Duration maxWait, Supplier<T> task) {
-    long[] nanos = {0};
     return run(
-        caller,
-        minCost,
-        maxWait,
-        () -> {
-          long start = THREADS.getCurrentThreadCpuTime();
-          T result = task.get();
-          nanos[0] = THREADS.getCurrentThreadCpuTime() - start;
-          return CompletableFuture.completedFuture(result);
-        },
-        result -> nanos[0] / NANOS_PER_BYTE);
+        caller, minCost, maxWait, () -> CompletableFuture.completedFuture(task.get()), result -> 0);
   }
 
   private static <T> CompletionStage<T> start(
       TurnQueue queue, long minCost, Supplier<CompletionStage<T>> task, ToLongFunction<T> cost) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    CompletableFuture.allOf()
-        .thenCompose(now -> task.get())
-        .thenApply(
-            value -> {
-              queue.learn(cost.applyAsLong(value));
-              return value;
+    long before = THREADS.getCurrentThreadCpuTime();
+    CompletableFuture<T> started = CompletableFuture.allOf().thenCompose(now -> task.get());
+    long spent = (THREADS.getCurrentThreadCpuTime() - before) / NANOS_PER_BYTE;
+    started
+        .whenComplete(
+            (value, error) -> {
+              // A task that fails after much work has cost as much as one that succeeds.
+              if (error == null || spent >= TurnQueue.EXPENSIVE) {
+                queue.learn(error == null ? Math.max(spent, cost.applyAsLong(value)) : spent);
+              }
             })
         .whenComplete(
             (value, error) -> {

@@ -30,7 +30,9 @@ final class TurnQueue {
   /** The window is reset after this time in which less than half of it was used. */
   static final Duration RESTART = Duration.ofSeconds(1);
 
-  private static final long EXPENSIVE = LARGE / 16;
+  /** The cost from which a task starts on the threads for expensive work. */
+  static final long EXPENSIVE = LARGE / 16;
+
   private static final int MAX_WINDOW = 1 << 20;
 
   /** The inverse weight of the latest cost in the average, if it is higher or lower. */

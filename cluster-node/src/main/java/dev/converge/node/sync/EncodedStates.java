@@ -263,7 +263,8 @@ final class EncodedStates {
     if (value.isContainerNode() && depth > MAX_DEPTH) {
       throw new IllegalStateException("its state is nested more than " + MAX_DEPTH + " levels deep");
     }
-    if ((value.isBigDecimal() || value.isBigInteger()) && value.asText().length() > MAX_DIGITS) {
+    boolean mayBeLong = value.isBigDecimal() || (value.isBigInteger() && !value.canConvertToLong());
+    if (mayBeLong && value.asText().length() > MAX_DIGITS) {
       throw new IllegalStateException("its state contains a number with more than " + MAX_DIGITS + " digits");
     }
     value.forEach(inner -> requireReadable(inner, depth + 1));

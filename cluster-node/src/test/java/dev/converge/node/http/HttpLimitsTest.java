@@ -104,6 +104,17 @@ class HttpLimitsTest {
   }
 
   @Test
+  void aCallerThatFillsTheHeapWithConnectionsKeepsOutStreamsButNoRequestsOfOthers()
+      throws Exception {
+    server.connections.used("flooder", Listening.FITTING);
+    assertThatThrownBy(() -> server.connections.checkHeap("flooder")).isInstanceOf(Problem.class);
+    assertThat(server.send("GET", "/thing", "").statusCode()).isEqualTo(200);
+    assertThat(follow()).isEqualTo(429);
+    server.connections.used("flooder", -Listening.FITTING);
+    assertThat(follow()).isEqualTo(200);
+  }
+
+  @Test
   void streamsBeyondTheirLimitAreRefusedAndAllElseIsAnswered() throws Exception {
     for (int i = 0; i < STREAMS; i++) {
       assertThat(follow()).isEqualTo(200);

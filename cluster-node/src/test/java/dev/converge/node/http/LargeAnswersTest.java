@@ -13,7 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -53,6 +53,10 @@ class LargeAnswersTest {
         Set.of());
   }
 
+  private HttpResponse get(LazyJson document) {
+    return LargeAnswers.of(call(Map.of()), document).toCompletableFuture().join();
+  }
+
   private String body(HttpResponse response) throws Exception {
     return response
         .entity()
@@ -66,7 +70,7 @@ class LargeAnswersTest {
   @Test
   void aLargeDocumentComesInPiecesWithTheLengthAndTagOfTheWhole() throws Exception {
     LazyJson document = numbers(100_000);
-    HttpResponse response = LargeAnswers.of(call(Map.of()), document);
+    HttpResponse response = get(document);
     byte[] whole = Json.show(document.tree());
     assertThat(response.entity().isStrict()).isFalse();
     assertThat(response.entity().getContentLengthOption()).hasValue(whole.length);
@@ -79,8 +83,7 @@ class LargeAnswersTest {
     assertThat(body(response))
         .isEqualTo(new String(whole, java.nio.charset.StandardCharsets.UTF_8));
     Call asTexts = call(Map.of("numbers", "text"));
-    Router.Handler route =
-        call -> CompletableFuture.completedFuture(LargeAnswers.of(call, document));
+    Router.Handler route = call -> LargeAnswers.of(call, document);
     assertThat(body(NumbersAsText.answer(asTexts, route).toCompletableFuture().join()))
         .startsWith("[\"1234567\",\"1234567\",");
   }
@@ -89,23 +92,32 @@ class LargeAnswersTest {
   void soMuchIsUnderWayAtOnceAsTheHeapCarries() throws Exception {
     LazyJson document = numbers(800_000);
     SinkQueueWithCancel<ByteString> slow =
-        LargeAnswers.of(call(Map.of()), document)
-            .entity()
-            .getDataBytes()
-            .toMat(Sink.queue(), Keep.right())
-            .run(system);
+        get(document).entity().getDataBytes().toMat(Sink.queue(), Keep.right()).run(system);
     assertThat(slow.pull().toCompletableFuture().get(5, TimeUnit.SECONDS)).isPresent();
-    assertThatThrownBy(() -> LargeAnswers.of(call(Map.of()), document))
+    assertThatThrownBy(() -> get(document))
+        .cause()
         .isInstanceOfSatisfying(
             Problem.class,
             problem -> assertThat(problem.response().status().intValue()).isEqualTo(429));
-    assertThat(body(LargeAnswers.of(call(Map.of()), numbers(100_000))))
-        .as("a smaller one")
-        .isNotEmpty();
+    assertThat(body(get(numbers(100_000)))).as("a smaller one").isNotEmpty();
     slow.cancel();
     for (long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(5); unsent.used() > 0; ) {
       assertThat(System.nanoTime()).as("the reader is gone").isLessThan(end);
       Thread.onSpinWait();
     }
+  }
+
+  @Test
+  void aLargeDocumentIsNotRenderedOnTheThreadOfItsRequest() {
+    Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    LazyJson document =
+        LazyJson.of(
+            2 * LargeAnswers.WHOLE,
+            () -> {
+              threads.add(Thread.currentThread());
+              return Json.tree(1);
+            });
+    assertThat(get(document).status().intValue()).isEqualTo(200);
+    assertThat(threads).isNotEmpty().doesNotContain(Thread.currentThread());
   }
 }

@@ -28,6 +28,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 final class Listening implements AutoCloseable {
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
+  /** The connections that fit the heap; more than any test opens. */
+  static final int FITTING = 100_000;
+
   final URI url;
   final Connections connections;
   final Backlog backlog = new Backlog();
@@ -68,8 +71,7 @@ final class Listening implements AutoCloseable {
     HttpMetrics metrics = new HttpMetrics(registry);
     Endpoint endpoint = new Endpoint("127.0.0.1", port);
     Limits limits = Limits.of(system.settings().config(), http, 0);
-    connections =
-        new Connections(limits, Integer.MAX_VALUE, metrics, new StreamWatch(access, system));
+    connections = new Connections(limits, FITTING, metrics, new StreamWatch(access, system));
     server =
         new HttpServer(
             system,

@@ -5,6 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,5 +42,28 @@ class CallerTurnsTest {
     slow.completeExceptionally(new IllegalStateException("a failure frees its turn"));
     assertThat(patient.join()).isEqualTo("patient");
     assertThat(ran).isNotDone();
+  }
+
+  @Test
+  void workThatEndsInARefusalMakesItsCallerExpensive() {
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    Supplier<String> thread = () -> Thread.currentThread().getName();
+    assertThat(turns.compute("ada", 0, null, thread).toCompletableFuture().join())
+        .isEqualTo(thread.get());
+    CompletionStage<String> refused =
+        turns.compute(
+            "ada",
+            0,
+            null,
+            () -> {
+              long end = threads.getCurrentThreadCpuTime() + Duration.ofMillis(50).toNanos();
+              while (threads.getCurrentThreadCpuTime() < end) {
+                Thread.onSpinWait();
+              }
+              throw new IllegalStateException("no room for the result");
+            });
+    assertThat(refused).isCompletedExceptionally();
+    assertThat(turns.compute("ada", 0, null, thread).toCompletableFuture().join())
+        .startsWith("converge-expensive");
   }
 }

@@ -37,7 +37,11 @@ public record Filter(
    *     others than strings, numbers, booleans and null
    */
   public Filter {
-    ids = Collections.unmodifiableSortedSet(new TreeSet<>(ids));
+    // A gateway keeps thousands of filters, and most have no ids or no conditions.
+    ids =
+        ids.isEmpty()
+            ? Collections.emptySortedSet()
+            : Collections.unmodifiableSortedSet(new TreeSet<>(ids));
     if (prefix != null && !ids.isEmpty()) {
       throw new IllegalArgumentException("a filter must not have both ids and a prefix");
     }
@@ -52,7 +56,7 @@ public record Filter(
           }
           conditions.put(path, List.copyOf(values));
         });
-    where = Collections.unmodifiableMap(conditions);
+    where = conditions.isEmpty() ? Collections.emptyMap() : Collections.unmodifiableMap(conditions);
   }
 
   /** Creates a filter without conditions. */

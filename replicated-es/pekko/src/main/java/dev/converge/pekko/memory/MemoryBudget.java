@@ -13,7 +13,7 @@ public record MemoryBudget(long bytes) {
   public static final String SETTING = "converge.memory.budget";
 
   /** What the JVM, Pekko and a few large requests need beside the budget. */
-  private static final long MIN_REST = 176 << 20;
+  private static final long MIN_REST = 192 << 20;
 
   /** A use of memory with its own limit. */
   public enum Share {
