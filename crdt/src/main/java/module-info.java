@@ -1,7 +1,7 @@
 /**
- * Conflict-free replicated data types (CRDTs), with their clocks and encodings. CRDTs are
- * immutable values that replicas modify independently and that converge when merged. The module
- * depends only on the JDK; the optional {@code json} package also requires Jackson.
+ * Conflict-free replicated data types (CRDTs), with their clocks and encodings. CRDTs are immutable
+ * values that replicas modify independently and that converge when merged. The module depends only
+ * on the JDK; the optional {@code json} package also requires Jackson.
  */
 module dev.converge.crdt {
   requires static org.jspecify;

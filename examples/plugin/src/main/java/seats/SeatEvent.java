@@ -13,9 +13,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 public sealed interface SeatEvent {
   String seat();
 
-  /**
-   * Returns the person who books or releases the seat.
-   */
+  /** Returns the person who books or releases the seat. */
   String person();
 
   /** A person booked a seat. */

@@ -41,7 +41,8 @@ final class Authorities {
       context.init(null, trust.getTrustManagers(), null);
       return context;
     } catch (IOException | GeneralSecurityException e) {
-      throw new IllegalArgumentException("cannot read the CA certificates in " + file + ": " + e, e);
+      throw new IllegalArgumentException(
+          "cannot read the CA certificates in " + file + ": " + e, e);
     }
   }
 }

@@ -9,8 +9,8 @@ import java.util.Optional;
  * The result of one command in a batch: either an entity or a problem.
  *
  * @param entity the entity after the command; see {@link #isStateOmitted}
- * @param problem the reason why the command failed. If {@link ProblemException#stands} is true,
- *     the command was committed, but on fewer replicas than requested
+ * @param problem the reason why the command failed. If {@link ProblemException#stands} is true, the
+ *     command was committed, but on fewer replicas than requested
  */
 public record BatchResult(Optional<Entity> entity, Optional<ProblemException> problem) {
   /**

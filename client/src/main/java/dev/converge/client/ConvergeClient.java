@@ -16,20 +16,18 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An asynchronous client for a Converge cluster that retries requests and fails over between
- * the configured nodes. Thread-safe; create one instance and reuse it.
+ * An asynchronous client for a Converge cluster that retries requests and fails over between the
+ * configured nodes. Thread-safe; create one instance and reuse it.
  *
- * <p>A returned stage fails with a {@link ProblemException} if a node rejects the request, with
- * an {@link OutcomeUnknownException} if a write may or may not have been committed, and with a
- * plain {@link NoAnswerException} if no node responds in time. Cancelling a stage stops its
- * retries.
+ * <p>A returned stage fails with a {@link ProblemException} if a node rejects the request, with an
+ * {@link OutcomeUnknownException} if a write may or may not have been committed, and with a plain
+ * {@link NoAnswerException} if no node responds in time. Cancelling a stage stops its retries.
  *
- * <p>Each client has a session that tracks what it has read and written. Entity commands and
- * {@link EntityClient#get(String)} use the session, so they provide read-your-writes
- * consistency on any node. Store reads do so only with {@link Read#SESSION}: {@link
- * StoreClient#get(String)} reads the local state of one node, which may be stale after a
- * failover. Listings and histories also read local state. Use {@link #newSession} to give each
- * user a separate session.
+ * <p>Each client has a session that tracks what it has read and written. Entity commands and {@link
+ * EntityClient#get(String)} use the session, so they provide read-your-writes consistency on any
+ * node. Store reads do so only with {@link Read#SESSION}: {@link StoreClient#get(String)} reads the
+ * local state of one node, which may be stale after a failover. Listings and histories also read
+ * local state. Use {@link #newSession} to give each user a separate session.
  *
  * <pre>{@code
  * ConvergeClient client = ConvergeClient.of(URI.create("http://127.0.0.1:8551"), ...);
@@ -96,13 +94,12 @@ public final class ConvergeClient implements AutoCloseable {
 
   /**
    * Subscribes to the final events of all entities, in their total order. Each event is delivered
-   * once, unless the listener throws or the application resumes from an earlier cursor, for
-   * example after a crash.
+   * once, unless the listener throws or the application resumes from an earlier cursor, for example
+   * after a crash.
    *
-   * @param from {@code start}, {@code end} (only events that become final from now on), or a
-   *     cursor
-   * @param listener called by one thread at a time. It may block, which applies backpressure. If
-   *     it throws, the event is redelivered after a short delay
+   * @param from {@code start}, {@code end} (only events that become final from now on), or a cursor
+   * @param listener called by one thread at a time. It may block, which applies backpressure. If it
+   *     throws, the event is redelivered after a short delay
    */
   public Subscription feed(String from, Consumer<FeedEvent> listener) {
     return feed(from, listener, () -> {});
@@ -179,8 +176,7 @@ public final class ConvergeClient implements AutoCloseable {
 
   /**
    * Closes all subscriptions and aborts all calls of this client and of every client that shares
-   * its connections through {@link #newSession} or {@link #within}. Further calls fail.
-   * Idempotent.
+   * its connections through {@link #newSession} or {@link #within}. Further calls fail. Idempotent.
    */
   @Override
   public void close() {
@@ -278,12 +274,13 @@ public final class ConvergeClient implements AutoCloseable {
     /**
      * Builds the client.
      *
-     * @throws IllegalStateException if no node is configured, or if both {@link #http(HttpClient)} and {@link
-     *     #trust} are set
+     * @throws IllegalStateException if no node is configured, or if both {@link #http(HttpClient)}
+     *     and {@link #trust} are set
      */
     public ConvergeClient build() {
       if (nodes.isEmpty()) {
-        throw new IllegalStateException("no nodes are configured; add at least one, such as http://127.0.0.1:8551");
+        throw new IllegalStateException(
+            "no nodes are configured; add at least one, such as http://127.0.0.1:8551");
       }
       return new ConvergeClient(new Transport(nodes, client(), limits, keys, token), new Session());
     }
@@ -292,7 +289,8 @@ public final class ConvergeClient implements AutoCloseable {
       if (http != null) {
         if (trusted != null) {
           throw new IllegalStateException(
-              "trust(...) cannot be combined with http(...); set an SSLContext on your" + " HttpClient instead");
+              "trust(...) cannot be combined with http(...); set an SSLContext on your"
+                  + " HttpClient instead");
         }
         return http;
       }

@@ -10,8 +10,7 @@ import java.util.TreeMap;
  * @param type the entity type
  * @param id the entity id
  * @param state the state as JSON
- * @param version the version vector: the number of events from each replica that the state
- *     includes
+ * @param version the version vector: the number of events from each replica that the state includes
  * @param isFinal whether all included events are final, so that no other event can be ordered
  *     before any of them
  * @param context an opaque token that identifies exactly this version, for {@link

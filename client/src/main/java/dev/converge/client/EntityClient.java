@@ -53,8 +53,8 @@ public final class EntityClient {
 
   /**
    * Runs a command against an earlier version of the entity. Events that this version does not
-   * include are concurrent with the command and are checked for conflicts. Use this for edits
-   * made offline or on a stale view.
+   * include are concurrent with the command and are checked for conflicts. Use this for edits made
+   * offline or on a stale view.
    *
    * @param seen the version on which the command is based, as returned by a node
    */
@@ -75,9 +75,9 @@ public final class EntityClient {
   }
 
   /**
-   * Runs up to 1,000 commands, for example for an import or an offline queue. Commands for the
-   * same entity run in order, and commands for different entities run concurrently. A failed
-   * command does not stop the following ones.
+   * Runs up to 1,000 commands, for example for an import or an offline queue. Commands for the same
+   * entity run in order, and commands for different entities run concurrently. A failed command
+   * does not stop the following ones.
    *
    * @param write the consistency level for every command. Set idempotency keys on each {@link
    *     Queued} instead
@@ -115,8 +115,7 @@ public final class EntityClient {
   }
 
   /**
-   * Reads the entity at the given consistency level. An entity without events has its empty
-   * state.
+   * Reads the entity at the given consistency level. An entity without events has its empty state.
    */
   public CompletionStage<Entity> get(String id, Read read) {
     Read level = read == Read.SESSION && session.tokens().isEmpty() ? Read.LOCAL : read;
@@ -173,10 +172,10 @@ public final class EntityClient {
   }
 
   /**
-   * Subscribes to an entity. The listener receives the current state, and then the state after
-   * each change; changes in quick succession are coalesced. The first state includes everything
-   * that this session has observed of the entity, provided that a node with that state responds
-   * within one attempt timeout.
+   * Subscribes to an entity. The listener receives the current state, and then the state after each
+   * change; changes in quick succession are coalesced. The first state includes everything that
+   * this session has observed of the entity, provided that a node with that state responds within
+   * one attempt timeout.
    *
    * @param listener called by one thread at a time; may block
    */

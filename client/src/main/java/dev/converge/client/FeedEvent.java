@@ -14,14 +14,13 @@ import org.jspecify.annotations.Nullable;
  * @param sequence the event's sequence number among that replica's events for the entity
  * @param time the hybrid timestamp, as {@code millis.counter}
  * @param event the event as JSON, or its replacement if the resolver replaced it
- * @param decision {@code applied}, {@code discarded}, {@code replaced} or {@code escalated};
- *     {@code erased} if the entity was erased, in which case consumers must delete their copies
- *     of its data; or {@code unreadable} if the node cannot deliver the event, in which case
- *     consumers should load the entity's state
- * @param isDuplicate whether the event duplicates an earlier request and therefore has no
- *     effect
- * @param hasEffect whether the event was applied to the entity's state. For an escalated event
- *     that is still unresolved, this depends on the type's conflict rules
+ * @param decision {@code applied}, {@code discarded}, {@code replaced} or {@code escalated}; {@code
+ *     erased} if the entity was erased, in which case consumers must delete their copies of its
+ *     data; or {@code unreadable} if the node cannot deliver the event, in which case consumers
+ *     should load the entity's state
+ * @param isDuplicate whether the event duplicates an earlier request and therefore has no effect
+ * @param hasEffect whether the event was applied to the entity's state. For an escalated event that
+ *     is still unresolved, this depends on the type's conflict rules
  * @param by the name of the caller that sent the command, or null if unknown
  */
 public record FeedEvent(

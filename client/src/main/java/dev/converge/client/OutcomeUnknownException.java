@@ -2,11 +2,11 @@ package dev.converge.client;
 
 /**
  * Signals that a write may or may not have been committed: a node may have received it, but the
- * client could not confirm the outcome. A write that fails with any other {@link
- * NoAnswerException} was not executed.
+ * client could not confirm the outcome. A write that fails with any other {@link NoAnswerException}
+ * was not executed.
  *
- * <p>An entity command can safely be retried on any node with the same {@link #idempotencyKey}.
- * A store operation cannot; read the key to determine the outcome first.
+ * <p>An entity command can safely be retried on any node with the same {@link #idempotencyKey}. A
+ * store operation cannot; read the key to determine the outcome first.
  */
 public final class OutcomeUnknownException extends NoAnswerException {
   private static final long serialVersionUID = 1L;

@@ -8,11 +8,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An error response from a node, in the form of a problem document (RFC 9457). {@link
- * #getMessage} contains the status and the detail.
+ * An error response from a node, in the form of a problem document (RFC 9457). {@link #getMessage}
+ * contains the status and the detail.
  *
- * <p>Status 503 means that no node could complete the request in time. For a write, {@link
- * #stands} reports whether it was committed nevertheless.
+ * <p>Status 503 means that no node could complete the request in time. For a write, {@link #stands}
+ * reports whether it was committed nevertheless.
  */
 public final class ProblemException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -34,8 +34,8 @@ public final class ProblemException extends RuntimeException {
   }
 
   /**
-   * Returns the HTTP status, for example 400 (invalid input), 404 (not found), 409 (type
-   * mismatch) or 422 (command rejected).
+   * Returns the HTTP status, for example 400 (invalid input), 404 (not found), 409 (type mismatch)
+   * or 422 (command rejected).
    */
   public int status() {
     return status;
@@ -60,8 +60,8 @@ public final class ProblemException extends RuntimeException {
   }
 
   /**
-   * Returns whether the write was committed and will replicate, although fewer nodes than
-   * requested have acknowledged it. If so, do not repeat it.
+   * Returns whether the write was committed and will replicate, although fewer nodes than requested
+   * have acknowledged it. If so, do not repeat it.
    */
   public boolean stands() {
     return document().path("stands").asBoolean();

@@ -384,13 +384,20 @@ final class Request {
           why instanceof ProblemException
               ? why
               : new NoAnswerException(
-                  "no response from " + transport.nodes() + " within " + transport.limits().call() + ": " + why,
+                  "no response from "
+                      + transport.nodes()
+                      + " within "
+                      + transport.limits().call()
+                      + ": "
+                      + why,
                   why));
     }
   }
 
   private OutcomeUnknownException unknown(Throwable why) {
     return new OutcomeUnknownException(
-        "the outcome is unknown; a node may have committed the write without responding: " + why, why, key);
+        "the outcome is unknown; a node may have committed the write without responding: " + why,
+        why,
+        key);
   }
 }

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
  * A client for the CRDT store. Thread-safe.
  *
  * <p>Only the node that executed an operation remembers its idempotency key, and only until it
- * restarts. An operation that may have reached a node is therefore retried only on the same
- * process run of that node. If that node does not respond, the call fails with an {@link
+ * restarts. An operation that may have reached a node is therefore retried only on the same process
+ * run of that node. If that node does not respond, the call fails with an {@link
  * OutcomeUnknownException}.
  */
 public final class StoreClient {
@@ -27,9 +27,9 @@ public final class StoreClient {
    *
    * @param key the key
    * @param type the name of the CRDT type, or an empty string if the key is absent
-   * @param value the value as JSON, or JSON null if the key is absent. In the response to a
-   *     write, a value that is too large is {@linkplain JsonNode#isMissingNode missing}; read it
-   *     with {@link #get(String)}
+   * @param value the value as JSON, or JSON null if the key is absent. In the response to a write,
+   *     a value that is too large is {@linkplain JsonNode#isMissingNode missing}; read it with
+   *     {@link #get(String)}
    */
   public record Value(String key, String type, JsonNode value) {
     static Value of(JsonNode node) {
@@ -136,9 +136,9 @@ public final class StoreClient {
   /**
    * Reads a key at the given consistency level; the result is empty if the key is absent.
    *
-   * @param read with {@link Read#SESSION}, the value includes everything that this session has
-   *     read or written of the key. The responding node queries the nodes that served those
-   *     requests, so they must be reachable
+   * @param read with {@link Read#SESSION}, the value includes everything that this session has read
+   *     or written of the key. The responding node queries the nodes that served those requests, so
+   *     they must be reachable
    */
   public CompletionStage<Optional<Value>> get(String key, Read read) {
     Read level = read == Read.SESSION && session.tokens().isEmpty() ? Read.LOCAL : read;
@@ -193,8 +193,7 @@ public final class StoreClient {
    * Returns a page of the keys that start with {@code prefix}, from one node's local state.
    *
    * @param after {@link Page#next} of the previous page, or an empty string for the first page
-   * @param limit the maximum number of keys, up to 10,000. A page has fewer if the values are
-   *     large
+   * @param limit the maximum number of keys, up to 10,000. A page has fewer if the values are large
    */
   public CompletionStage<Page> values(String prefix, String after, int limit) {
     String query = "values=true&" + Transport.page(prefix, after, limit);
@@ -222,8 +221,8 @@ public final class StoreClient {
   }
 
   /**
-   * Subscribes to all keys that start with {@code prefix}. The listener receives the current
-   * value of each key, and then the value after each change.
+   * Subscribes to all keys that start with {@code prefix}. The listener receives the current value
+   * of each key, and then the value after each change.
    *
    * @param listener called by one thread at a time; may block. After a reconnect, it receives all
    *     values again, and an absent value for each key that was deleted in the meantime

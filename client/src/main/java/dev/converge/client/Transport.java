@@ -126,7 +126,8 @@ final class Transport {
     }
     if (!who.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
       // The JDK would say so too, with the token in its message.
-      throw new IllegalArgumentException("the token must contain only printable ASCII characters and no spaces");
+      throw new IllegalArgumentException(
+          "the token must contain only printable ASCII characters and no spaces");
     }
     return request.header("Authorization", "Bearer " + who);
   }
@@ -181,7 +182,9 @@ final class Transport {
   static String id(String text) {
     if (text.equals(".") || text.equals("..") || text.isEmpty()) {
       throw new IllegalArgumentException(
-          "a key or id must not be empty, '.' or '..', because it is part of a URL, but was '" + text + "'");
+          "a key or id must not be empty, '.' or '..', because it is part of a URL, but was '"
+              + text
+              + "'");
     }
     return segment(text);
   }
@@ -230,7 +233,8 @@ final class Transport {
     try {
       return JSON.readTree(body);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("the node's response is not valid JSON: " + e.getOriginalMessage(), e);
+      throw new IllegalStateException(
+          "the node's response is not valid JSON: " + e.getOriginalMessage(), e);
     }
   }
 

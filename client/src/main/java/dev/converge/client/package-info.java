@@ -1,6 +1,6 @@
 /**
- * The Java client for the HTTP API. Start with {@link dev.converge.client.ConvergeClient}.
- * Writes carry idempotency keys, so that the client can retry them without applying them twice.
+ * The Java client for the HTTP API. Start with {@link dev.converge.client.ConvergeClient}. Writes
+ * carry idempotency keys, so that the client can retry them without applying them twice.
  */
 @NullMarked
 package dev.converge.client;

@@ -96,7 +96,8 @@ class TokenTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("contains no PEM certificate");
     Files.writeString(file, "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n");
-    assertThatThrownBy(() -> builder().trust(file)).hasMessageContaining("cannot read the CA certificates");
+    assertThatThrownBy(() -> builder().trust(file))
+        .hasMessageContaining("cannot read the CA certificates");
   }
 
   @Test

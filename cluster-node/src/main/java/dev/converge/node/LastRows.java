@@ -60,8 +60,11 @@ final class LastRows {
   /** Says so if it was in vain. */
   void report() {
     if (!isWithMajority(written.getAsLong())) {
-      LOG.warn("some writes of {} are not replicated to a majority; they will be replicated when"
-              + " {} is running again", self, self);
+      LOG.warn(
+          "some writes of {} are not replicated to a majority; they will be replicated when"
+              + " {} is running again",
+          self,
+          self);
     }
   }
 

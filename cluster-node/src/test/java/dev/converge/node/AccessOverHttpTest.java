@@ -474,8 +474,7 @@ class AccessOverHttpTest {
       List<String> left = new ArrayList<>(Files.readAllLines(tokens));
       left.removeIf(line -> line.contains("follower"));
       Files.write(tokens, left);
-      assertThat(heard.closed.get(30, TimeUnit.SECONDS))
-          .startsWith("1008 unknown token");
+      assertThat(heard.closed.get(30, TimeUnit.SECONDS)).startsWith("1008 unknown token");
       CompletableFuture.runAsync(() -> events.lines().forEach(line -> {}))
           .get(30, TimeUnit.SECONDS);
       CompletableFuture.runAsync(() -> feed.lines().forEach(line -> {})).get(30, TimeUnit.SECONDS);
@@ -489,7 +488,8 @@ class AccessOverHttpTest {
             () -> {
               assertThat(ask("operator", "GET", "/v1/cluster", "").statusCode()).isEqualTo(200);
               return List.copyOf(LOG.list).stream()
-                  .anyMatch(it -> it.getFormattedMessage().startsWith("Cannot reload the tokens file"));
+                  .anyMatch(
+                      it -> it.getFormattedMessage().startsWith("Cannot reload the tokens file"));
             });
     assertThat(ask("operator", "GET", "/v1/data/" + MINE, "").statusCode()).isEqualTo(200);
   }

@@ -110,7 +110,8 @@ class CallersTest {
     byte[] message = FrameCodec.write(List.of(SyncSocketClient.hello("sse-reader")));
     String hello = new String(message, UTF_8);
     assertThat(cluster.ask(NEW, token, "/v1/sync", hello).body()).contains("welcome");
-    assertThat(cluster.ask(NEW, OPERATOR, "/v1/sync", hello).body()).contains("authenticate with its own token");
+    assertThat(cluster.ask(NEW, OPERATOR, "/v1/sync", hello).body())
+        .contains("authenticate with its own token");
     HttpResponse<InputStream> events =
         SecuredCluster.client(cluster.trust)
             .send(

@@ -283,8 +283,7 @@ class ConsoleTest {
   void aCommandCanBeWrittenAsJson() throws Exception {
     ConsolePage page = console("#/show?type=cart&id=json");
     page.see(".composer", "raw JSON");
-    page.each(
-        ".composer select", "(it.value = 'raw JSON', it.dispatchEvent(new Event('change')))");
+    page.each(".composer select", "(it.value = 'raw JSON', it.dispatchEvent(new Event('change')))");
     page.type("[name='field.body']", "{\"command\": \"add\", \"item\": \"jam\"}");
     page.press("Write to node-3");
     page.see("#copies", "jam 1 1 1");
@@ -311,7 +310,8 @@ class ConsoleTest {
     page.see("#copies", "tea 5 5 5");
     page.see(".verdict", "All nodes agree");
     page.see(
-        ".event-details", "Causal history node-1:1 added tea, 2 Concurrent with node-1:2 added tea, 5");
+        ".event-details",
+        "Causal history node-1:1 added tea, 2 Concurrent with node-1:2 added tea, 5");
     assertThat(DrawnHistory.arrows(page))
         .containsExactlyInAnyOrder("node-1:1>node-3:1", "node-1:1>node-1:2");
     assertThat(page.texts(".span")).containsExactly("concurrent");

@@ -17,15 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A counter that never drops below 0, although replicas decrement it without coordination. Each
- * replica may consume only the <em>rights</em> that it holds, and replicas can transfer rights
- * to each other.
+ * replica may consume only the <em>rights</em> that it holds, and replicas can transfer rights to
+ * each other.
  *
- * <p>Use it for stock, seats, credit or quotas. An increment gives the writing replica that
- * many rights. A decrement consumes them and is rejected if the replica has too few, even if
- * other replicas have enough. {@link #value} is the sum of all rights observed locally; the
- * amount that a replica can safely consume is {@link #rights(ReplicaId)} for its own id. For a
- * lower bound other than 0, count from that bound. For an upper bound, count the remaining
- * capacity.
+ * <p>Use it for stock, seats, credit or quotas. An increment gives the writing replica that many
+ * rights. A decrement consumes them and is rejected if the replica has too few, even if other
+ * replicas have enough. {@link #value} is the sum of all rights observed locally; the amount that a
+ * replica can safely consume is {@link #rights(ReplicaId)} for its own id. For a lower bound other
+ * than 0, count from that bound. For an upper bound, count the remaining capacity.
  *
  * <pre>{@code
  * BoundedCounter seats = BoundedCounter.empty();
@@ -37,26 +36,26 @@ import org.jspecify.annotations.Nullable;
  * boolean enough = seats.rights(laptop).intValueExact() >= 2;   // false: decrement would throw
  * }</pre>
  *
- * <p><b>Guarantees.</b> The laws of {@link Crdt} hold. In addition, rights and the value are
- * never negative on any replica, regardless of the order in which deltas arrive, because the
- * delta of a decrement or transfer includes the origin of the rights that it consumes.
+ * <p><b>Guarantees.</b> The laws of {@link Crdt} hold. In addition, rights and the value are never
+ * negative on any replica, regardless of the order in which deltas arrive, because the delta of a
+ * decrement or transfer includes the origin of the rights that it consumes.
  *
  * <p><b>Recovering rights.</b> Each replica id must have a single writer that retains its own
- * writes. Rights belong to the id, so a new incarnation does not inherit the rights of the old
- * one. Recover them with {@code transfer(old, new, amount)}, but only when the old incarnation
- * has stopped permanently, all of its writes have been merged locally, and no other replica
- * performs the same transfer. A premature or duplicate transfer spends rights twice, as does a
- * replica that loses its state and keeps its id. A merge detects this only if rights become
- * negative, and then throws an {@code IllegalStateException}.
+ * writes. Rights belong to the id, so a new incarnation does not inherit the rights of the old one.
+ * Recover them with {@code transfer(old, new, amount)}, but only when the old incarnation has
+ * stopped permanently, all of its writes have been merged locally, and no other replica performs
+ * the same transfer. A premature or duplicate transfer spends rights twice, as does a replica that
+ * loses its state and keeps its id. A merge detects this only if rights become negative, and then
+ * throws an {@code IllegalStateException}.
  *
  * <p>A bounded counter cannot be nested in an {@link ORMap}, because a removal that observed an
  * increment but not a concurrent decrement would leave a negative value.
  *
- * <p>Immutable and thread-safe. Mutators return deltas. With {@code r} replicas and {@code t}
- * pairs of replicas that have made transfers, an increment costs O(log r); merges and all other
+ * <p>Immutable and thread-safe. Mutators return deltas. With {@code r} replicas and {@code t} pairs
+ * of replicas that have made transfers, an increment costs O(log r); merges and all other
  * operations cost O(r + t). Values have arbitrary precision. See Balegas et al., <em>Extending
- * Eventually Consistent Cloud Databases for Enforcing Numeric Invariants</em> (2015), section
- * IV; O'Neil, <em>The Escrow Transactional Method</em> (1986).
+ * Eventually Consistent Cloud Databases for Enforcing Numeric Invariants</em> (2015), section IV;
+ * O'Neil, <em>The Escrow Transactional Method</em> (1986).
  */
 public final class BoundedCounter implements Crdt<BoundedCounter> {
   private static final BoundedCounter EMPTY =
@@ -167,9 +166,8 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
   }
 
   /**
-   * Returns the delta that subtracts {@code by}, on behalf of {@code replica}. Because the
-   * counter is immutable, {@link #rights(ReplicaId)} reliably predicts whether this call
-   * succeeds.
+   * Returns the delta that subtracts {@code by}, on behalf of {@code replica}. Because the counter
+   * is immutable, {@link #rights(ReplicaId)} reliably predicts whether this call succeeds.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    * @throws InsufficientRightsException if {@code replica} has fewer than {@code by} rights
@@ -179,9 +177,8 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
   }
 
   /**
-   * Returns the delta that subtracts {@code by}, on behalf of {@code replica}. Because the
-   * counter is immutable, {@link #rights(ReplicaId)} reliably predicts whether this call
-   * succeeds.
+   * Returns the delta that subtracts {@code by}, on behalf of {@code replica}. Because the counter
+   * is immutable, {@link #rights(ReplicaId)} reliably predicts whether this call succeeds.
    *
    * @throws IllegalArgumentException if {@code by} is not positive
    * @throws InsufficientRightsException if {@code replica} has fewer than {@code by} rights
@@ -193,8 +190,8 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
   }
 
   /**
-   * Returns the delta that transfers {@code amount} rights from one replica to another. The
-   * caller must be the writer for {@code from}.
+   * Returns the delta that transfers {@code amount} rights from one replica to another. The caller
+   * must be the writer for {@code from}.
    *
    * @throws IllegalArgumentException if {@code amount} is not positive, or {@code from} equals
    *     {@code to}
@@ -205,16 +202,15 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
   }
 
   /**
-   * Returns the delta that transfers {@code amount} rights from one replica to another. The
-   * caller must be the writer for {@code from}.
+   * Returns the delta that transfers {@code amount} rights from one replica to another. The caller
+   * must be the writer for {@code from}.
    *
    * @throws IllegalArgumentException if {@code amount} is not positive, or {@code from} equals
    *     {@code to}
    * @throws InsufficientRightsException if {@code from} has fewer than {@code amount} rights
    */
   public BoundedCounter transfer(ReplicaId from, ReplicaId to, BigInteger amount) {
-    Shapes.require(
-        !from.equals(to), () -> "replica " + to + " cannot transfer rights to itself");
+    Shapes.require(!from.equals(to), () -> "replica " + to + " cannot transfer rights to itself");
     requireRights(from, amount);
     BoundedCounter evidence = evidence(from);
     GCounter row = givenBy(from).merge(givenBy(from).increment(to, amount));
@@ -290,7 +286,10 @@ public final class BoundedCounter implements Crdt<BoundedCounter> {
     ReplicaId overdrawn = merged.overdrawn();
     if (overdrawn != null) {
       throw new IllegalStateException(
-          "replica " + overdrawn + " has transferred or consumed more rights than it had: two writers shared its" + " id, or it lost its state and kept its id");
+          "replica "
+              + overdrawn
+              + " has transferred or consumed more rights than it had: two writers shared its"
+              + " id, or it lost its state and kept its id");
     }
     return merged;
   }

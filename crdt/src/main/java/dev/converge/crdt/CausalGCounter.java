@@ -11,9 +11,9 @@ import java.util.Map;
 /**
  * A grow-only counter that can be nested in a map. After its key is removed, it restarts at 0.
  *
- * <p>Each writer stores its total under one dot and replaces that dot on each increment. A
- * removal therefore deletes the totals that it has observed, and a delayed delta for one of
- * those increments has no effect. If an increment is concurrent with the removal, that writer's
+ * <p>Each writer stores its total under one dot and replaces that dot on each increment. A removal
+ * therefore deletes the totals that it has observed, and a delayed delta for one of those
+ * increments has no effect. If an increment is concurrent with the removal, that writer's
  * <em>entire</em> total survives. For a standalone counter, {@link GCounter} is smaller.
  *
  * <pre>{@code
@@ -25,8 +25,8 @@ import java.util.Map;
  * hits = hits.merge(late);                                // still 1
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas. With {@code r} writers, all operations
- * cost O(r). Values have arbitrary precision.
+ * <p>Immutable and thread-safe. Mutators return deltas. With {@code r} writers, all operations cost
+ * O(r). Values have arbitrary precision.
  */
 public final class CausalGCounter extends CausalValue<CausalGCounter, DotFun<BigInteger>> {
   private static final CausalType<CausalGCounter> TYPE =
@@ -42,7 +42,9 @@ public final class CausalGCounter extends CausalValue<CausalGCounter, DotFun<Big
     return TYPE.empty();
   }
 
-  /** Returns the type descriptor, used to nest counters in a map and to restore one from its state. */
+  /**
+   * Returns the type descriptor, used to nest counters in a map and to restore one from its state.
+   */
   public static CausalType<CausalGCounter> type() {
     return TYPE;
   }

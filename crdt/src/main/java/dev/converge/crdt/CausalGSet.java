@@ -6,8 +6,8 @@ import dev.converge.crdt.causal.DotMap;
 import dev.converge.crdt.causal.DotSet;
 
 /**
- * A grow-only set that can be nested in a map. Elements cannot be removed individually;
- * removing the set's key removes all observed elements.
+ * A grow-only set that can be nested in a map. Elements cannot be removed individually; removing
+ * the set's key removes all observed elements.
  *
  * <pre>{@code
  * ORMap<String, CausalGSet<String>> readers = ORMap.empty(CausalGSet.type());

@@ -9,14 +9,14 @@ import dev.converge.crdt.clock.ReplicaId;
 import java.util.Optional;
 
 /**
- * A last-writer-wins register that can be nested in a map. Its value is that of the latest
- * write, ordered by hybrid timestamp and then by replica id.
+ * A last-writer-wins register that can be nested in a map. Its value is that of the latest write,
+ * ordered by hybrid timestamp and then by replica id.
  *
- * <p>Concurrent writes that lose are retained, hidden, until a later write or a removal
- * observes them. This is required for convergence: if the register kept only the winner, a
- * removal of the winner could not determine which other writes it had observed. As a result, an
- * older write can become visible after a removal that did not observe it. For a standalone
- * register, {@link LWWRegister} is smaller.
+ * <p>Concurrent writes that lose are retained, hidden, until a later write or a removal observes
+ * them. This is required for convergence: if the register kept only the winner, a removal of the
+ * winner could not determine which other writes it had observed. As a result, an older write can
+ * become visible after a removal that did not observe it. For a standalone register, {@link
+ * LWWRegister} is smaller.
  *
  * <pre>{@code
  * ORMap<String, CausalLWWRegister<String>> names = ORMap.empty(CausalLWWRegister.type());
@@ -45,7 +45,9 @@ public final class CausalLWWRegister<T>
     return CausalLWWRegister.<T>type().empty();
   }
 
-  /** Returns the type descriptor, used to nest registers in a map and to restore one from its state. */
+  /**
+   * Returns the type descriptor, used to nest registers in a map and to restore one from its state.
+   */
   @SuppressWarnings({"unchecked", "rawtypes"}) // It treats all values alike.
   public static <T> CausalType<CausalLWWRegister<T>> type() {
     return (CausalType) TYPE;
@@ -57,9 +59,8 @@ public final class CausalLWWRegister<T>
   }
 
   /**
-   * Returns the delta that writes {@code value}, on behalf of {@code replica}. The write wins
-   * only if {@code time} is later than {@link #time}, so have the clock observe that timestamp
-   * first.
+   * Returns the delta that writes {@code value}, on behalf of {@code replica}. The write wins only
+   * if {@code time} is later than {@link #time}, so have the clock observe that timestamp first.
    */
   public CausalLWWRegister<T> set(ReplicaId replica, HybridTimestamp time, T value) {
     Dot dot = causal.next(replica);

@@ -7,13 +7,13 @@ import dev.converge.crdt.clock.ReplicaId;
 import java.math.BigInteger;
 
 /**
- * A counter with increments and decrements that can be nested in a map. After its key is
- * removed, it restarts at 0.
+ * A counter with increments and decrements that can be nested in a map. After its key is removed,
+ * it restarts at 0.
  *
  * <p>Each writer stores its total under one dot and replaces that dot on each change. A removal
- * therefore deletes the totals that it has observed, and a delayed delta for one of those
- * changes has no effect. If a change is concurrent with the removal, that writer's
- * <em>entire</em> total survives. For a standalone counter, use {@link PNCounter}.
+ * therefore deletes the totals that it has observed, and a delayed delta for one of those changes
+ * has no effect. If a change is concurrent with the removal, that writer's <em>entire</em> total
+ * survives. For a standalone counter, use {@link PNCounter}.
  *
  * <pre>{@code
  * ORMap<String, CausalPNCounter> stock = ORMap.empty(CausalPNCounter.type());
@@ -22,8 +22,8 @@ import java.math.BigInteger;
  * BigInteger pens = stock.get("pen").orElseThrow().value();     // 3
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas. With {@code r} writers, all operations
- * cost O(r). Values have arbitrary precision.
+ * <p>Immutable and thread-safe. Mutators return deltas. With {@code r} writers, all operations cost
+ * O(r). Values have arbitrary precision.
  */
 public final class CausalPNCounter extends CausalValue<CausalPNCounter, DotFun<BigInteger>> {
   private static final CausalType<CausalPNCounter> TYPE =
@@ -42,7 +42,9 @@ public final class CausalPNCounter extends CausalValue<CausalPNCounter, DotFun<B
     return TYPE.empty();
   }
 
-  /** Returns the type descriptor, used to nest counters in a map and to restore one from its state. */
+  /**
+   * Returns the type descriptor, used to nest counters in a map and to restore one from its state.
+   */
   public static CausalType<CausalPNCounter> type() {
     return TYPE;
   }

@@ -54,8 +54,7 @@ final class Contributions {
   static void checkNumbers(DotFun<?> store) {
     for (Map.Entry<Dot, ?> e : store) {
       Shapes.require(
-          e.getValue() instanceof BigInteger,
-          () -> "the contribution " + e + " is not an integer");
+          e.getValue() instanceof BigInteger, () -> "the contribution " + e + " is not an integer");
     }
   }
 }

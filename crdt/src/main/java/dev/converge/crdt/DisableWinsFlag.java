@@ -6,12 +6,11 @@ import dev.converge.crdt.causal.DotFun;
 import dev.converge.crdt.clock.ReplicaId;
 
 /**
- * A boolean flag in which {@code disable} wins over a concurrent {@code enable}. It is
- * initially disabled.
+ * A boolean flag in which {@code disable} wins over a concurrent {@code enable}. It is initially
+ * disabled.
  *
- * <p>The flag behaves like an {@code RWSet} with one element. Each write keeps a dot until a
- * later write observes it, so there is at most one dot per replica and no manual cleanup is
- * needed.
+ * <p>The flag behaves like an {@code RWSet} with one element. Each write keeps a dot until a later
+ * write observes it, so there is at most one dot per replica and no manual cleanup is needed.
  *
  * <pre>{@code
  * DisableWinsFlag sharing = DisableWinsFlag.empty();
@@ -22,9 +21,9 @@ import dev.converge.crdt.clock.ReplicaId;
  * }</pre>
  *
  * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). With {@code w} concurrent writes, all operations cost O(w).
- * The flag can be nested in an {@link ORMap}: removing its key removes all observed writes, and
- * an {@code enable} that is concurrent with the removal survives. See Almeida, Shoker, Baquero,
+ * dev.converge.crdt.algebra.Crdt}). With {@code w} concurrent writes, all operations cost O(w). The
+ * flag can be nested in an {@link ORMap}: removing its key removes all observed writes, and an
+ * {@code enable} that is concurrent with the removal survives. See Almeida, Shoker, Baquero,
  * <em>Delta State Replicated Data Types</em> (2018), section 7.
  */
 public final class DisableWinsFlag extends CausalValue<DisableWinsFlag, DotFun<Boolean>> {

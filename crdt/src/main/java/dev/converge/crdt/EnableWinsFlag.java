@@ -6,11 +6,11 @@ import dev.converge.crdt.causal.DotSet;
 import dev.converge.crdt.clock.ReplicaId;
 
 /**
- * A boolean flag in which {@code enable} wins over a concurrent {@code disable}. It is
- * initially disabled.
+ * A boolean flag in which {@code enable} wins over a concurrent {@code disable}. It is initially
+ * disabled.
  *
- * <p>The flag behaves like an {@code ORSet} with one element and keeps no tombstones. In an
- * {@link ORMap}, a disabled flag stores nothing under its key.
+ * <p>The flag behaves like an {@code ORSet} with one element and keeps no tombstones. In an {@link
+ * ORMap}, a disabled flag stores nothing under its key.
  *
  * <pre>{@code
  * EnableWinsFlag flag = EnableWinsFlag.empty();
@@ -21,8 +21,8 @@ import dev.converge.crdt.clock.ReplicaId;
  * }</pre>
  *
  * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). With {@code w} concurrent writes, all operations cost O(w).
- * See Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7.
+ * dev.converge.crdt.algebra.Crdt}). With {@code w} concurrent writes, all operations cost O(w). See
+ * Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7.
  */
 public final class EnableWinsFlag extends CausalValue<EnableWinsFlag, DotSet> {
   private static final CausalType<EnableWinsFlag> TYPE =

@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  * BigInteger all = onPhone.merge(onLaptop).value();       // 5
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas (see {@link Crdt}). With {@code r}
- * replicas, an increment and the merge of its delta cost O(log r), and reading the value costs
- * O(r). Values have arbitrary precision. Each replica id must have a single writer that
- * increments sequentially: if two increments are derived from the same state under the same id,
- * only the larger takes effect. See Shapiro et al., <em>A Comprehensive Study of Convergent and
- * Commutative Replicated Data Types</em> (2011), specification 6.
+ * <p>Immutable and thread-safe. Mutators return deltas (see {@link Crdt}). With {@code r} replicas,
+ * an increment and the merge of its delta cost O(log r), and reading the value costs O(r). Values
+ * have arbitrary precision. Each replica id must have a single writer that increments sequentially:
+ * if two increments are derived from the same state under the same id, only the larger takes
+ * effect. See Shapiro et al., <em>A Comprehensive Study of Convergent and Commutative Replicated
+ * Data Types</em> (2011), specification 6.
  */
 public final class GCounter implements Crdt<GCounter> {
   private static final GCounter EMPTY = new GCounter(PersistentMap.empty());
@@ -52,7 +52,8 @@ public final class GCounter implements Crdt<GCounter> {
     counts.forEach(
         (replica, count) ->
             Shapes.require(
-                count.signum() > 0, () -> "a count must be positive, but was " + replica + "=" + count));
+                count.signum() > 0,
+                () -> "a count must be positive, but was " + replica + "=" + count));
     return counts.isEmpty() ? EMPTY : new GCounter(PersistentMap.copyOf(counts));
   }
 

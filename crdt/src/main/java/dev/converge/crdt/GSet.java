@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * boolean known = seen.contains("message-1");             // true
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas (see {@link Crdt}). Adds, lookups and
- * delta merges cost O(delta · log n). See Shapiro et al., <em>A Comprehensive Study of
- * Convergent and Commutative Replicated Data Types</em> (2011), specification 11.
+ * <p>Immutable and thread-safe. Mutators return deltas (see {@link Crdt}). Adds, lookups and delta
+ * merges cost O(delta · log n). See Shapiro et al., <em>A Comprehensive Study of Convergent and
+ * Commutative Replicated Data Types</em> (2011), specification 11.
  *
  * @param <E> the element type, which must be immutable and implement {@code equals} and {@code
  *     hashCode}

@@ -4,9 +4,9 @@ import dev.converge.crdt.clock.ReplicaId;
 import java.math.BigInteger;
 
 /**
- * Thrown when a replica tries to decrement or transfer more of a {@link BoundedCounter} than
- * its rights allow. The counter is unchanged. The caller can use a smaller amount, or retry
- * after another replica has transferred rights.
+ * Thrown when a replica tries to decrement or transfer more of a {@link BoundedCounter} than its
+ * rights allow. The counter is unchanged. The caller can use a smaller amount, or retry after
+ * another replica has transferred rights.
  */
 public final class InsufficientRightsException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
@@ -17,7 +17,13 @@ public final class InsufficientRightsException extends IllegalStateException {
 
   InsufficientRightsException(ReplicaId replica, BigInteger wanted, BigInteger rights) {
     super(
-        "replica " + replica + " has insufficient rights: " + rights + " available, " + wanted + " requested; use a smaller amount or transfer rights to it");
+        "replica "
+            + replica
+            + " has insufficient rights: "
+            + rights
+            + " available, "
+            + wanted
+            + " requested; use a smaller amount or transfer rights to it");
     this.replica = replica;
     this.wanted = wanted;
     this.rights = rights;

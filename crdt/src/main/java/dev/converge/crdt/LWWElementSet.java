@@ -10,12 +10,12 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 
 /**
- * A last-writer-wins set. An element is present if its latest write, ordered by hybrid
- * timestamp and then by replica id, is an add.
+ * A last-writer-wins set. An element is present if its latest write, ordered by hybrid timestamp
+ * and then by replica id, is an add.
  *
- * <p>Use it for non-critical data, such as presence or likes, where the most recent action
- * should win. A replica whose clock runs ahead wins conflicts; if that is unacceptable, use an
- * {@link ORSet} or an {@link RWSet}.
+ * <p>Use it for non-critical data, such as presence or likes, where the most recent action should
+ * win. A replica whose clock runs ahead wins conflicts; if that is unacceptable, use an {@link
+ * ORSet} or an {@link RWSet}.
  *
  * <pre>{@code
  * LWWElementSet<String> online = LWWElementSet.empty();
@@ -29,16 +29,16 @@ import dev.converge.crdt.clock.ReplicaId;
  *
  * <p><b>Removal records.</b> The set keeps a timestamped record (tombstone) of each removal,
  * because an older add may still be in flight. The record is deleted by a later add, by {@link
- * #clear}, by the removal of an enclosing {@link ORMap} key, or by {@link #forget} once the
- * removal is causally stable. Until then, the set holds one record for each removed element, or
- * up to one per replica after concurrent removals. See {@code forget} for its precondition. If
- * you use it, writers must also have their clocks observe the timestamps that they merge;
- * otherwise a write that is older than a forgotten removal becomes visible.
+ * #clear}, by the removal of an enclosing {@link ORMap} key, or by {@link #forget} once the removal
+ * is causally stable. Until then, the set holds one record for each removed element, or up to one
+ * per replica after concurrent removals. See {@code forget} for its precondition. If you use it,
+ * writers must also have their clocks observe the timestamps that they merge; otherwise a write
+ * that is older than a forgotten removal becomes visible.
  *
  * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). Adds, removals, lookups and delta merges cost O(delta · log
- * n). See Shapiro et al., <em>A Comprehensive Study of Convergent and Commutative Replicated
- * Data Types</em> (2011), section 3.3.3; Kulkarni et al. (2014) for hybrid timestamps.
+ * dev.converge.crdt.algebra.Crdt}). Adds, removals, lookups and delta merges cost O(delta · log n).
+ * See Shapiro et al., <em>A Comprehensive Study of Convergent and Commutative Replicated Data
+ * Types</em> (2011), section 3.3.3; Kulkarni et al. (2014) for hybrid timestamps.
  *
  * @param <E> the element type, which must be immutable and implement {@code equals} and {@code
  *     hashCode}
@@ -109,9 +109,9 @@ public final class LWWElementSet<E> extends RecordedSet<E, Timestamped<Boolean>,
   }
 
   /**
-   * Returns the delta that adds {@code element} at {@code time}, on behalf of {@code replica}.
-   * The add wins only if {@code time} is later than the element's previous writes, so have the
-   * clock observe their timestamps first. O(log n).
+   * Returns the delta that adds {@code element} at {@code time}, on behalf of {@code replica}. The
+   * add wins only if {@code time} is later than the element's previous writes, so have the clock
+   * observe their timestamps first. O(log n).
    */
   public LWWElementSet<E> add(ReplicaId replica, HybridTimestamp time, E element) {
     return write(replica, time, element, true);

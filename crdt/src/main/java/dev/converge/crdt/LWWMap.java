@@ -17,12 +17,12 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * A last-writer-wins map of plain values. Each key has the value of its latest write, ordered
- * by hybrid timestamp and then by replica id.
+ * A last-writer-wins map of plain values. Each key has the value of its latest write, ordered by
+ * hybrid timestamp and then by replica id.
  *
- * <p>Removing a key removes the writes observed locally. A concurrent write survives the
- * removal regardless of its timestamp, so removed keys leave no tombstones. The map behaves
- * like an {@link ORMap} of {@link CausalLWWRegister}s, with a simpler API.
+ * <p>Removing a key removes the writes observed locally. A concurrent write survives the removal
+ * regardless of its timestamp, so removed keys leave no tombstones. The map behaves like an {@link
+ * ORMap} of {@link CausalLWWRegister}s, with a simpler API.
  *
  * <pre>{@code
  * LWWMap<String, String> settings = LWWMap.empty();
@@ -35,10 +35,10 @@ import java.util.stream.StreamSupport;
  * }</pre>
  *
  * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). Puts, removals, lookups and delta merges cost O(delta · log
- * n). Concurrent writes to a key are retained, hidden, until the next write or removal; {@link
- * CausalLWWRegister} explains why. See Almeida, Shoker, Baquero, <em>Delta State Replicated
- * Data Types</em> (2018), section 7; Kulkarni et al. (2014) for hybrid timestamps.
+ * dev.converge.crdt.algebra.Crdt}). Puts, removals, lookups and delta merges cost O(delta · log n).
+ * Concurrent writes to a key are retained, hidden, until the next write or removal; {@link
+ * CausalLWWRegister} explains why. See Almeida, Shoker, Baquero, <em>Delta State Replicated Data
+ * Types</em> (2018), section 7; Kulkarni et al. (2014) for hybrid timestamps.
  *
  * @param <K> the key type, which must be immutable and implement {@code equals} and {@code
  *     hashCode}

@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A last-writer-wins register. Writes are totally ordered by hybrid timestamp and then by
- * replica id.
+ * A last-writer-wins register. Writes are totally ordered by hybrid timestamp and then by replica
+ * id.
  *
  * <p>A single total order is what makes the merge a join. Comparing vector clocks first, and
  * wall-clock time only for concurrent writes, is not associative and lets replicas diverge.
@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * String shown = title.value().orElse("(untitled)");      // Final
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas (see {@link Crdt}). All operations are
- * O(1). See Shapiro et al., <em>A Comprehensive Study of Convergent and Commutative Replicated
- * Data Types</em> (2011), specification 8; Kulkarni et al. (2014) for hybrid timestamps.
+ * <p>Immutable and thread-safe. Mutators return deltas (see {@link Crdt}). All operations are O(1).
+ * See Shapiro et al., <em>A Comprehensive Study of Convergent and Commutative Replicated Data
+ * Types</em> (2011), specification 8; Kulkarni et al. (2014) for hybrid timestamps.
  *
  * @param <T> the value type, which must be immutable and implement {@code equals} by value
  */
@@ -61,9 +61,9 @@ public final class LWWRegister<T> implements Crdt<LWWRegister<T>> {
   }
 
   /**
-   * Returns the delta that writes {@code value}, on behalf of {@code replica}. The write wins
-   * only if {@code time} is later than {@link #time}, so have the clock observe that timestamp
-   * first. A replica must not use the same timestamp for two writes.
+   * Returns the delta that writes {@code value}, on behalf of {@code replica}. The write wins only
+   * if {@code time} is later than {@link #time}, so have the clock observe that timestamp first. A
+   * replica must not use the same timestamp for two writes.
    */
   public LWWRegister<T> set(ReplicaId replica, HybridTimestamp time, T value) {
     return of(replica, time, value);
@@ -101,7 +101,14 @@ public final class LWWRegister<T> implements Crdt<LWWRegister<T>> {
     int order = write.compareOrder(other.write);
     if (order == 0 && !write.value().equals(other.write.value())) {
       throw new IllegalStateException(
-          "replica " + write.writer() + " wrote two different values with the timestamp " + write.time() + ": " + write.value() + " and " + other.write.value());
+          "replica "
+              + write.writer()
+              + " wrote two different values with the timestamp "
+              + write.time()
+              + ": "
+              + write.value()
+              + " and "
+              + other.write.value());
     }
     return order >= 0 ? this : other;
   }

@@ -13,12 +13,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A multi-value register. Concurrent writes are all kept as <em>siblings</em> until a write
- * that has observed them replaces them.
+ * A multi-value register. Concurrent writes are all kept as <em>siblings</em> until a write that
+ * has observed them replaces them.
  *
- * <p>Use it when a user or an application rule should resolve conflicts instead of a clock. A
- * write replaces only the siblings that its writer has observed, so writing a new value
- * resolves the conflict.
+ * <p>Use it when a user or an application rule should resolve conflicts instead of a clock. A write
+ * replaces only the siblings that its writer has observed, so writing a new value resolves the
+ * conflict.
  *
  * <pre>{@code
  * MVRegister<String> name = MVRegister.empty();
@@ -30,11 +30,11 @@ import java.util.TreeMap;
  * }</pre>
  *
  * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). With {@code w} siblings, all operations cost O(w), and
- * {@code w} is at most the number of replicas. The register can be nested in an {@link ORMap}.
- * See DeCandia et al., <em>Dynamo</em> (2007), section 4.4; Shapiro et al., <em>A Comprehensive
- * Study of Convergent and Commutative Replicated Data Types</em> (2011), specification 10;
- * Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7.
+ * dev.converge.crdt.algebra.Crdt}). With {@code w} siblings, all operations cost O(w), and {@code
+ * w} is at most the number of replicas. The register can be nested in an {@link ORMap}. See
+ * DeCandia et al., <em>Dynamo</em> (2007), section 4.4; Shapiro et al., <em>A Comprehensive Study
+ * of Convergent and Commutative Replicated Data Types</em> (2011), specification 10; Almeida,
+ * Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7.
  *
  * @param <T> the value type, which must be immutable and implement {@code equals} by value
  */
@@ -51,7 +51,9 @@ public final class MVRegister<T> extends CausalValue<MVRegister<T>, DotFun<T>> {
     return MVRegister.<T>type().empty();
   }
 
-  /** Returns the type descriptor, used to nest registers in a map and to restore one from its state. */
+  /**
+   * Returns the type descriptor, used to nest registers in a map and to restore one from its state.
+   */
   @SuppressWarnings({"unchecked", "rawtypes"}) // It treats all values alike.
   public static <T> CausalType<MVRegister<T>> type() {
     return (CausalType) TYPE;

@@ -18,10 +18,10 @@ import java.util.stream.StreamSupport;
 /**
  * An observed-remove map of CRDTs, which can be nested to any depth.
  *
- * <p>A key is present as long as its value contains a live write. Removing a key removes all
- * writes to it that have been observed locally; a concurrent update survives. A removed key
- * leaves no tombstone and can be reused, and a delayed delta for a removed write has no effect.
- * All values share the map's causal context.
+ * <p>A key is present as long as its value contains a live write. Removing a key removes all writes
+ * to it that have been observed locally; a concurrent update survives. A removed key leaves no
+ * tombstone and can be reused, and a delayed delta for a removed write has no effect. All values
+ * share the map's causal context.
  *
  * <pre>{@code
  * ORMap<String, ORSet<String>> carts = ORMap.empty(ORSet.type());
@@ -90,8 +90,8 @@ public final class ORMap<K, V extends CausalCrdt<V>>
   }
 
   /**
-   * Returns the delta that removes all observed writes under {@code key}. The delta is empty if
-   * the key is absent. O(size of the value · log n).
+   * Returns the delta that removes all observed writes under {@code key}. The delta is empty if the
+   * key is absent. O(size of the value · log n).
    */
   public ORMap<K, V> remove(K key) {
     return with(Causal.remove(causal, key));
@@ -137,9 +137,9 @@ public final class ORMap<K, V extends CausalCrdt<V>>
   }
 
   /**
-   * Calls {@code action} for each key that may have been added, removed or changed between this
-   * map and {@code other}. Shared structure is skipped, so comparing a map with one derived from
-   * it costs O(changes · log n). Keys with equal values may be reported if the maps were built
+   * Calls {@code action} for each key that may have been added, removed or changed between this map
+   * and {@code other}. Shared structure is skipped, so comparing a map with one derived from it
+   * costs O(changes · log n). Keys with equal values may be reported if the maps were built
    * independently.
    */
   public void forEachChangedKey(ORMap<K, V> other, Consumer<? super K> action) {

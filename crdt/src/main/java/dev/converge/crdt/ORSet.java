@@ -25,9 +25,8 @@ import java.util.List;
  * }</pre>
  *
  * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). See Bieniusa et al., <em>An Optimized Conflict-free
- * Replicated Set</em> (2012); Almeida, Shoker, Baquero, <em>Delta State Replicated Data
- * Types</em> (2018).
+ * dev.converge.crdt.algebra.Crdt}). See Bieniusa et al., <em>An Optimized Conflict-free Replicated
+ * Set</em> (2012); Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018).
  *
  * @param <E> the element type, which must be immutable and implement {@code equals} and {@code
  *     hashCode}
@@ -57,8 +56,8 @@ public final class ORSet<E> extends DottedSet<E, ORSet<E>> {
   }
 
   /**
-   * Returns the delta that removes the observed adds of {@code element}. The delta is empty if
-   * the element is absent. O(log n).
+   * Returns the delta that removes the observed adds of {@code element}. The delta is empty if the
+   * element is absent. O(log n).
    */
   public ORSet<E> remove(E element) {
     return with(Causal.remove(causal, element));

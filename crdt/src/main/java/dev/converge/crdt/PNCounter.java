@@ -14,10 +14,10 @@ import java.math.BigInteger;
  * BigInteger sum = votes.merge(up).merge(down).value();   // 2
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas (see {@link Crdt}). The costs are those
- * of {@link GCounter}, and each replica id must likewise have a single writer. See Shapiro et
- * al., <em>A Comprehensive Study of Convergent and Commutative Replicated Data Types</em>
- * (2011), specification 7.
+ * <p>Immutable and thread-safe. Mutators return deltas (see {@link Crdt}). The costs are those of
+ * {@link GCounter}, and each replica id must likewise have a single writer. See Shapiro et al.,
+ * <em>A Comprehensive Study of Convergent and Commutative Replicated Data Types</em> (2011),
+ * specification 7.
  *
  * @param increments the total increments of each replica
  * @param decrements the total decrements of each replica

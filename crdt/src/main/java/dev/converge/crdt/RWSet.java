@@ -13,8 +13,8 @@ import dev.converge.crdt.clock.ReplicaId;
  * present only if it was added after every removal of it had been observed.
  *
  * <p>Use it for permissions, blocklists or subscriptions, where wrongly including an element is
- * worse than wrongly excluding it. Removing an absent element also takes effect against
- * concurrent adds.
+ * worse than wrongly excluding it. Removing an absent element also takes effect against concurrent
+ * adds.
  *
  * <pre>{@code
  * RWSet<String> admins = RWSet.empty();
@@ -25,18 +25,17 @@ import dev.converge.crdt.clock.ReplicaId;
  * }</pre>
  *
  * <p><b>Removal records.</b> The set keeps a record (tombstone) of each removal, because a
- * concurrent add may still be in flight. The record is deleted by a later add, by {@link
- * #clear}, by the removal of an enclosing {@link ORMap} key, or by {@link #forget} once the
- * removal is causally stable. Until then, the set holds up to one record per replica for each
- * removed element, so without {@code forget} it grows with every distinct element removed. See
- * {@code forget} for its precondition.
+ * concurrent add may still be in flight. The record is deleted by a later add, by {@link #clear},
+ * by the removal of an enclosing {@link ORMap} key, or by {@link #forget} once the removal is
+ * causally stable. Until then, the set holds up to one record per replica for each removed element,
+ * so without {@code forget} it grows with every distinct element removed. See {@code forget} for
+ * its precondition.
  *
  * <p>Immutable and thread-safe. Mutators return deltas (see {@link
- * dev.converge.crdt.algebra.Crdt}). Adds, removals, lookups and delta merges cost O(delta · log
- * n). See Bieniusa et al., <em>An Optimized Conflict-free Replicated Set</em> (2012); Almeida,
- * Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7; Baquero,
- * Almeida, Shoker, <em>Pure Operation-Based Replicated Data Types</em> (2017) for causal
- * stability.
+ * dev.converge.crdt.algebra.Crdt}). Adds, removals, lookups and delta merges cost O(delta · log n).
+ * See Bieniusa et al., <em>An Optimized Conflict-free Replicated Set</em> (2012); Almeida, Shoker,
+ * Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7; Baquero, Almeida, Shoker,
+ * <em>Pure Operation-Based Replicated Data Types</em> (2017) for causal stability.
  *
  * @param <E> the element type, which must be immutable and implement {@code equals} and {@code
  *     hashCode}
@@ -93,9 +92,8 @@ public final class RWSet<E> extends RecordedSet<E, Boolean, RWSet<E>> {
   }
 
   /**
-   * Returns the delta that removes {@code element}, on behalf of {@code replica}. The removal
-   * wins over all adds that have not observed it, even if the element is currently absent. O(log
-   * n).
+   * Returns the delta that removes {@code element}, on behalf of {@code replica}. The removal wins
+   * over all adds that have not observed it, even if the element is currently absent. O(log n).
    */
   public RWSet<E> remove(ReplicaId replica, E element) {
     return write(replica, element, false);

@@ -33,10 +33,10 @@ abstract class RecordedSet<E, W, V extends RecordedSet<E, W, V>>
    * Returns the delta that discards the removal records covered by {@code stable}, together with
    * the older adds that they hide. The visible elements do not change. O(n).
    *
-   * <p>The caller must ensure that {@code stable} contains a dot only if every replica has
-   * received it, <em>and</em> all writes that any replica made before receiving it have been
-   * merged into this set. To meet this precondition, merge the full state of every other replica
-   * whose writes may still arrive, and intersect their contexts:
+   * <p>The caller must ensure that {@code stable} contains a dot only if every replica has received
+   * it, <em>and</em> all writes that any replica made before receiving it have been merged into
+   * this set. To meet this precondition, merge the full state of every other replica whose writes
+   * may still arrive, and intersect their contexts:
    *
    * <pre>{@code
    * mine = mine.merge(fromLaptop).merge(fromTablet);
@@ -45,8 +45,8 @@ abstract class RecordedSet<E, W, V extends RecordedSet<E, W, V>>
    * mine = mine.merge(mine.forget(CausalContext.of(stable)));
    * }</pre>
    *
-   * <p>If a removal is forgotten too early, replicas still converge, but a delayed add that
-   * should have lost to the removal becomes visible.
+   * <p>If a removal is forgotten too early, replicas still converge, but a delayed add that should
+   * have lost to the removal becomes visible.
    */
   public final V forget(CausalContext stable) {
     List<Dot> forgotten = new ArrayList<>();
@@ -90,8 +90,8 @@ abstract class RecordedSet<E, W, V extends RecordedSet<E, W, V>>
   }
 
   /**
-   * Returns an unmodifiable view of the elements, in unspecified order. Creating it costs the
-   * same as {@link #size}.
+   * Returns an unmodifiable view of the elements, in unspecified order. Creating it costs the same
+   * as {@link #size}.
    */
   public final Set<E> elements() {
     return Views.keys(this::present, size(), this::contains);

@@ -35,8 +35,7 @@ final class Switches {
 
   static void checkSwitches(DotFun<?> store) {
     for (Map.Entry<Dot, ?> e : store) {
-      Shapes.require(
-          e.getValue() instanceof Boolean, () -> "the write " + e + " is not a boolean");
+      Shapes.require(e.getValue() instanceof Boolean, () -> "the write " + e + " is not a boolean");
     }
   }
 }

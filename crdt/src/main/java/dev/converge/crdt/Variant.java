@@ -22,10 +22,10 @@ import java.util.function.UnaryOperator;
  * A value whose CRDT type is chosen by its first writer. It lets a map hold values of different
  * types.
  *
- * <p>If two replicas concurrently choose different types, both values are kept. All replicas
- * expose the one with the smallest creation dot, and the others are shadowed until they are
- * removed. Each chosen type is recorded by a marker (a dot) next to its value, so a set whose
- * elements have all been removed remains an empty set instead of disappearing.
+ * <p>If two replicas concurrently choose different types, both values are kept. All replicas expose
+ * the one with the smallest creation dot, and the others are shadowed until they are removed. Each
+ * chosen type is recorded by a marker (a dot) next to its value, so a set whose elements have all
+ * been removed remains an empty set instead of disappearing.
  *
  * <pre>{@code
  * ORMap<String, Variant> data = ORMap.empty(Variant.type());
@@ -33,9 +33,8 @@ import java.util.function.UnaryOperator;
  *     v -> v.update(replica, CausalPNCounter.type(), c -> c.increment(replica, 5))));
  * }</pre>
  *
- * <p>Immutable and thread-safe. Mutators return deltas. With {@code t} types and {@code m}
- * markers (one per type, or more after concurrent creation), the variant's own operations cost
- * O(t + m).
+ * <p>Immutable and thread-safe. Mutators return deltas. With {@code t} types and {@code m} markers
+ * (one per type, or more after concurrent creation), the variant's own operations cost O(t + m).
  */
 public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>> {
   /** The key under which the type markers are stored. It is reserved and cannot be a type name. */
@@ -54,9 +53,8 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
   }
 
   /**
-   * Returns the type descriptor, used to nest variants in a map and to restore one from its
-   * state. It validates only the markers; validate each value with {@link CausalType#check} of
-   * its type.
+   * Returns the type descriptor, used to nest variants in a map and to restore one from its state.
+   * It validates only the markers; validate each value with {@link CausalType#check} of its type.
    */
   public static CausalType<Variant> type() {
     return TYPE;
@@ -73,7 +71,8 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
         () -> "the type markers of a variant are not a DotFun");
     if (marks instanceof DotFun<?> fun) {
       for (Map.Entry<Dot, ?> e : fun) {
-        Shapes.require(e.getValue() instanceof String, () -> "the type marker " + e + " is not a type name");
+        Shapes.require(
+            e.getValue() instanceof String, () -> "the type marker " + e + " is not a type name");
       }
     }
   }
@@ -116,8 +115,7 @@ public final class Variant extends CausalValue<Variant, DotMap<String, DotStore>
   }
 
   /**
-   * Returns the delta that marks {@code type} as chosen, which creates an empty value of that
-   * type.
+   * Returns the delta that marks {@code type} as chosen, which creates an empty value of that type.
    */
   public Variant mark(ReplicaId replica, CausalType<?> type) {
     Shapes.require(!type.name().equals(MARKS), () -> "the type name " + MARKS + " is reserved");

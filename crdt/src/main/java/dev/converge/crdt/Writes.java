@@ -48,7 +48,8 @@ final class Writes {
 
   static void check(DotFun<?> store) {
     for (Map.Entry<Dot, ?> e : store) {
-      Shapes.require(e.getValue() instanceof Timestamped, () -> "the write " + e + " has no timestamp");
+      Shapes.require(
+          e.getValue() instanceof Timestamped, () -> "the write " + e + " has no timestamp");
     }
   }
 }

@@ -55,7 +55,8 @@ class BoundedCounterTest {
                 InsufficientRightsException.class, () -> counter.decrement(C, big(3))));
     assertThat(refused)
         .hasMessage(
-            "replica c has insufficient rights: 2 available, 3 requested; use a smaller amount or" + " transfer rights to it");
+            "replica c has insufficient rights: 2 available, 3 requested; use a smaller amount or"
+                + " transfer rights to it");
     assertThat(refused.replica()).isEqualTo(C);
     assertThat(refused.wanted()).isEqualTo(3);
     assertThat(refused.rights()).isEqualTo(2);

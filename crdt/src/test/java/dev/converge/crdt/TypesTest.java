@@ -130,7 +130,8 @@ class TypesTest {
     LWWRegister<String> one = LWWRegister.of(A, at(1), "one");
     assertThatThrownBy(() -> one.merge(LWWRegister.of(A, at(1), "two")))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("replica a wrote two different values with the timestamp 1.0: one and two");
+        .hasMessageContaining(
+            "replica a wrote two different values with the timestamp 1.0: one and two");
   }
 
   @Test

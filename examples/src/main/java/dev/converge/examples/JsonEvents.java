@@ -44,7 +44,8 @@ public final class JsonEvents<E> extends EventAdapter<E, String> {
     try {
       return JSON.readValue(text, type);
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("invalid JSON for " + type.getSimpleName() + ": " + text, e);
+      throw new IllegalArgumentException(
+          "invalid JSON for " + type.getSimpleName() + ": " + text, e);
     }
   }
 }

@@ -29,8 +29,8 @@ import org.springframework.core.env.Environment;
 
 /**
  * Starts a node from the {@code converge.*} properties, and stops it after the beans that depend on
- * it. {@link EntityType} beans are hosted by the node; {@link HostedType} beans are also served over
- * its HTTP API.
+ * it. {@link EntityType} beans are hosted by the node; {@link HostedType} beans are also served
+ * over its HTTP API.
  */
 @AutoConfiguration
 @ConditionalOnBooleanProperty(name = "converge.enabled", matchIfMissing = true)

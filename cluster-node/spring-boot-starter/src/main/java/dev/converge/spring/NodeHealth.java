@@ -27,7 +27,9 @@ record NodeHealth(ConvergeNode node) implements HealthIndicator {
     }
     if (node.over().toCompletableFuture().isDone()) {
       return health
-          .withDetail("reason", "the replica was retired, or its database was rolled back; restart the"
+          .withDetail(
+              "reason",
+              "the replica was retired, or its database was rolled back; restart the"
                   + " application")
           .build();
     }

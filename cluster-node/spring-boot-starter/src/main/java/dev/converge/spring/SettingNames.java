@@ -44,7 +44,8 @@ final class SettingNames {
           .results()
           .forEach(key -> keys.put(key.group().replace("-", ""), key.group()));
     } catch (IOException e) {
-      throw new UncheckedIOException("the node's default configuration is not on the class path", e);
+      throw new UncheckedIOException(
+          "the node's default configuration is not on the class path", e);
     }
   }
 

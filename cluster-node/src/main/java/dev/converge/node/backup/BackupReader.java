@@ -85,7 +85,9 @@ public final class BackupReader implements AutoCloseable {
       String text = new String(line, StandardCharsets.US_ASCII);
       throw new BackupException(
           text.startsWith(NAME)
-              ? "the backup has format version " + text.substring(NAME.length()).strip() + ", but this release reads only version 1"
+              ? "the backup has format version "
+                  + text.substring(NAME.length()).strip()
+                  + ", but this release reads only version 1"
               : "the file is not a Converge backup");
     }
     count(line);
@@ -188,10 +190,12 @@ public final class BackupReader implements AutoCloseable {
     JsonNode last = Json.read(block.body());
     String all = HexFormat.of().formatHex(digest.digest());
     if (!last.path("sha256").asText().equals(all)) {
-      throw new BackupException("the backup is damaged: blocks are missing or belong to another backup");
+      throw new BackupException(
+          "the backup is damaged: blocks are missing or belong to another backup");
     }
     if (in.read() >= 0) {
-      throw new BackupException("the backup is damaged: unexpected data follows the end block at byte " + start);
+      throw new BackupException(
+          "the backup is damaged: unexpected data follows the end block at byte " + start);
     }
     end = BackupEnd.of(last);
     hookProgress =

@@ -34,11 +34,15 @@ final class Addresses {
   @Option(
       names = "--url",
       paramLabel = "URL",
-      description = "Base URL of a node's HTTP API. Repeatable. Default: the comma-separated URLs in"
+      description =
+          "Base URL of a node's HTTP API. Repeatable. Default: the comma-separated URLs in"
               + " CONVERGE_URL, or the local cluster.")
   private List<URI> urls = new ArrayList<>();
 
-  @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes in the local cluster. Default: ${DEFAULT-VALUE}.")
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "Number of nodes in the local cluster. Default: ${DEFAULT-VALUE}.")
   private int nodes = 3;
 
   @Option(
@@ -56,7 +60,8 @@ final class Addresses {
   @Option(
       names = "--ca",
       paramLabel = "FILE",
-      description = "PEM file with the CA certificates that verify the nodes. Default: the file"
+      description =
+          "PEM file with the CA certificates that verify the nodes. Default: the file"
               + " named by CONVERGE_CA, or the JVM's trust store.")
   private @Nullable Path authorities;
 
@@ -132,7 +137,7 @@ final class Addresses {
       throw new ParameterException(
           spec.commandLine(),
           "CONVERGE_URL must be comma-separated URLs such as http://127.0.0.1:8551;"
-                + " percent-encode special characters");
+              + " percent-encode special characters");
     }
   }
 
@@ -167,8 +172,9 @@ final class Addresses {
   Optional<String> token() throws CommandFailedException {
     Optional<String> token = readToken();
     if (token.isPresent() && !token.get().chars().allMatch(c -> c > ' ' && c < 0x7f)) {
-      throw new CommandFailedException("The token contains whitespace or non-ASCII characters; check --token-file or"
-                + " CONVERGE_TOKEN.");
+      throw new CommandFailedException(
+          "The token contains whitespace or non-ASCII characters; check --token-file or"
+              + " CONVERGE_TOKEN.");
     }
     return token;
   }

@@ -40,7 +40,10 @@ final class BackupCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(names = "--out", paramLabel = "FILE", description = "Backup file to create. It must not exist.")
+  @Option(
+      names = "--out",
+      paramLabel = "FILE",
+      description = "Backup file to create. It must not exist.")
   private @Nullable Path out;
 
   @Option(
@@ -60,7 +63,8 @@ final class BackupCommand implements Callable<Integer> {
   public Integer call() throws CommandFailedException {
     if ((out == null) == (check == null)) {
       throw new ParameterException(
-          spec.commandLine(), "Specify either --out FILE to create a backup or --check FILE to verify one.");
+          spec.commandLine(),
+          "Specify either --out FILE to create a backup or --check FILE to verify one.");
     }
     if (check != null) {
       say("Backup is intact: " + contents(check).shown() + ".");

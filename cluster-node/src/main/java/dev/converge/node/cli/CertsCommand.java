@@ -28,7 +28,10 @@ import picocli.CommandLine.Spec;
 final class CertsCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(names = "--out", paramLabel = "DIR", description = "Directory for the CA, certificates and keys. Default: ${DEFAULT-VALUE}.")
+  @Option(
+      names = "--out",
+      paramLabel = "DIR",
+      description = "Directory for the CA, certificates and keys. Default: ${DEFAULT-VALUE}.")
   private Path out = Path.of("certs");
 
   @Option(
@@ -47,7 +50,8 @@ final class CertsCommand implements Callable<Integer> {
   public Integer call() throws CommandFailedException {
     if (nodes.isEmpty() && clients.isEmpty()) {
       throw new ParameterException(
-          spec.commandLine(), "Specify a node, such as node-1=10.0.0.1,node-1.example, or --client NAME");
+          spec.commandLine(),
+          "Specify a node, such as node-1=10.0.0.1,node-1.example, or --client NAME");
     }
     PrintWriter terminal = spec.commandLine().getOut();
     boolean isNew = !Files.exists(out.resolve("ca.crt"));
@@ -57,7 +61,9 @@ final class CertsCommand implements Callable<Integer> {
         int equals = node.indexOf('=');
         if (equals < 1 || equals == node.length() - 1) {
           throw new IllegalArgumentException(
-              "'" + node + "' must have the format NODE=HOST[,HOST], such as node-1=10.0.0.1,node-1.example");
+              "'"
+                  + node
+                  + "' must have the format NODE=HOST[,HOST], such as node-1=10.0.0.1,node-1.example");
         }
         String name = node.substring(0, equals);
         authority.issueNode(name, List.of(node.substring(equals + 1).split(",")));
@@ -73,9 +79,11 @@ final class CertsCommand implements Callable<Integer> {
       throw new CommandFailedException(String.valueOf(e.getMessage()));
     }
     if (isNew) {
-      terminal.println(out.resolve("ca.crt") + ": CA certificate; copy it to every node and client");
       terminal.println(
-          out.resolve("ca.key") + ": CA private key; store it securely, because it can issue node certificates");
+          out.resolve("ca.crt") + ": CA certificate; copy it to every node and client");
+      terminal.println(
+          out.resolve("ca.key")
+              + ": CA private key; store it securely, because it can issue node certificates");
     }
     terminal.flush();
     return 0;

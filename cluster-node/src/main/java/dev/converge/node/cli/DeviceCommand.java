@@ -87,7 +87,9 @@ final class DeviceCommand implements Callable<Integer> {
       if (isUnplugged) {
         shell.answer("unplug");
       }
-      print(out, List.of("Device " + device.device() + " started. Type 'help' to list the commands."));
+      print(
+          out,
+          List.of("Device " + device.device() + " started. Type 'help' to list the commands."));
       talk(shell, out);
     }
     return 0;

@@ -30,7 +30,8 @@ final class DeviceShell {
       Columns.lines(
           List.of(
               List.of(
-                  "patch TYPE ID FIELD=VALUE ...", "set document fields; an empty VALUE removes the field"),
+                  "patch TYPE ID FIELD=VALUE ...",
+                  "set document fields; an empty VALUE removes the field"),
               List.of("delete TYPE ID", "delete a document"),
               List.of(
                   "do TYPE ID JSON",
@@ -202,8 +203,7 @@ final class DeviceShell {
   }
 
   private List<String> sync() throws InterruptedException {
-    return List.of(
-        isPlugged ? syncOnce("; retrying automatically") : "this device is unplugged");
+    return List.of(isPlugged ? syncOnce("; retrying automatically") : "this device is unplugged");
   }
 
   private String syncOnce(String afterFailure) throws InterruptedException {
@@ -246,7 +246,8 @@ final class DeviceShell {
     try {
       return Long.parseLong(words.size() < 2 ? "" : words.get(1));
     } catch (NumberFormatException e) {
-      throw new IllegalArgumentException("expected a write number; see the first column of 'queue'", e);
+      throw new IllegalArgumentException(
+          "expected a write number; see the first column of 'queue'", e);
     }
   }
 }

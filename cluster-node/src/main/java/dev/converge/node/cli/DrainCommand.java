@@ -43,8 +43,9 @@ final class DrainCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new CommandFailedException(node + " " + e.getMessage());
     }
-    say("Draining: the node fails its readiness check and keeps serving for"
-                + " converge.node.drain-time.");
+    say(
+        "Draining: the node fails its readiness check and keeps serving for"
+            + " converge.node.drain-time.");
     while (isThere(client, node)) {
       TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
     }

@@ -49,15 +49,24 @@ final class HooksCommand implements Callable<Integer> {
       index = "0",
       arity = "0..1",
       paramLabel = "ACTION",
-      description = "list shows the entities whose hook is failing. retry calls the hook now, for"
+      description =
+          "list shows the entities whose hook is failing. retry calls the hook now, for"
               + " one entity or for all. skip permanently skips an entity's failing event."
               + " Default: list.")
   private Action action = Action.LIST;
 
-  @Parameters(index = "1", arity = "0..1", paramLabel = "TYPE", description = "Entity type, for retry and skip.")
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "TYPE",
+      description = "Entity type, for retry and skip.")
   private @Nullable String type;
 
-  @Parameters(index = "2", arity = "0..1", paramLabel = "ID", description = "Entity id, for retry and skip.")
+  @Parameters(
+      index = "2",
+      arity = "0..1",
+      paramLabel = "ID",
+      description = "Entity id, for retry and skip.")
   private @Nullable String id;
 
   @Option(names = "--all", description = "With skip: skip all pending events of the entity.")
@@ -96,7 +105,8 @@ final class HooksCommand implements Callable<Integer> {
   private String path() {
     if ((all && action != Action.SKIP) || (type != null && action == Action.LIST)) {
       throw new ParameterException(
-          spec.commandLine(), "--all applies only to skip; TYPE and ID apply only to retry and skip");
+          spec.commandLine(),
+          "--all applies only to skip; TYPE and ID apply only to retry and skip");
     }
     if (type != null && id != null) {
       return "/v1/hooks/"

@@ -31,35 +31,48 @@ final class LocalCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes, 1 to 16. Default: ${DEFAULT-VALUE}.")
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "Number of nodes, 1 to 16. Default: ${DEFAULT-VALUE}.")
   private int nodes = 3;
 
-  @Option(names = "--data", paramLabel = "DIR", description = "Data directory, with a subdirectory for each node. Default: ${DEFAULT-VALUE}.")
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description = "Data directory, with a subdirectory for each node. Default: ${DEFAULT-VALUE}.")
   private Path data = Path.of("data");
 
   @Option(names = "--fresh", description = "Delete the nodes' existing data before starting.")
   private boolean fresh;
 
-  @Option(names = "--http-port", paramLabel = "PORT", description = "HTTP port of the first node. The others use the following ports. Default:"
+  @Option(
+      names = "--http-port",
+      paramLabel = "PORT",
+      description =
+          "HTTP port of the first node. The others use the following ports. Default:"
               + " ${DEFAULT-VALUE}.")
   private int httpPort = 8551;
 
   @Option(
       names = "--remote-port",
       paramLabel = "PORT",
-      description = "Remoting port of the first node. The others use the following ports. Default:"
+      description =
+          "Remoting port of the first node. The others use the following ports. Default:"
               + " ${DEFAULT-VALUE}.")
   private int remotePort = 25551;
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "Configuration file applied to all nodes, for example to declare document types.")
+      description =
+          "Configuration file applied to all nodes, for example to declare document types.")
   private @Nullable Path config;
 
   @Option(
       names = "--secure",
-      description = "Enable TLS and token authentication. Creates certificates and a token in the"
+      description =
+          "Enable TLS and token authentication. Creates certificates and a token in the"
               + " data directory, and prints how to sign in.")
   private boolean secure;
 
@@ -68,7 +81,8 @@ final class LocalCommand implements Callable<Integer> {
       arity = "0..1",
       fallbackValue = "11883",
       paramLabel = "PORT",
-      description = "Also run a Mosquitto MQTT broker and serve devices through it. The broker"
+      description =
+          "Also run a Mosquitto MQTT broker and serve devices through it. The broker"
               + " listens on PORT, or on ${FALLBACK-VALUE} if PORT is omitted.")
   private @Nullable Integer mqttPort;
 
@@ -95,8 +109,9 @@ final class LocalCommand implements Callable<Integer> {
             });
     Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop"));
     if (cluster.awaitFailure()) {
-      throw new StartupException("All nodes failed to start; see the output above and node.log in their data"
-                + " directories.");
+      throw new StartupException(
+          "All nodes failed to start; see the output above and node.log in their data"
+              + " directories.");
     }
     return 0;
   }

@@ -61,7 +61,10 @@ final class MigrateCommand implements Callable<Integer> {
       description = "Password for the source database. Prompts for it if no value is given.")
   private String password = "";
 
-  @Option(names = "--table", paramLabel = "NAME", description = "Source journal table. Default: ${DEFAULT-VALUE}.")
+  @Option(
+      names = "--table",
+      paramLabel = "NAME",
+      description = "Source journal table. Default: ${DEFAULT-VALUE}.")
   private String table = "event_journal";
 
   @Option(
@@ -74,7 +77,8 @@ final class MigrateCommand implements Callable<Integer> {
   @Option(
       names = "--ids",
       paramLabel = "PREFIX",
-      description = "Prefix of the persistence ids to import. The remainder becomes the entity id."
+      description =
+          "Prefix of the persistence ids to import. The remainder becomes the entity id."
               + " Default: the type and a vertical bar, such as cart|.")
   private @Nullable String prefix;
 
@@ -98,7 +102,10 @@ final class MigrateCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     out.println(line(report));
     if (report.entities() == 0) {
-      out.println("No persistence id in the source starts with '" + prefix() + "'; set the prefix with --ids.");
+      out.println(
+          "No persistence id in the source starts with '"
+              + prefix()
+              + "'; set the prefix with --ids.");
     }
     out.flush();
     return report.entities() == 0 ? 1 : 0;
@@ -120,7 +127,9 @@ final class MigrateCommand implements Callable<Integer> {
       }
     }
     throw new CommandFailedException(
-        "Entity type '" + type + "' not found on "
+        "Entity type '"
+            + type
+            + "' not found on "
             + node.name()
             + "; available types: "
             + types.stream().map(known -> known.type().name()).collect(Collectors.joining(", "))

@@ -48,7 +48,9 @@ final class NodeClient {
     /** Returns the detail of the problem document. */
     String detail() {
       String detail = body.path("detail").asText("unexpected HTTP status " + status);
-      return status == 401 ? detail + " (pass a token with --token-file or CONVERGE_TOKEN)" : detail;
+      return status == 401
+          ? detail + " (pass a token with --token-file or CONVERGE_TOKEN)"
+          : detail;
     }
   }
 

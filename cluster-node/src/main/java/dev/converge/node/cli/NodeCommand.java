@@ -112,7 +112,11 @@ final class NodeCommand implements Callable<Integer> {
         Thread.currentThread().interrupt();
       }
       if (stopping.isAlive()) {
-        System.err.println(name + " did not stop within " + limit + "; forcing exit (see converge.node.stop-timeout)");
+        System.err.println(
+            name
+                + " did not stop within "
+                + limit
+                + "; forcing exit (see converge.node.stop-timeout)");
         Runtime.getRuntime().halt(1);
       }
     }

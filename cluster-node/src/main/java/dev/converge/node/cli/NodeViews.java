@@ -53,7 +53,8 @@ final class NodeViews {
     }
     JsonNode body = cluster.body();
     if (!body.isObject()) {
-      return new Silent(url, "returned an unexpected response; check that the URL points to a Converge node");
+      return new Silent(
+          url, "returned an unexpected response; check that the URL points to a Converge node");
     }
     List<Member> members = new ArrayList<>();
     for (JsonNode member : body.path("members")) {

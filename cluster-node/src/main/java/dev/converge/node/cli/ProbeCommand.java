@@ -51,7 +51,8 @@ final class ProbeCommand implements Callable<Integer> {
       names = "--every",
       paramLabel = "TIME",
       converter = Times.class,
-      description = "Repeat at this interval, such as 10s, until a round fails. With --metrics,"
+      description =
+          "Repeat at this interval, such as 10s, until a round fails. With --metrics,"
               + " repeat until the process is stopped.")
   private @Nullable Duration every;
 
@@ -60,33 +61,38 @@ final class ProbeCommand implements Callable<Integer> {
       paramLabel = "TIME",
       converter = Times.class,
       defaultValue = "2s",
-      description = "Maximum time for a write to become visible on all nodes. Default:"
+      description =
+          "Maximum time for a write to become visible on all nodes. Default:"
               + " ${DEFAULT-VALUE}.")
   private Duration limit = Duration.ofSeconds(2);
 
   @Option(
       names = "--name",
       paramLabel = "NAME",
-      description = "Name of the key, the counter and the device. Concurrent probes need distinct"
+      description =
+          "Name of the key, the counter and the device. Concurrent probes need distinct"
               + " names. Default: ${DEFAULT-VALUE}.")
   private String name = "converge-probe";
 
   @Option(
       names = "--metrics",
       paramLabel = "[HOST:]PORT",
-      description = "Serve Prometheus metrics at /metrics. Binds to 127.0.0.1 unless HOST is given.")
+      description =
+          "Serve Prometheus metrics at /metrics. Binds to 127.0.0.1 unless HOST is given.")
   private @Nullable String listen;
 
   @Option(
       names = "--device",
-      description = "Measure with synthetic devices: cold start, reconnect, and the time until other"
+      description =
+          "Measure with synthetic devices: cold start, reconnect, and the time until other"
               + " devices see a write. Writes only the counter.")
   private boolean isDevice;
 
   @Option(
       names = "--loss",
       paramLabel = "PERCENT",
-      description = "With --device: drop this percentage of messages. Each loss closes the"
+      description =
+          "With --device: drop this percentage of messages. Each loss closes the"
               + " connection. Default: ${DEFAULT-VALUE}.")
   private int loss;
 
@@ -198,7 +204,8 @@ final class ProbeCommand implements Callable<Integer> {
     String port = where.substring(colon + 1);
     if (!port.matches("\\d{1,5}") || Integer.parseInt(port) > 65_535) {
       throw new ParameterException(
-          spec.commandLine(), "--metrics must be [HOST:]PORT, such as 9100 or 10.0.0.1:9100, not " + where);
+          spec.commandLine(),
+          "--metrics must be [HOST:]PORT, such as 9100 or 10.0.0.1:9100, not " + where);
     }
     String host = colon < 0 ? "127.0.0.1" : where.substring(0, colon);
     try {

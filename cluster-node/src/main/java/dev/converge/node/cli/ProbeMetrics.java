@@ -24,7 +24,11 @@ final class ProbeMetrics {
       times("converge_probe_answer", "Time from a write request to its response.", "node", "what");
   private final Histogram visible =
       times(
-          "converge_probe_visible", "Time from a write until a change stream delivers it.", "from", "to", "what");
+          "converge_probe_visible",
+          "Time from a write until a change stream delivers it.",
+          "from",
+          "to",
+          "what");
   private final Histogram connects =
       times("converge_probe_connect", "Time from opening a stream to its first event.", "node");
   private final Histogram syncs =

@@ -45,7 +45,8 @@ final class RepairCommand implements Callable<Integer> {
   @Option(
       names = "--from",
       paramLabel = "NODE",
-      description = "Make each node adopt the state of this node, such as node-1. Use it for"
+      description =
+          "Make each node adopt the state of this node, such as node-1. Use it for"
               + " compacted entities that differ between nodes.")
   private @Nullable String from;
 

@@ -52,7 +52,8 @@ final class ReplayCommand implements Callable<Integer> {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "Node configuration file that defines the entity types. Default: the local"
+      description =
+          "Node configuration file that defines the entity types. Default: the local"
               + " cluster's types.")
   private @Nullable Path config;
 

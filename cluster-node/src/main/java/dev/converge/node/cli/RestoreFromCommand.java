@@ -59,7 +59,8 @@ final class RestoreFromCommand implements Callable<Integer> {
   @Option(
       names = "--until",
       paramLabel = "TIME",
-      description = "Restore entities to this point in time, such as 2027-03-01T12:00:00Z. The store"
+      description =
+          "Restore entities to this point in time, such as 2027-03-01T12:00:00Z. The store"
               + " has no history and is restored as of the backup.")
   private @Nullable String until;
 
@@ -101,7 +102,8 @@ final class RestoreFromCommand implements Callable<Integer> {
     } catch (DateTimeException e) {
       throw new ParameterException(
           spec.commandLine(),
-          "--until must be a timestamp with a UTC offset, such as 2027-03-01T12:00:00Z, not " + until);
+          "--until must be a timestamp with a UTC offset, such as 2027-03-01T12:00:00Z, not "
+              + until);
     }
   }
 
@@ -140,9 +142,9 @@ final class RestoreFromCommand implements Callable<Integer> {
               + String.join(", ", answering)
               + (answering.size() == 1 ? " is running" : " are running")
               + ". The backup would not be merged with the running cluster's data, and newer"
-                + " store keys would reappear. Stop all nodes and clear their data first, or"
-                + " pass --yes to proceed anyway. If only this node lost its data, start it with"
-                + " an empty data directory instead: it fetches all data from its peers.");
+              + " store keys would reappear. Stop all nodes and clear their data first, or"
+              + " pass --yes to proceed anyway. If only this node lost its data, start it with"
+              + " an empty data directory instead: it fetches all data from its peers.");
     }
   }
 

@@ -33,12 +33,16 @@ final class RetireCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(arity = "1..*", paramLabel = "NODE", description = "Name of a node to retire, such as node-3.")
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "NODE",
+      description = "Name of a node to retire, such as node-3.")
   private List<String> names = new ArrayList<>();
 
   @Option(
       names = "--force",
-      description = "Retire without a majority, for example one of two nodes. UNSAFE if the retired"
+      description =
+          "Retire without a majority, for example one of two nodes. UNSAFE if the retired"
               + " node is still running, because it can cause a split brain. Stop that node"
               + " first.")
   private boolean force;
@@ -56,7 +60,10 @@ final class RetireCommand implements Callable<Integer> {
       answer = client.post(node, "/v1/replicas/retire", body);
     } catch (IOException e) {
       throw new CommandFailedException(
-          node + " " + e.getMessage() + "; the retirement may still take effect, check with: converge status");
+          node
+              + " "
+              + e.getMessage()
+              + "; the retirement may still take effect, check with: converge status");
     }
     if (!answer.isSuccess()) {
       throw new CommandFailedException("Retirement failed: " + answer.detail());

@@ -45,8 +45,9 @@ final class TokenCommand implements Runnable {
     @Option(
         names = "--file",
         paramLabel = "FILE",
-        description = "Tokens file, as configured in converge.security.tokens-file. Default:"
-              + " ${DEFAULT-VALUE}.")
+        description =
+            "Tokens file, as configured in converge.security.tokens-file. Default:"
+                + " ${DEFAULT-VALUE}.")
     private Path file = Path.of("tokens.conf");
 
     TokenLines read() throws CommandFailedException {
@@ -69,12 +70,14 @@ final class TokenCommand implements Runnable {
   @Command(
       name = "create",
       description = {
-      "Create a token and print it.",
-      "Only a hash is stored, so the token cannot be shown again."
-    },
+        "Create a token and print it.",
+        "Only a hash is stored, so the token cannot be shown again."
+      },
       mixinStandardHelpOptions = true)
   void create(
-      @Parameters(paramLabel = "NAME", description = "Name of the caller, shown in messages and logs.")
+      @Parameters(
+              paramLabel = "NAME",
+              description = "Name of the caller, shown in messages and logs.")
           String name,
       @Option(
               names = "--role",
@@ -85,8 +88,9 @@ final class TokenCommand implements Runnable {
       @Option(
               names = "--type",
               paramLabel = "TYPE[:ID]",
-              description = "Restrict the token to an entity type (cart) or to an id prefix within it"
-              + " (cart:eu-). Repeatable.")
+              description =
+                  "Restrict the token to an entity type (cart) or to an id prefix within it"
+                      + " (cart:eu-). Repeatable.")
           @Nullable List<String> types,
       @Option(
               names = "--keys",
@@ -96,14 +100,19 @@ final class TokenCommand implements Runnable {
       @Option(
               names = "--until",
               paramLabel = "DATE",
-              description = "Expiry: the last valid day in UTC, such as 2027-12-31, or a timestamp.")
+              description =
+                  "Expiry: the last valid day in UTC, such as 2027-12-31, or a timestamp.")
           @Nullable String until,
       @Option(
               names = "--certificate",
-              description = "Authenticate with a client certificate instead of a token. Create the"
-              + " certificate with converge certs --client.")
+              description =
+                  "Authenticate with a client certificate instead of a token. Create the"
+                      + " certificate with converge certs --client.")
           boolean certificate,
-      @Option(names = "--print", description = "Also print the entry for the tokens file, instead of writing the file.")
+      @Option(
+              names = "--print",
+              description =
+                  "Also print the entry for the tokens file, instead of writing the file.")
           boolean print,
       @Mixin TokensOption tokens)
       throws CommandFailedException {
@@ -173,10 +182,10 @@ final class TokenCommand implements Runnable {
   @Command(
       name = "remove",
       description = {
-      "Revoke a token.",
-      "Once a node has the updated file, it rejects the token and closes its open streams"
-          + " within a second."
-    },
+        "Revoke a token.",
+        "Once a node has the updated file, it rejects the token and closes its open streams"
+            + " within a second."
+      },
       mixinStandardHelpOptions = true)
   void remove(
       @Parameters(paramLabel = "NAME", description = "Name of the token.") String name,

@@ -213,7 +213,7 @@ public final class ClusterRuntime implements AutoCloseable {
       throw new IllegalArgumentException(
           name.equals(config.name())
               ? "A node cannot remove itself; send the request to another node, or stop"
-                      + " this one"
+                  + " this one"
               : name + " is not a member of the cluster of " + config.name());
     }
     LOG.info("Removing {} from the cluster", name);

@@ -367,7 +367,8 @@ public final class ConfigLoader {
       }
       String other = addresses.putIfAbsent(peerRemote, name);
       if (other != null && !peerRemote.host().isEmpty()) {
-        entry.problem("remote", "must be unique; " + peerRemote + " is already the address of " + other);
+        entry.problem(
+            "remote", "must be unique; " + peerRemote + " is already the address of " + other);
       }
       if (name.equals(self)) {
         disagreement(entry, "remote", peerRemote, remote);
@@ -430,7 +431,8 @@ public final class ConfigLoader {
         rules.problem("sealed", "must be a list without quotes around it, not \"" + field + '"');
       } else if (field.matches(".*[\\s,].*")) {
         rules.warning(
-            "sealed", "names the single field \"" + field + "\"; list several fields as [name, chart]");
+            "sealed",
+            "names the single field \"" + field + "\"; list several fields as [name, chart]");
       }
     }
     return Set.copyOf(fields);

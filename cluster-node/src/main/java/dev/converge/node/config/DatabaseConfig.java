@@ -6,7 +6,8 @@ import dev.converge.pekko.journal.DatabaseAddress;
  * A node's database settings. Immutable.
  *
  * @param kind the database engine
- * @param url the JDBC URL for PostgreSQL; empty for embedded databases, which use the data directory
+ * @param url the JDBC URL for PostgreSQL; empty for embedded databases, which use the data
+ *     directory
  * @param user the user name for PostgreSQL
  * @param password the password for PostgreSQL; may be empty
  * @param durability the failures that an acknowledged write survives

@@ -126,8 +126,7 @@ public record EdgeConfig(
             edge.number(
                 "max-writes", 1, MOST_WRITES, "must be an integer from 1 to " + MOST_WRITES),
             (int) edge.bytes("max-write", 1_024, MOST_BYTES, "must be a size from 1 KiB to 64 MiB"),
-            edge.number(
-                "max-connections", 1, 1_000_000, "must be an integer from 1 to 1000000"),
+            edge.number("max-connections", 1, 1_000_000, "must be an integer from 1 to 1000000"),
             quotas.number(
                 "writes-per-minute", 0, 1_000_000, "must be an integer from 0 to 1000000"),
             quotas.bytes("bytes-per-day", 0, 1L << 40, "must be a size from 0 to 1 TiB"),

@@ -66,8 +66,8 @@ public record EntitiesConfig(
    * The default consistency levels of one entity type.
    *
    * @param write {@code local}, {@code majority}, or a positive number of replicas
-   * @param read {@code local}, {@code majority}, or {@code session}, which acts as {@code local} for
-   *     a request without a session token
+   * @param read {@code local}, {@code majority}, or {@code session}, which acts as {@code local}
+   *     for a request without a session token
    */
   public record Levels(String write, String read) {
     /** The default: local writes and local reads. */

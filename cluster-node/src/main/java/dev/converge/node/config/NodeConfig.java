@@ -189,7 +189,8 @@ public record NodeConfig(
    * @param resolver how concurrent writes to the same document are resolved
    * @param onDeleteUpdate which side wins when a delete and an update are concurrent
    * @param onCreateCreate how concurrent creations are resolved
-   * @param sealed the fields that devices encrypt, in which plaintext is rejected; {@code *} for all
+   * @param sealed the fields that devices encrypt, in which plaintext is rejected; {@code *} for
+   *     all
    */
   public record DocumentTypeConfig(
       Resolver resolver,

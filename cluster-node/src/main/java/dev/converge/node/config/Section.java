@@ -264,7 +264,10 @@ final class Section {
     String characters = System.getProperty("sun.jnu.encoding", "UTF-8");
     String rule = description;
     if (!characters.equals("UTF-8")) {
-      rule += " in the encoding of the locale, " + characters + " (set LC_ALL=C.UTF-8 to allow all characters)";
+      rule +=
+          " in the encoding of the locale, "
+              + characters
+              + " (set LC_ALL=C.UTF-8 to allow all characters)";
     }
     return ConfiguredPath.resolve(null, text(key, Section::isPath, rule, "invalid")).toPath();
   }

@@ -150,8 +150,9 @@ final class StorageKeys {
       for (String key : List.of("url", "user", "password")) {
         if (section.has(key)) {
           section.problem(
-              key, "applies only to kind = postgresql; embedded databases are always stored in"
-                + " converge.node.data-dir");
+              key,
+              "applies only to kind = postgresql; embedded databases are always stored in"
+                  + " converge.node.data-dir");
         }
       }
       section.finish();
@@ -167,7 +168,9 @@ final class StorageKeys {
     String user =
         section.text("user", text -> !text.isBlank(), "must be the name of a database user", "");
     String password =
-        section.has("password") ? section.text("password", text -> true, "must be a string", "") : "";
+        section.has("password")
+            ? section.text("password", text -> true, "must be a string", "")
+            : "";
     section.finish();
     return new DatabaseConfig(kind, url, user, password, durability);
   }

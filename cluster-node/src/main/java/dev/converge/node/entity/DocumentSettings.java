@@ -121,7 +121,8 @@ public final class DocumentSettings implements AutoCloseable {
             error -> {
               LOG.warn(
                   "cannot store the initial document settings; they will be requested again"
-                      + " at the next start", error);
+                      + " at the next start",
+                  error);
               return null;
             });
     if (!known.first().equals(before.first())) {

@@ -58,8 +58,7 @@ public final class Plugins {
       }
       return true;
     } catch (IOException e) {
-      LOG.error(
-          "skipping plugin {}: not a readable JAR file: {}", file, e.toString());
+      LOG.error("skipping plugin {}: not a readable JAR file: {}", file, e.toString());
       return false;
     }
   }

@@ -37,9 +37,7 @@ public final class ReadyMadeTypes {
   public static List<HostedType<?, ?, ?>> with(
       Map<String, DocumentTypeConfig> documents, ClassLoader plugins) {
     return with(
-        documents,
-        plugins,
-        problem -> LOG.error("skipping a custom entity type: {}", problem));
+        documents, plugins, problem -> LOG.error("skipping a custom entity type: {}", problem));
   }
 
   static List<HostedType<?, ?, ?>> with(

@@ -33,7 +33,8 @@ record Member(String name, Endpoint http, Endpoint remote) {
   static Member parse(String text) {
     String[] words = text.split(" ", -1);
     if (words.length != 3) {
-      throw new IllegalArgumentException("malformed node announcement from a cluster member: '" + text + "'");
+      throw new IllegalArgumentException(
+          "malformed node announcement from a cluster member: '" + text + "'");
     }
     return new Member(words[0], endpoint(words[1]), endpoint(words[2]));
   }

@@ -8,8 +8,9 @@ public enum Cause {
   FENCED("this incarnation is fenced and can no longer write; restart the node"),
   DISK_FULL("the disk is full; writes resume when space is freed"),
   DATABASE_UNAVAILABLE("the database cannot commit; writes resume when it recovers"),
-  CHECKING("the journal may be missing its latest commits; the node is verifying it"
-      + " against the other members"),
+  CHECKING(
+      "the journal may be missing its latest commits; the node is verifying it"
+          + " against the other members"),
   JOINING("the node has not joined a replica set yet"),
   MEMORY_EXHAUSTED(
       "the heap is more than 85 % full after garbage collection, so the store"

@@ -40,7 +40,8 @@ public record EventDecoder<E>(EntityType<?, E, ?> type, int schemaVersion)
       }
       return event;
     } catch (WireException | IllegalArgumentException e) {
-      throw new BadInputException("event " + record.dot() + " cannot be decoded: " + e.getMessage());
+      throw new BadInputException(
+          "event " + record.dot() + " cannot be decoded: " + e.getMessage());
     }
   }
 

@@ -89,14 +89,20 @@ public record HistoryFile(String type, String id, List<EventRecord> events) {
     }
     if (first.path("version").asInt() != VERSION) {
       throw new BadInputException(
-          "the file has format version " + first.path("version") + ", but this release reads only version " + VERSION);
+          "the file has format version "
+              + first.path("version")
+              + ", but this release reads only version "
+              + VERSION);
     }
     List<EventRecord> events = new ArrayList<>();
     for (JsonNode line = reading.next(); line != null; line = reading.next()) {
       if (line.has("events")) {
         if (line.get("events").asLong() != events.size()) {
           throw new BadInputException(
-              "the file is incomplete: it contains " + events.size() + " events instead of " + line.get("events"));
+              "the file is incomplete: it contains "
+                  + events.size()
+                  + " events instead of "
+                  + line.get("events"));
         }
         return new HistoryFile(first.get("type").textValue(), first.get("id").textValue(), events);
       }

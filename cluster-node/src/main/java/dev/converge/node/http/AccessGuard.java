@@ -228,7 +228,8 @@ final class AccessGuard {
             .filter(session -> tls.get().isNode(session.getSession()))
             .isEmpty()) {
       throw new Problem(
-          ProblemType.NODES_ONLY, "this route is for cluster nodes and requires a node certificate");
+          ProblemType.NODES_ONLY,
+          "this route is for cluster nodes and requires a node certificate");
     }
   }
 

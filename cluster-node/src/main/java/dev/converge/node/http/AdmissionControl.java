@@ -125,7 +125,8 @@ final class AdmissionControl {
     if (retryAfter > 0) {
       metrics.overloaded("queue-time");
       throw Problem.overloaded(
-          pending + " commands and reads are queued, more than this node can complete within"
+          pending
+              + " commands and reads are queued, more than this node can complete within"
               + " converge.http.max-queue-time",
           retryAfter);
     }

@@ -58,8 +58,9 @@ final class BackupRoutes {
         .thenCompose(
             status -> {
               if (status.phase().equals("joining")) {
-                throw Problem.unavailable("this node is still joining and does not have all data yet; retry later or"
-                    + " back up another node");
+                throw Problem.unavailable(
+                    "this node is still joining and does not have all data yet; retry later or"
+                        + " back up another node");
               }
               return isComplete
                   ? replicas.catchUp(limit).thenApply(done -> status)

@@ -100,7 +100,8 @@ record Call(
     unknown.removeAll(all);
     if (!unknown.isEmpty()) {
       throw Problem.badParameter(
-          unknown.iterator().next(), "unknown query parameter " + unknown + "; supported parameters: " + all);
+          unknown.iterator().next(),
+          "unknown query parameter " + unknown + "; supported parameters: " + all);
     }
   }
 

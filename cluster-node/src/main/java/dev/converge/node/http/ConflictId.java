@@ -35,6 +35,7 @@ record ConflictId(String type, String entity, Dot dot) {
     } catch (IllegalArgumentException e) {
       // said below
     }
-    throw Problem.notFound("conflict '" + text + "' not found; GET /v1/conflicts lists open conflicts");
+    throw Problem.notFound(
+        "conflict '" + text + "' not found; GET /v1/conflicts lists open conflicts");
   }
 }

@@ -77,7 +77,9 @@ final class DeviceRoutes {
               JsonNode first = page.path("devices").path(0);
               if (!first.path("device").asText().equals(device)) {
                 throw Problem.notFound(
-                    "device '" + device + "' not found: it is not enrolled and has not synced recently");
+                    "device '"
+                        + device
+                        + "' not found: it is not enrolled and has not synced recently");
               }
               return Answers.json(first);
             });
@@ -131,7 +133,8 @@ final class DeviceRoutes {
     }
     if (latest.isPresent() && until.isAfter(latest.get())) {
       throw new Problem(
-          ProblemType.FORBIDDEN, "'until' must not be later than " + latest.get() + " for your token");
+          ProblemType.FORBIDDEN,
+          "'until' must not be later than " + latest.get() + " for your token");
     }
     return Optional.of(until.truncatedTo(ChronoUnit.MILLIS));
   }

@@ -128,7 +128,9 @@ final class EntityLevels {
       default ->
           throw Problem.badParameter(
               "consistency",
-              "query parameter 'consistency' must be local, session or majority, not '" + level + "'");
+              "query parameter 'consistency' must be local, session or majority, not '"
+                  + level
+                  + "'");
     };
   }
 

@@ -110,8 +110,7 @@ final class FeedRoutes {
       return CompletableFuture.completedFuture(FeedCursor.parse(from));
     } catch (IllegalArgumentException e) {
       throw Problem.badParameter(
-          "from",
-          "'from' must be start, end, or a cursor from this feed: " + e.getMessage());
+          "from", "'from' must be start, end, or a cursor from this feed: " + e.getMessage());
     }
   }
 

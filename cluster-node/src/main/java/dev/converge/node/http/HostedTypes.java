@@ -79,6 +79,7 @@ final class HostedTypes {
     return find(name)
         .orElseThrow(
             () ->
-                Problem.notFound("entity type '" + name + "' not found; available types: " + types.keySet()));
+                Problem.notFound(
+                    "entity type '" + name + "' not found; available types: " + types.keySet()));
   }
 }

@@ -272,8 +272,10 @@ public final class HttpServer {
     int limit = connections.limitFor(caller, maxUnderWay);
     if (others >= limit) {
       metrics.overloaded("requests");
-      throw Problem.tooMany(limit + " requests are already in progress on this node; retry later or use another"
-          + " node");
+      throw Problem.tooMany(
+          limit
+              + " requests are already in progress on this node; retry later or use another"
+              + " node");
     }
   }
 
@@ -307,7 +309,12 @@ public final class HttpServer {
               (name, all) -> {
                 if (all.size() > 1) {
                   throw Problem.badParameter(
-                      name, "query parameter '" + name + "' must be given once, but appears " + all.size() + " times");
+                      name,
+                      "query parameter '"
+                          + name
+                          + "' must be given once, but appears "
+                          + all.size()
+                          + " times");
                 }
                 values.put(name, all.get(0));
               });

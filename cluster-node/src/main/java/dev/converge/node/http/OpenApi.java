@@ -49,8 +49,10 @@ final class OpenApi {
         .putObject("info")
         .put("title", "Converge")
         .put("version", "1")
-        .put("description", "Active-active replicated state: a CRDT key-value store and event-sourced"
-            + " entities.");
+        .put(
+            "description",
+            "Active-active replicated state: a CRDT key-value store and event-sourced"
+                + " entities.");
     document.putArray("servers").addObject().put("url", "/");
     ObjectNode paths = document.putObject("paths");
     Map<String, ObjectNode> schemas = new TreeMap<>(ApiTable.schemas());
@@ -80,8 +82,10 @@ final class OpenApi {
         .putObject(TOKEN)
         .put("type", "http")
         .put("scheme", "bearer")
-        .put("description", "Required if the node has authentication enabled. Create a token with"
-            + " ./converge token create");
+        .put(
+            "description",
+            "Required if the node has authentication enabled. Create a token with"
+                + " ./converge token create");
     return document;
   }
 
@@ -135,7 +139,9 @@ final class OpenApi {
       ObjectNode refusal =
           responses
               .putObject("429")
-              .put("description", "The node is overloaded or a limit was exceeded; the request was not executed");
+              .put(
+                  "description",
+                  "The node is overloaded or a limit was exceeded; the request was not executed");
       refusal
           .putObject("headers")
           .putObject("Retry-After")
@@ -144,7 +150,10 @@ final class OpenApi {
           .put("type", "integer");
       content(refusal, "application/problem+json", Schemas.named("Problem"));
     }
-    ObjectNode problem = responses.putObject("default").put("description", "An error, as problem details (RFC 9457)");
+    ObjectNode problem =
+        responses
+            .putObject("default")
+            .put("description", "An error, as problem details (RFC 9457)");
     content(problem, "application/problem+json", Schemas.named("Problem"));
   }
 
@@ -169,8 +178,9 @@ final class OpenApi {
     return switch (status) {
       case "101" -> "Switched to the WebSocket protocol";
       case "201" -> "Created";
-      case "202" -> "Accepted: the operation has started, or the write is committed locally but"
-          + " has not reached the requested consistency level";
+      case "202" ->
+          "Accepted: the operation has started, or the write is committed locally but"
+              + " has not reached the requested consistency level";
       case "204" -> "Success, without a response body";
       case "301" -> "Moved permanently to the URL in the Location header";
       default -> "Success";

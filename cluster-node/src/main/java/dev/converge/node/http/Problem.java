@@ -145,7 +145,8 @@ final class Problem extends RuntimeException {
   static Problem overloaded(String cause, long retryAfterSeconds) {
     return new Problem(
             ProblemType.OVERLOADED,
-            cause + "; the request was not executed. Retry after the Retry-After delay, or use"
+            cause
+                + "; the request was not executed. Retry after the Retry-After delay, or use"
                 + " another node")
         .withHeader(RawHeader.create("Retry-After", Long.toString(retryAfterSeconds)));
   }

@@ -57,7 +57,11 @@ final class Rates {
     Duration wait = requests.get().take(name, System.nanoTime());
     if (!wait.isZero()) {
       throw tooOften(
-          "requests " + name + " exceed the rate limit of " + config.rate() + " per second (converge.http.rate)",
+          "requests "
+              + name
+              + " exceed the rate limit of "
+              + config.rate()
+              + " per second (converge.http.rate)",
           wait);
     }
   }
@@ -75,7 +79,8 @@ final class Rates {
     if (wait.isZero()) {
       return refusal;
     }
-    // The JavaScript client, including released versions, matches on "wrong tokens". Keep both words.
+    // The JavaScript client, including released versions, matches on "wrong tokens". Keep both
+    // words.
     String detail =
         "more than %d wrong tokens were sent from your address within a minute: %s"
             .formatted(WRONG_TOKENS, refusal.getMessage());

@@ -43,7 +43,8 @@ final class RecordingRoutes {
   private CompletionStage<HttpResponse> get(Call call) {
     call.onlyQuery("seconds", "prefix", "limit");
     if (call.query("seconds", "").isEmpty()) {
-      throw Problem.badParameter("seconds", "query parameter 'seconds' is required, for example ?seconds=60");
+      throw Problem.badParameter(
+          "seconds", "query parameter 'seconds' is required, for example ?seconds=60");
     }
     Duration time = Duration.ofSeconds(call.number("seconds", 1, 1, MOST_SECONDS));
     int writes = call.number("limit", MOST_WRITES, 1, MOST_WRITES);

@@ -80,7 +80,10 @@ final class RelayRoutes {
     String node = call.path().getOrDefault("node", "");
     for (String header : NOT_RELAYED) {
       if (call.header(header).isPresent()) {
-        throw Problem.badRequest("the header " + header + " cannot be relayed; send the request directly to the target node");
+        throw Problem.badRequest(
+            "the header "
+                + header
+                + " cannot be relayed; send the request directly to the target node");
       }
     }
     if (node.equals(config.name())) {
@@ -127,7 +130,10 @@ final class RelayRoutes {
         .orElseThrow(
             () ->
                 Problem.notFound(
-                    config.name() + " has no address for node '" + name + "'; add it to converge.peers"));
+                    config.name()
+                        + " has no address for node '"
+                        + name
+                        + "'; add it to converge.peers"));
   }
 
   /** Makes the client at first use: it has a thread, and most nodes never relay. */
@@ -143,7 +149,8 @@ final class RelayRoutes {
     for (Map.Entry<String, String> part : call.path().entrySet()) {
       if (part.getValue().matches("\\.{0,2}")) {
         // The peer would shorten the path, and come to another route.
-        throw Problem.badParameter(part.getKey(), "'" + part.getValue() + "' is not a valid path segment");
+        throw Problem.badParameter(
+            part.getKey(), "'" + part.getValue() + "' is not a valid path segment");
       }
       path = path.replace("{" + part.getKey() + "}", encoded(part.getValue()));
     }
@@ -162,7 +169,8 @@ final class RelayRoutes {
     if (Failures.cause(error) instanceof StreamLimitReachedException) {
       return new Problem(
           ProblemType.VALUE_TOO_LARGE,
-          peer.name() + " executed the request, but the response is too large to relay; read from"
+          peer.name()
+              + " executed the request, but the response is too large to relay; read from"
               + " that node directly");
     }
     String detail = peer.name() + " is unreachable from " + config.name() + " at " + peer.http();

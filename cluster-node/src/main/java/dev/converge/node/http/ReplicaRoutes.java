@@ -60,12 +60,15 @@ final class ReplicaRoutes {
     String remote = fields.text("remote");
     fields.end();
     if (!name.matches("[A-Za-z0-9._-]{1,64}") || !remote.matches("[^\\s/]{1,255}:\\d{1,5}")) {
-      throw Problem.badRequest("field 'name' must be a valid node name, and field 'remote' must be host:port");
+      throw Problem.badRequest(
+          "field 'name' must be a valid node name, and field 'remote' must be host:port");
     }
     if (!secret.accepts(name + " " + remote, call.header(PeerHttp.SIGNATURE_HEADER).orElse(""))) {
       throw new Problem(
           ProblemType.NODES_ONLY,
-          "the join request from '" + name + "' is not signed with this node's converge.link.secret");
+          "the join request from '"
+              + name
+              + "' is not signed with this node's converge.link.secret");
     }
     replicas.introduce(name, remote);
     return view();

@@ -121,14 +121,18 @@ final class RequestBody {
     return cause instanceof TimeoutException
         ? new Problem(
             ProblemType.REQUEST_TIMEOUT,
-            "the request body was not received within " + TIME.toSeconds() + " s; the request was not executed")
+            "the request body was not received within "
+                + TIME.toSeconds()
+                + " s; the request was not executed")
         : error;
   }
 
   private Problem tooLarge() {
     return new Problem(
         ProblemType.BODY_TOO_LARGE,
-        "the request body exceeds " + max + " bytes; send a smaller body or raise converge.http.max-body");
+        "the request body exceeds "
+            + max
+            + " bytes; send a smaller body or raise converge.http.max-body");
   }
 
   private byte[] unpacked(HttpRequest request, ByteString bytes, LongPredicate reserve) {

@@ -158,7 +158,8 @@ final class Router {
       return new Match(new Route(method, pattern, Access.OPEN, handler, false), Map.of());
     }
     throw new Problem(
-            ProblemType.METHOD_NOT_ALLOWED, method + " is not allowed for this path; allowed methods: " + others)
+            ProblemType.METHOD_NOT_ALLOWED,
+            method + " is not allowed for this path; allowed methods: " + others)
         .withHeader(allow(others));
   }
 

@@ -41,7 +41,11 @@ final class ScopeCheck {
     if (!who.scopes().isAll()) {
       throw new Problem(
           ProblemType.FORBIDDEN,
-          "'" + who.name() + "' has restricted scopes, but " + what + " requires access to all data");
+          "'"
+              + who.name()
+              + "' has restricted scopes, but "
+              + what
+              + " requires access to all data");
     }
   }
 
@@ -52,7 +56,9 @@ final class ScopeCheck {
   }
 
   private static String entities(Scopes scopes) {
-    return scopes.types().isEmpty() ? "no entities" : "only entities in the scope " + or(scopes.types());
+    return scopes.types().isEmpty()
+        ? "no entities"
+        : "only entities in the scope " + or(scopes.types());
   }
 
   private static String or(List<String> names) {

@@ -141,7 +141,10 @@ final class StatusRoutes {
               }
             });
     if (health.isDiskLow()) {
-      add(alarms, "disk-low", health.disk().orElseThrow() + "; free up space before writes are rejected");
+      add(
+          alarms,
+          "disk-low",
+          health.disk().orElseThrow() + "; free up space before writes are rejected");
     }
   }
 

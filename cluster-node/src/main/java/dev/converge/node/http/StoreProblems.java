@@ -69,7 +69,10 @@ final class StoreProblems {
   static <T, R> BiFunction<@Nullable T, @Nullable Throwable, R> orElse(Function<T, R> success) {
     return (value, error) -> {
       if (error != null || value == null) {
-        throw of(error == null ? new IllegalStateException("the store returned neither a value nor an error") : error);
+        throw of(
+            error == null
+                ? new IllegalStateException("the store returned neither a value nor an error")
+                : error);
       }
       return success.apply(value);
     };

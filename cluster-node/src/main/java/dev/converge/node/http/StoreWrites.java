@@ -65,7 +65,8 @@ final class StoreWrites {
     Consistency consistency = asked(call);
     String key = call.query("key", "");
     if (key.isEmpty()) {
-      throw Problem.badParameter("key", "query parameter 'key' is required and must name the key to delete");
+      throw Problem.badParameter(
+          "key", "query parameter 'key' is required and must name the key to delete");
     }
     ScopeCheck.key(call.who(), key);
     return delete(key, consistency).thenApply(done -> answer(call, done));

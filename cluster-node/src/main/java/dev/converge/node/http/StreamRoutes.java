@@ -169,7 +169,8 @@ final class StreamRoutes {
     if (text.length() <= MAX_MESSAGE) {
       return Optional.of(text);
     }
-    end.because(WebSocketEnd.TOO_LARGE, "a message must have at most " + MAX_MESSAGE + " characters");
+    end.because(
+        WebSocketEnd.TOO_LARGE, "a message must have at most " + MAX_MESSAGE + " characters");
     return Optional.empty();
   }
 }

@@ -165,12 +165,13 @@ final class StreamSession {
       }
       if (subscriptions.containsKey(name)) {
         throw new BadInputException(
-            "subscription '" + name + "' already exists; use a unique name",
-            "subscribe");
+            "subscription '" + name + "' already exists; use a unique name", "subscribe");
       }
       if (subscriptions.size() >= MAX_SUBSCRIPTIONS) {
         throw Problem.tooMany(
-            "a connection is limited to " + MAX_SUBSCRIPTIONS + " subscriptions; open another connection");
+            "a connection is limited to "
+                + MAX_SUBSCRIPTIONS
+                + " subscriptions; open another connection");
       }
       if (!memory.tryAdd(followed.bytes)) {
         throw Problem.tooMany(

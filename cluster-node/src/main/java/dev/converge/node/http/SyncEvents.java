@@ -102,7 +102,11 @@ final class SyncEvents {
               if (!welcome.denied().isEmpty()) {
                 throw new Problem(
                     ProblemType.FORBIDDEN,
-                    "the token does not grant access to " + type + " " + call.query("prefix", "") + "...");
+                    "the token does not grant access to "
+                        + type
+                        + " "
+                        + call.query("prefix", "")
+                        + "...");
               }
               if (!welcome.types().containsKey(type)) {
                 throw Problem.badParameter("type", "entity type '" + type + "' not found");

@@ -109,7 +109,8 @@ final class SyncSocket {
   HttpResponse accept(Call call, WebSocketUpgrade upgrade) {
     call.onlyQuery("session");
     if (protocols(upgrade).noneMatch(Capabilities.SUBPROTOCOL::equals)) {
-      throw Problem.badRequest("the WebSocket handshake must request the subprotocol " + Capabilities.SUBPROTOCOL);
+      throw Problem.badRequest(
+          "the WebSocket handshake must request the subprotocol " + Capabilities.SUBPROTOCOL);
     }
     SyncLink link =
         gateway.link(Optional.ofNullable(call.query().get("session")), call.who(), "websocket");

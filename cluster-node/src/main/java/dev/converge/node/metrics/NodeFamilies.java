@@ -63,14 +63,25 @@ final class NodeFamilies {
     for (Cause cause : Cause.values()) {
       causes.put(cause.code(), bit(health.causes().containsKey(cause)));
     }
-    gauges("converge_node_not_ready", "1 for each current reason why the node is not ready.", "cause", causes);
+    gauges(
+        "converge_node_not_ready",
+        "1 for each current reason why the node is not ready.",
+        "cause",
+        causes);
     health
         .disk()
         .ifPresent(
             disk -> {
-              gauge("converge_disk_free_bytes", "Usable space for the data directory.", disk.free());
-              gauge("converge_disk_size_bytes", "Size of the data directory's file system.", disk.total());
-              gauge("converge_disk_low", "1 if the data directory's disk is almost full.", bit(disk.isLow()));
+              gauge(
+                  "converge_disk_free_bytes", "Usable space for the data directory.", disk.free());
+              gauge(
+                  "converge_disk_size_bytes",
+                  "Size of the data directory's file system.",
+                  disk.total());
+              gauge(
+                  "converge_disk_low",
+                  "1 if the data directory's disk is almost full.",
+                  bit(disk.isLow()));
             });
   }
 
@@ -101,7 +112,10 @@ final class NodeFamilies {
   private void entities(NodeState state) {
     EntitiesStatus entities = state.entities();
     gauge("converge_entities_live", "Entities in memory.", entities.live());
-    gauge("converge_entities_live_limit", "Maximum number of entities in memory.", entities.maxLive());
+    gauge(
+        "converge_entities_live_limit",
+        "Maximum number of entities in memory.",
+        entities.maxLive());
     gauge(
         "converge_entities_unsettled",
         "Entities in memory with events that are not final, or not known to be on all replicas.",
@@ -147,7 +161,8 @@ final class NodeFamilies {
 
   private void peers(NodeState state) {
     Collection<PeerStatus> peers = new TreeMap<>(state.peers()).values();
-    perPeer("converge_peer_up", "1 if the link to the peer is up.", peers, peer -> bit(peer.isUp()));
+    perPeer(
+        "converge_peer_up", "1 if the link to the peer is up.", peers, peer -> bit(peer.isUp()));
     perPeer(
         "converge_peer_rows_behind",
         "Rows of this replica's log that the peer has not acknowledged.",

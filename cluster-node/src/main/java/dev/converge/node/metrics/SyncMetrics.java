@@ -87,8 +87,9 @@ public final class SyncMetrics {
         Histogram.builder()
             .name("converge_sync_latency")
             .unit(Unit.SECONDS)
-            .help("Time from a write on the device to its commit on this node, based on the"
-                + " device's clock.")
+            .help(
+                "Time from a write on the device to its commit on this node, based on the"
+                    + " device's clock.")
             .classicOnly()
             .classicUpperBounds(0.01, 0.1, 0.5, 1, 5, 30, 60, 600, 3_600, 86_400, 604_800)
             .register(registry);
@@ -126,8 +127,9 @@ public final class SyncMetrics {
     this.behind =
         Histogram.builder()
             .name("converge_sync_behind_rows")
-            .help("Journal rows by which a device's sync cursor is behind when it requests"
-                + " changes.")
+            .help(
+                "Journal rows by which a device's sync cursor is behind when it requests"
+                    + " changes.")
             .classicOnly()
             .classicUpperBounds(0, 10, 100, 1_000, 10_000, 100_000, 1_000_000)
             .register(registry);

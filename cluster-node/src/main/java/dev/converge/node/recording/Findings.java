@@ -53,8 +53,7 @@ public final class Findings {
     List<String> lines = new ArrayList<>();
     lines.add("messages  " + messages + ", ended by " + end);
     lines.add("writes    " + sameWrites + " replayed with the same outcome");
-    skipped.forEach(
-        (why, writes) -> lines.add("          " + writes + " skipped: " + why));
+    skipped.forEach((why, writes) -> lines.add("          " + writes + " skipped: " + why));
     lines.add("entities  " + sameEntities + " end in the same state");
     lines.addAll(differences);
     lines.add(

@@ -78,7 +78,9 @@ public final class TrafficReplay {
       }
     }
     throw new BadInputException(
-        "the recording is truncated after line " + number + "; record again, and wait until the recording completes");
+        "the recording is truncated after line "
+            + number
+            + "; record again, and wait until the recording completes");
   }
 
   /** Takes a line, and tells whether it is the last. */

@@ -113,7 +113,9 @@ public final class CertificateAuthority {
   private static String checked(String name) {
     if (!name.matches(NAME) || name.equals("ca")) {
       throw new IllegalArgumentException(
-          "invalid certificate name '" + name + "': use 1 to 64 characters of [A-Za-z0-9._-]; the name ca is reserved");
+          "invalid certificate name '"
+              + name
+              + "': use 1 to 64 characters of [A-Za-z0-9._-]; the name ca is reserved");
     }
     return name;
   }

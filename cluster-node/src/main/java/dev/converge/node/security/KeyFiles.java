@@ -50,7 +50,8 @@ record KeyFiles(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
     }
     Instant end = own.getNotAfter().toInstant();
     if (end.isBefore(Instant.now())) {
-      throw new IOException(files.certificate() + " expired at " + end + "; replace the certificate");
+      throw new IOException(
+          files.certificate() + " expired at " + end + "; replace the certificate");
     }
     return new KeyFiles(chain, key, authorities);
   }
@@ -88,7 +89,8 @@ record KeyFiles(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
   }
 
   private static IOException unreadable(Path file, Exception e) {
-    return new IOException(file + " contains a PEM block that cannot be parsed: " + e.getMessage(), e);
+    return new IOException(
+        file + " contains a PEM block that cannot be parsed: " + e.getMessage(), e);
   }
 
   /** Returns all certificates of a PEM file; at least one. */

@@ -322,7 +322,9 @@ public final class NodeTls implements ConnectionTls {
     private void requireNode(X509Certificate[] chain) throws CertificateException {
       if (onlyNodes && !names.isNode(chain[0])) {
         throw refuse(
-            chain[0], "its certificate is not a node certificate; see converge.security.tls.nodes", null);
+            chain[0],
+            "its certificate is not a node certificate; see converge.security.tls.nodes",
+            null);
       }
     }
 

@@ -131,8 +131,10 @@ final class WatchedKeys {
       failures.incrementAndGet();
       if (!trouble.equals(e.getMessage())) {
         trouble = String.valueOf(e.getMessage());
-        LOG.error("Cannot reload the files of converge.security.tls; the previous ones remain in"
-                + " use: {}", trouble);
+        LOG.error(
+            "Cannot reload the files of converge.security.tls; the previous ones remain in"
+                + " use: {}",
+            trouble);
       }
     }
   }

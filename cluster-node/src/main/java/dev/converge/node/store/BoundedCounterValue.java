@@ -57,7 +57,8 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
   private static void check(DotFun<?> store) {
     for (Map.Entry<Dot, ?> e : store) {
       if (!(e.getValue() instanceof RightsRow row) || row.births().last() > e.getKey().sequence()) {
-        throw new IllegalArgumentException("the value at " + e.getKey() + " is not a bounded counter row");
+        throw new IllegalArgumentException(
+            "the value at " + e.getKey() + " is not a bounded counter row");
       }
     }
   }
@@ -193,7 +194,8 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
    */
   public BoundedCounterValue transfer(ReplicaId from, ReplicaId to, BigInteger by) {
     if (from.equals(to)) {
-      throw new IllegalArgumentException("rights must be transferred to another replica, but both replicas are " + to);
+      throw new IllegalArgumentException(
+          "rights must be transferred to another replica, but both replicas are " + to);
     }
     requireRights(from, by);
     return write(from, row -> row.giving(to, by));

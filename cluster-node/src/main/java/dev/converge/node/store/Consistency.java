@@ -39,7 +39,8 @@ public record Consistency(Level level, Duration timeout) {
    */
   public Consistency {
     if (level != Level.LOCAL && (timeout.isNegative() || timeout.isZero())) {
-      throw new IllegalArgumentException("the timeout must be positive for majority and all, but was " + timeout);
+      throw new IllegalArgumentException(
+          "the timeout must be positive for majority and all, but was " + timeout);
     }
   }
 

@@ -114,7 +114,8 @@ public interface DistributedData {
    */
   default Subscription subscribePrefix(
       String prefix, Consumer<Change> listener, IntConsumer present) {
-    throw new UnsupportedOperationException(getClass() + " does not support signaling the end of the initial keys");
+    throw new UnsupportedOperationException(
+        getClass() + " does not support signaling the end of the initial keys");
   }
 
   /**

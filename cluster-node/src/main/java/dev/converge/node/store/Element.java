@@ -26,7 +26,8 @@ public sealed interface Element extends Comparable<Element> {
      */
     public Text {
       if (!Json.isWellFormed(value)) {
-        throw new IllegalArgumentException("the string contains an unpaired surrogate, which is not valid Unicode");
+        throw new IllegalArgumentException(
+            "the string contains an unpaired surrogate, which is not valid Unicode");
       }
     }
 

@@ -29,7 +29,7 @@ public final class NoRightsException extends StoreException {
             + (isAll
                 ? ""
                 : "; rights from before its last start, and rights transferred to it,"
-                        + " become usable once it has synchronized with all other nodes"));
+                    + " become usable once it has synchronized with all other nodes"));
     this.wanted = wanted;
     this.rights = rights;
   }

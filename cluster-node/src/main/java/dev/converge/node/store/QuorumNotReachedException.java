@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Too few nodes responded within the timeout. A write is still committed on this node and will be
- * replicated; {@link #again} resumes waiting for it without repeating it. A read can be retried,
- * or made with {@link Consistency#LOCAL}.
+ * replicated; {@link #again} resumes waiting for it without repeating it. A read can be retried, or
+ * made with {@link Consistency#LOCAL}.
  *
  * <p>At any consistency level, a write is {@linkplain #isPending pending} instead of committed if
  * this node's database failed before the write was saved.
@@ -129,7 +129,8 @@ public final class QuorumNotReachedException extends StoreException {
    */
   public CompletionStage<Void> again(Duration timeout) {
     if (write == null) {
-      throw new IllegalStateException("only a write can be awaited again; retry this operation instead");
+      throw new IllegalStateException(
+          "only a write can be awaited again; retry this operation instead");
     }
     return write.again().apply(timeout);
   }

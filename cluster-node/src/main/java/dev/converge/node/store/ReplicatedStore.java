@@ -158,8 +158,8 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   }
 
   /**
-   * Returns a stage that completes with the cause when saving or key expiry has stopped permanently:
-   * an {@link Error} in a background thread, or a {@link
+   * Returns a stage that completes with the cause when saving or key expiry has stopped
+   * permanently: an {@link Error} in a background thread, or a {@link
    * dev.converge.pekko.journal.FencedException} if another process has opened the database. The
    * node must then stop.
    */

@@ -77,7 +77,8 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   private static void check(SequenceKind<?, ?> kind, DotFun<?> store) {
     for (Map.Entry<Dot, ?> e : store) {
       if (!(e.getValue() instanceof SequencePart<?> part) || part.kind() != kind) {
-        throw new IllegalArgumentException("the value at " + e.getKey() + " is not a part of a " + kind.name);
+        throw new IllegalArgumentException(
+            "the value at " + e.getKey() + " is not a part of a " + kind.name);
       }
     }
   }

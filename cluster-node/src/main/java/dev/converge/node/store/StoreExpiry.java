@@ -9,11 +9,12 @@ import java.util.Set;
 /**
  * The rules for deleting keys that are no longer written. Immutable.
  *
- * <p>A key expires when no node has changed it for the duration of its rule. Each node measures this
- * time on its own monotonic clock, from the last change that it observed from any node. Time counts
- * only while the node is running and in contact with all configured nodes that are not retired,
- * because an unreachable node may still be writing the key. A key therefore lives at least as long
- * as its rule specifies, and longer if a node is unreachable. Wall clocks are never compared.
+ * <p>A key expires when no node has changed it for the duration of its rule. Each node measures
+ * this time on its own monotonic clock, from the last change that it observed from any node. Time
+ * counts only while the node is running and in contact with all configured nodes that are not
+ * retired, because an unreachable node may still be writing the key. A key therefore lives at least
+ * as long as its rule specifies, and longer if a node is unreachable. Wall clocks are never
+ * compared.
  *
  * <p>Expiry deletes only what the node has observed, so a concurrent write survives.
  *
@@ -44,7 +45,8 @@ public record StoreExpiry(List<Rule> rules, Set<String> peers) {
      */
     public Rule {
       if (after.compareTo(LEAST) < 0) {
-        throw new IllegalArgumentException("the expiry time must be at least 100 ms, but was " + after);
+        throw new IllegalArgumentException(
+            "the expiry time must be at least 100 ms, but was " + after);
       }
     }
   }
@@ -58,7 +60,8 @@ public record StoreExpiry(List<Rule> rules, Set<String> peers) {
     Set<String> prefixes = new HashSet<>();
     for (Rule rule : rules) {
       if (!prefixes.add(rule.prefix())) {
-        throw new IllegalArgumentException("duplicate expiry rule for the prefix '" + rule.prefix() + "'");
+        throw new IllegalArgumentException(
+            "duplicate expiry rule for the prefix '" + rule.prefix() + "'");
       }
     }
     if (rules.size() > MAX_RULES) {

@@ -7,8 +7,8 @@ package dev.converge.node.store;
  * single write has to fit into a message.
  *
  * @param valueBytes the maximum size of one key's value. A value that already exceeds it, because
- *     the limit was lowered or nodes wrote concurrently, can still be read and deleted, entirely
- *     or in part
+ *     the limit was lowered or nodes wrote concurrently, can still be read and deleted, entirely or
+ *     in part
  * @param writeBytes the maximum size of a single write; must be well below {@code
  *     pekko.remote.artery.advanced.maximum-frame-size}
  * @param keys the maximum number of keys; keys replicated from other nodes are accepted beyond it

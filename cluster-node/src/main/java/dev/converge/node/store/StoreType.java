@@ -194,7 +194,8 @@ public final class StoreType<V extends CausalCrdt<V>> {
                 if (!Json.isWellFormed(text)) {
                   throw new BadInputException(
                       "field 'text' contains an unpaired surrogate, which is not valid"
-                          + " Unicode", "text");
+                          + " Unicode",
+                      "text");
                 }
                 TextUnits units = TextUnits.of(f);
                 return at(f, (v, w, index) -> v.insert(w, units.position(v::content, index), text));
@@ -293,7 +294,8 @@ public final class StoreType<V extends CausalCrdt<V>> {
       try {
         return step.apply(value, writer, index);
       } catch (IndexOutOfBoundsException e) {
-        throw new BadInputException("out of range for this node's current value: " + e.getMessage(), "index");
+        throw new BadInputException(
+            "out of range for this node's current value: " + e.getMessage(), "index");
       }
     };
   }
@@ -443,7 +445,13 @@ public final class StoreType<V extends CausalCrdt<V>> {
     Reader<V> reader = operations.get(name);
     if (reader == null) {
       throw new BadInputException(
-          "type " + name() + " has no operation '" + name + "'; valid operations are " + operations.keySet(), "op");
+          "type "
+              + name()
+              + " has no operation '"
+              + name
+              + "'; valid operations are "
+              + operations.keySet(),
+          "op");
     }
     Mutation<V> mutation = reader.read(fields);
     fields.end();
@@ -480,7 +488,8 @@ public final class StoreType<V extends CausalCrdt<V>> {
     if (store instanceof DotMap<?, ?> map) {
       for (Map.Entry<?, ? extends DotStore> e : map) {
         if (keys == null || !keys.isInstance(e.getKey())) {
-          throw new IllegalArgumentException("'" + e.getKey() + "' is not a valid key in type " + name());
+          throw new IllegalArgumentException(
+              "'" + e.getKey() + "' is not a valid key in type " + name());
         }
         checkContents(e.getValue());
       }

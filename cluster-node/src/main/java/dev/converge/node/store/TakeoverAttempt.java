@@ -93,7 +93,8 @@ final class TakeoverAttempt {
       throw refused("it has no rights");
     }
     if (!counter.knowsItself(self)) {
-      throw refused("node " + self + " has not synchronized with all other nodes since it started; retry");
+      throw refused(
+          "node " + self + " has not synchronized with all other nodes since it started; retry");
     }
     BigInteger steps = before.testBit(0) ? BigInteger.TWO : BigInteger.ONE;
     claim = before.add(steps);
@@ -106,7 +107,10 @@ final class TakeoverAttempt {
     for (ReplicaId other : ledger.claimants(from)) {
       if (!other.equals(writer.replica()) && !isRetired.test(other.name())) {
         refusal =
-            refused("node " + other + " is already taking them over; retry, on that node if the error persists");
+            refused(
+                "node "
+                    + other
+                    + " is already taking them over; retry, on that node if the error persists");
         return withdraw(counter, writer);
       }
     }

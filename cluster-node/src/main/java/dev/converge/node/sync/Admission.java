@@ -172,13 +172,16 @@ final class Admission {
     Attempt attempt() {
       if (!writer.role().includes(Role.WRITE)) {
         return refused(
-            Frame.Problem.NOT_ALLOWED, "the token has the role read, but writing requires the role write");
+            Frame.Problem.NOT_ALLOWED,
+            "the token has the role read, but writing requires the role write");
       }
       if (!writer.scopes().hasEntity(item.type(), item.id())) {
         return refused(Frame.Problem.NOT_ALLOWED, Scoped.refusal(item.type(), item.id()).detail());
       }
       if (lacking != null && !parts.isTooLarge(sender(open), lacking)) {
-        return decided(Verdict.again(item.name(), Parts.MISSING, "the gateway does not have the command's parts", 0));
+        return decided(
+            Verdict.again(
+                item.name(), Parts.MISSING, "the gateway does not have the command's parts", 0));
       }
       HostedType<?, ?, ?> type = types.find(item.type());
       if (type == null) {
@@ -191,7 +194,8 @@ final class Admission {
       }
       if (lacking != null || size > limits.item()) {
         return refused(
-            Frame.Problem.TOO_LARGE, "the command exceeds the limit of " + limits.item() + " bytes");
+            Frame.Problem.TOO_LARGE,
+            "the command exceeds the limit of " + limits.item() + " bytes");
       }
       return isIntact
           ? parsed(type)

@@ -114,7 +114,8 @@ record Checkpoint(SessionToken token, @Nullable Page page, long time, int scopes
   static Checkpoint parse(String text) {
     String[] parts = text.split("\\.", -1);
     if (parts.length == 2 || parts.length > 4) {
-      throw new IllegalArgumentException("invalid sync cursor (checkpoint): it has " + parts.length + " parts");
+      throw new IllegalArgumentException(
+          "invalid sync cursor (checkpoint): it has " + parts.length + " parts");
     }
     SessionToken stamped = SessionToken.parse(parts[parts.length == 1 ? 0 : 1]);
     Optional<ReplicaId> stamp =

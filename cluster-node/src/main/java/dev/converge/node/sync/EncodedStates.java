@@ -261,11 +261,13 @@ final class EncodedStates {
   /** Refuses a state that would make devices refuse the whole message. */
   private static void requireReadable(JsonNode value, int depth) {
     if (value.isContainerNode() && depth > MAX_DEPTH) {
-      throw new IllegalStateException("its state is nested more than " + MAX_DEPTH + " levels deep");
+      throw new IllegalStateException(
+          "its state is nested more than " + MAX_DEPTH + " levels deep");
     }
     boolean mayBeLong = value.isBigDecimal() || (value.isBigInteger() && !value.canConvertToLong());
     if (mayBeLong && value.asText().length() > MAX_DIGITS) {
-      throw new IllegalStateException("its state contains a number with more than " + MAX_DIGITS + " digits");
+      throw new IllegalStateException(
+          "its state contains a number with more than " + MAX_DIGITS + " digits");
     }
     value.forEach(inner -> requireReadable(inner, depth + 1));
   }

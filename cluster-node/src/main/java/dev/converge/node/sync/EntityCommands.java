@@ -158,7 +158,8 @@ final class EntityCommands {
         .exceptionally(
             error -> {
               // The write may be stored, so it must not be refused.
-              throw new EntityUnavailableException("the entity's journal is temporarily unreadable", error);
+              throw new EntityUnavailableException(
+                  "the entity's journal is temporarily unreadable", error);
             });
   }
 
@@ -212,7 +213,8 @@ final class EntityCommands {
                 throw erased;
               }
               // The write is stored, so it must not be refused as a failure of the type's code.
-              throw new EntityUnavailableException("the entity's conflicts are temporarily unreadable", error);
+              throw new EntityUnavailableException(
+                  "the entity's conflicts are temporarily unreadable", error);
             });
   }
 

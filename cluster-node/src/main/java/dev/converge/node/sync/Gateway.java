@@ -210,7 +210,10 @@ public final class Gateway implements AutoCloseable {
     if (message.size() > MOST_FRAMES) {
       throw new FrameProblem(
           Frame.Problem.TOO_LARGE,
-          "a message may contain at most " + MOST_FRAMES + " frames, but this one has " + message.size(),
+          "a message may contain at most "
+              + MOST_FRAMES
+              + " frames, but this one has "
+              + message.size(),
           null);
     }
     long prefixes =
@@ -225,7 +228,10 @@ public final class Gateway implements AutoCloseable {
     if (prefixes > MOST_PREFIXES) {
       throw new FrameProblem(
           Frame.Problem.TOO_LARGE,
-          "a message may contain at most " + MOST_PREFIXES + " prefixes, but this one has " + prefixes,
+          "a message may contain at most "
+              + MOST_PREFIXES
+              + " prefixes, but this one has "
+              + prefixes,
           null);
     }
     return message;
@@ -281,7 +287,9 @@ public final class Gateway implements AutoCloseable {
       return say(
           Frame.Problem.of(
               Frame.Problem.TOO_LARGE,
-              "the response has reached the limit of " + limits.message() + " bytes; send fewer frames per message"));
+              "the response has reached the limit of "
+                  + limits.message()
+                  + " bytes; send fewer frames per message"));
     }
     if (frame instanceof Frame.Hello hello) {
       return handshakes.answer(exchange, hello).thenApply(List::of);

@@ -76,9 +76,9 @@ final class GatewaySession {
         Frame.Problem.UPGRADE_REQUIRED,
         hello.highest() < Frame.PROTOCOL
             ? "This application is too old for its servers. Install the latest version;"
-                    + " your changes are kept."
+                + " your changes are kept."
             : "The servers are older than this application. Your changes are kept until"
-                    + " the servers are upgraded.",
+                + " the servers are upgraded.",
         null,
         0,
         Frame.PROTOCOL);
@@ -176,10 +176,12 @@ final class GatewaySession {
     if (frame instanceof Frame.Unknown unknown) {
       return new Work.Say(
           Frame.Problem.of(
-              Frame.Problem.UNKNOWN_FRAME, "this gateway does not support the frame '" + unknown.name() + "'"));
+              Frame.Problem.UNKNOWN_FRAME,
+              "this gateway does not support the frame '" + unknown.name() + "'"));
     }
     return new Work.Say(
-        Frame.Problem.of(Frame.Problem.BAD_FRAME, "this frame type is sent by gateways, not by devices"));
+        Frame.Problem.of(
+            Frame.Problem.BAD_FRAME, "this frame type is sent by gateways, not by devices"));
   }
 
   /** Takes note of what stands here. */

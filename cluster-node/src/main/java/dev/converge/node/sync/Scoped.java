@@ -66,6 +66,7 @@ record Scoped(List<Filter> granted, List<Filter> denied) {
   /** Returns the problem of an entity outside the scopes. */
   static Frame.Problem refusal(String type, String id) {
     return Frame.Problem.of(
-        Frame.Problem.NOT_ALLOWED, "the token's scopes do not include " + (type + " " + id).strip());
+        Frame.Problem.NOT_ALLOWED,
+        "the token's scopes do not include " + (type + " " + id).strip());
   }
 }

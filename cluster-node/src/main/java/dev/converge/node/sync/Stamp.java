@@ -43,7 +43,8 @@ record Stamp(VersionVector rows, long time) {
   static List<Stamp> parse(String text) {
     String[] parts = text.isEmpty() ? new String[0] : text.split("\\.", -1);
     if (parts.length % 2 == 1 || parts.length > 2 * MOST) {
-      throw new IllegalArgumentException("invalid history token: it has " + parts.length + " parts");
+      throw new IllegalArgumentException(
+          "invalid history token: it has " + parts.length + " parts");
     }
     List<Stamp> stamps = new ArrayList<>();
     for (int i = 0; i < parts.length; i += 2) {

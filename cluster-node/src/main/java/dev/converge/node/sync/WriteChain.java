@@ -167,7 +167,12 @@ final class WriteChain {
             repeats < links.size()
                 && (!own.equals(earlier.get(i)) || own.stream().anyMatch(retried::contains));
         if (own.stream().anyMatch(this::isStuck) || (isOver && !isOther)) {
-          decided(Verdict.again(name, "own", "an earlier write from this device has not reached this node yet", 0));
+          decided(
+              Verdict.again(
+                  name,
+                  "own",
+                  "an earlier write from this device has not reached this node yet",
+                  0));
         } else {
           isLeft = true;
           hasChanged |= isOther && retried.add(name);

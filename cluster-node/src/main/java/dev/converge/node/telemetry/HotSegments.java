@@ -90,7 +90,8 @@ final class HotSegments {
     long received = nextReceived();
     Row row = page.removeFirst();
     if (row.event().schemaVersion() > TelemetryType.TYPE.events().newestVersion()) {
-      throw new WireException("the telemetry was written by a newer release; upgrade this node", null);
+      throw new WireException(
+          "the telemetry was written by a newer release; upgrade this node", null);
     }
     List<Reading> readings =
         manifest.summary.apply(TelemetryType.TYPE.events().decode(row.event().payload()));

@@ -54,7 +54,8 @@ final class Manifest {
   static Manifest decode(byte[] bytes) {
     JsonNode json = Json.read(bytes);
     if (json.required("form").asInt() != FORM) {
-      throw new IllegalArgumentException("the manifest was written by a newer release; upgrade this node");
+      throw new IllegalArgumentException(
+          "the manifest was written by a newer release; upgrade this node");
     }
     Manifest manifest = new Manifest();
     manifest.position = json.required("position").asLong();

@@ -144,8 +144,7 @@ public final class TelemetryService implements AutoCloseable {
       }
     } catch (IOException | RuntimeException e) {
       LOG.warn(
-          "cannot update the cold telemetry of {}, so its segments remain in the journal:"
-              + " {}",
+          "cannot update the cold telemetry of {}, so its segments remain in the journal:" + " {}",
           device,
           e.toString());
       return false;

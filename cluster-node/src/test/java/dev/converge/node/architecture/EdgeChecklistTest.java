@@ -18,7 +18,9 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the resource {@code edge-checklist.md} has all rows and names only existing tests. */
+/**
+ * Checks that the resource {@code edge-checklist.md} has all rows and names only existing tests.
+ */
 class EdgeChecklistTest {
   private static final Path ROOT = Path.of("..");
   private static final Path CHECKLIST =

@@ -48,7 +48,8 @@ class AddressesTest {
     Addresses named = addresses(environment);
     assertThat(named.all()).containsExactly(URI.create("https://a:1"), URI.create("https://b:2"));
     assertThat(named.token()).hasValue("secret");
-    assertThatThrownBy(named::one).hasMessageContaining("Specify the target node with exactly one --url");
+    assertThatThrownBy(named::one)
+        .hasMessageContaining("Specify the target node with exactly one --url");
 
     Path file = folder.resolve("token");
     Files.writeString(file, "other\n");

@@ -116,7 +116,9 @@ class HealthTest {
     assertThat(node.command()).isEqualTo(503);
     assertThat(node.update()).isEqualTo(507);
     assertThat(node.json("/v1/data/k").path("value").asInt()).isEqualTo(2);
-    assertThat(warnings()).filteredOn(line -> line.contains("writes are rejected until space is freed")).hasSize(1);
+    assertThat(warnings())
+        .filteredOn(line -> line.contains("writes are rejected until space is freed"))
+        .hasSize(1);
 
     disk.free();
     node.awaitReady();

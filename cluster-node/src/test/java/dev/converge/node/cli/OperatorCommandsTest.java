@@ -111,7 +111,8 @@ class OperatorCommandsTest {
     one.status = 409;
     one.answers.put("POST /v1/replicas/retire", "{\"detail\":\"two replicas need --force\"}");
     assertThat(run("retire", "node-2", "--url", one.url())).isEqualTo(1);
-    assertThat(err.toString()).isEqualToIgnoringNewLines("Retirement failed: two replicas need --force");
+    assertThat(err.toString())
+        .isEqualToIgnoringNewLines("Retirement failed: two replicas need --force");
   }
 
   @Test

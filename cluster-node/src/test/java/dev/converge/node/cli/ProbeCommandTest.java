@@ -86,7 +86,8 @@ class ProbeCommandTest {
         .as(out.toString())
         .isZero();
     String table = out.toString();
-    assertThat(table.lines().filter(line -> line.contains("sent its initial state after"))).hasSize(2);
+    assertThat(table.lines().filter(line -> line.contains("sent its initial state after")))
+        .hasSize(2);
     assertThat(table.lines().filter(line -> line.matches(".* (key|entity) +\\d+ ms .*\\d+ ms.*")))
         .hasSize(4);
     assertThat(get("http://127.0.0.1:" + freePort + "/metrics"))

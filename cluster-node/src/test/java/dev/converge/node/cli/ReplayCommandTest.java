@@ -40,7 +40,8 @@ class ReplayCommandTest {
   @Test
   void theFirstFormEndsTheSame() throws IOException {
     assertThat(replay(text -> text, "field-merge")).as("%s", out).isZero();
-    assertThat(out.toString()).contains("5 replayed with the same outcome", "4 end in the same state");
+    assertThat(out.toString())
+        .contains("5 replayed with the same outcome", "4 end in the same state");
   }
 
   @Test

@@ -205,7 +205,8 @@ class RestoredNodeTest {
     Map<String, Long> expected = fold(folder.resolve("first"), moment);
 
     assertThat(run("backup", "--check", file)).as(err.toString()).isZero();
-    assertThat(out.toString()).contains("Backup is intact: ", " of 8 entities and 1 keys, taken from node-1 at ");
+    assertThat(out.toString())
+        .contains("Backup is intact: ", " of 8 entities and 1 keys, taken from node-1 at ");
     Path h2 = config("node-1", "second", 0, "database.kind = h2, peers = [" + peer(2) + "]");
     assertThat(run("restore-from", file, "--config", h2.toString(), "--until", moment.toString()))
         .as(err.toString())
@@ -287,7 +288,8 @@ class RestoredNodeTest {
     HttpResponse<String> read =
         get(offset, "/v1/entities/counter/c1?read=session", "Converge-Context", seen);
     assertThat(read.statusCode()).isEqualTo(410);
-    assertThat(read.body()).contains("restored from a backup", "discard all session tokens and cursors");
+    assertThat(read.body())
+        .contains("restored from a backup", "discard all session tokens and cursors");
     assertThat(get(offset, "/v1/feed?from=" + cursor).statusCode()).isEqualTo(410);
     String device =
         "[{'frame':'hello','protocol':[1,1],'device':'phone','run':'a1','client':'test','now':0,'want':"

@@ -38,7 +38,9 @@ class StatusTest {
         StatusTable.lines(
             List.of(
                 new Answering(A, "node-1", true, "", "node-1", members, Optional.empty()),
-                new Silent(B, "is unreachable: connection failed; check the URL and that the node is running")));
+                new Silent(
+                    B,
+                    "is unreachable: connection failed; check the URL and that the node is running")));
 
     assertThat(lines)
         .containsExactly(
@@ -101,7 +103,8 @@ class StatusTest {
             forms(
                 new Forms(1, true, Map.of("node-1", 2, "node-2", 2)),
                 new Forms(1, false, Map.of("node-1", 1, "node-2", 2))))
-        .isEqualTo("format version: 1, all nodes read 2, held back at node-1 (converge.upgrade.hold)");
+        .isEqualTo(
+            "format version: 1, all nodes read 2, held back at node-1 (converge.upgrade.hold)");
     assertThat(
             forms(
                 new Forms(2, false, Map.of("node-1", 2, "node-2", 2)),
@@ -153,7 +156,9 @@ class StatusTest {
                   "node-1",
                   List.of(new Member("node-1", "Up", true), new Member("node-2", "Up", false)),
                   Optional.empty()),
-              new Silent(nowhere, "is unreachable: connection failed; check the URL and that the node is running"));
+              new Silent(
+                  nowhere,
+                  "is unreachable: connection failed; check the URL and that the node is running"));
     } finally {
       node.stop();
     }

@@ -122,7 +122,8 @@ class ClusterRuntimeTest {
     assertThatThrownBy(() -> one.runtime.remove("node-1")).hasMessageContaining("itself");
     assertThatThrownBy(() -> one.runtime.remove("node-9")).hasMessageContaining("not a member");
     assertThatThrownBy(() -> one.runtime.faults().cut(Set.of("node-9")))
-        .hasMessage("Cannot partition node-1 from node-9, which is not a peer; its peers are node-2");
+        .hasMessage(
+            "Cannot partition node-1 from node-9, which is not a peer; its peers are node-2");
     assertThatThrownBy(() -> ClusterRuntime.start(configs.get(0), ConfigFactory.empty(), List.of()))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("Cannot listen for cluster traffic on " + configs.get(0).remote());

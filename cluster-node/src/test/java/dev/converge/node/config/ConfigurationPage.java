@@ -58,7 +58,8 @@ final class ConfigurationPage {
           Map.entry("peers[].remote.port", "The peer's remoting port."),
           Map.entry("peers[].http.host", "The peer's HTTP address."),
           Map.entry("peers[].http.port", "The peer's HTTP port."),
-          Map.entry("entities.levels.NAME.write", "The write consistency level. Defaults to local."),
+          Map.entry(
+              "entities.levels.NAME.write", "The write consistency level. Defaults to local."),
           Map.entry(
               "entities.levels.NAME.read",
               "The read consistency level. Defaults to local. session waits for the events in the"
@@ -215,7 +216,8 @@ final class ConfigurationPage {
               .append("`\n\n");
           String said = sections.getOrDefault(section, "");
           page.append(said.isEmpty() || section.isEmpty() ? "" : said + "\n\n");
-          page.append("| Key | Default | Allowed values | Description |\n| --- | --- | --- | --- |\n");
+          page.append(
+              "| Key | Default | Allowed values | Description |\n| --- | --- | --- | --- |\n");
           rows.forEach(page::append);
         });
     return page.append(FOOT).toString();

@@ -67,7 +67,10 @@ class RecordedDevicesTest {
           .contains("\"hello\"", "\"refused\"")
           .doesNotContain(token, "cvg_", "\"device\":\"office\"");
       assertThat(replay(recording))
-          .contains("5 replayed with the same outcome", "4 end in the same state", "The replay matches the recording.");
+          .contains(
+              "5 replayed with the same outcome",
+              "4 end in the same state",
+              "The replay matches the recording.");
     }
   }
 
@@ -80,6 +83,7 @@ class RecordedDevicesTest {
     }
     String recording = live.text();
     assertThat(recording.contains("~parts")).isTrue();
-    assertThat(replay(recording)).contains("1 replayed with the same outcome", "The replay matches the recording.");
+    assertThat(replay(recording))
+        .contains("1 replayed with the same outcome", "The replay matches the recording.");
   }
 }

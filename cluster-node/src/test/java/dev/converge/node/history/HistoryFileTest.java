@@ -105,7 +105,8 @@ class HistoryFileTest {
         .hasMessageContaining("it contains 1 events instead of 2");
     assertThatThrownBy(() -> read(lines.get(0) + "\n{\"event\":\"AA==\"}"))
         .hasMessageContaining("line 2 is damaged");
-    assertThatThrownBy(() -> read(lines.get(0) + "\nx")).hasMessageContaining("line 2: invalid JSON");
+    assertThatThrownBy(() -> read(lines.get(0) + "\nx"))
+        .hasMessageContaining("line 2: invalid JSON");
     assertThatThrownBy(() -> read(whole.replace("\"version\":1", "\"version\":2")))
         .hasMessageContaining("version 2, but this release reads only version 1");
   }

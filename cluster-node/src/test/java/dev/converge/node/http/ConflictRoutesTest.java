@@ -204,7 +204,8 @@ class ConflictRoutesTest {
     Answer answer = requests.call("POST", "/v1/conflicts/" + foreign, "{'choose':'as-it-is'}");
     assertThat(answer.status()).isEqualTo(403);
     assertThat(answer.detail())
-        .isEqualTo("'shop' may write only entities in the scope counter:c/, but requested counter d");
+        .isEqualTo(
+            "'shop' may write only entities in the scope counter:c/, but requested counter d");
     assertThat(decide("'as-it-is'").status()).isEqualTo(200);
   }
 }

@@ -99,7 +99,8 @@ class RatesAndAuditTest {
       }
       assertThat(answer.statusCode()).isEqualTo(429);
       assertThat(answer.headers().firstValue("Retry-After")).hasValue("1");
-      assertThat(answer.body()).contains("requests by a reader exceed the rate limit of 1 per second");
+      assertThat(answer.body())
+          .contains("requests by a reader exceed the rate limit of 1 per second");
       assertThat(ask(server, "GET", "/data/mine", "write").statusCode()).isEqualTo(200);
       assertThat(ask(server, "GET", "/open", "read").statusCode()).isEqualTo(200);
     }

@@ -111,7 +111,8 @@ class StreamRoutesTest {
               socket.sendBinary(ByteBuffer.wrap(new byte[3]), true).join();
             });
     assertThat(binary.poll(10, TimeUnit.SECONDS)).contains("\"subscription\":\"k\"");
-    assertThat(binary.poll(10, TimeUnit.SECONDS)).isEqualTo("1003 only text messages are supported");
+    assertThat(binary.poll(10, TimeUnit.SECONDS))
+        .isEqualTo("1003 only text messages are supported");
 
     String tooLong = " ".repeat(16_384) + subscribe;
     String reason = "1009 a message must have at most 16384 characters";

@@ -79,7 +79,11 @@ class KeyFilesTest {
 
   @Test
   void aCertificateAndTheKeyOfAnotherDoNotPass() {
-    refuses("node-1.crt", "node-2.key", "node-2.key does not match the first certificate", "node-1.crt");
+    refuses(
+        "node-1.crt",
+        "node-2.key",
+        "node-2.key does not match the first certificate",
+        "node-1.crt");
   }
 
   @Test

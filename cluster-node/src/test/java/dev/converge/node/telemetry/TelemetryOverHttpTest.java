@@ -228,7 +228,9 @@ class TelemetryOverHttpTest {
       await()
           .atMost(LIMIT)
           .untilAsserted(
-              () -> assertThat(sensor.status().problem()).contains("the token's scopes do not include"));
+              () ->
+                  assertThat(sensor.status().problem())
+                      .contains("the token's scopes do not include"));
       assertThat(flushed).isNotDone();
       assertThat(sensor.status().pending()).isOne();
     }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The codecs with which an actor system deserializes values. All codecs that {@code Codecs} can
- * compose are built in. Register custom codecs at startup, before other nodes send values that
- * need them. Thread-safe.
+ * compose are built in. Register custom codecs at startup, before other nodes send values that need
+ * them. Thread-safe.
  */
 public final class CodecRegistry implements Extension {
   private static final Id ID = new Id();

@@ -15,8 +15,8 @@ import org.apache.pekko.cluster.ddata.ReplicatedDelta;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapts a {@code converge-crdt} value to the Replicator of Pekko Distributed Data. Nodes
- * exchange the deltas returned by mutators, and occasionally the full state.
+ * Adapts a {@code converge-crdt} value to the Replicator of Pekko Distributed Data. Nodes exchange
+ * the deltas returned by mutators, and occasionally the full state.
  *
  * <pre>{@code
  * Key<ReplicatedValue<ORSet<String>>> tags = ReplicatedValue.key("tags");
@@ -64,8 +64,8 @@ public final class ReplicatedValue<V extends Crdt<V>>
   /**
    * Wraps an initial value, usually the empty one.
    *
-   * @param codec the codec for replication. Codecs from {@code Codecs} are resolved by name;
-   *     custom codecs must be {@linkplain CodecRegistry#add registered} on every node
+   * @param codec the codec for replication. Codecs from {@code Codecs} are resolved by name; custom
+   *     codecs must be {@linkplain CodecRegistry#add registered} on every node
    */
   public static <V extends Crdt<V>> ReplicatedValue<V> of(V value, CrdtCodec<V> codec) {
     return new ReplicatedValue<>(value, codec, null);

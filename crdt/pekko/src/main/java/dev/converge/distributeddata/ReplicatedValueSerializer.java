@@ -8,9 +8,9 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
- * Serializes a {@link ReplicatedValue} for replication and durable storage, using the value's
- * codec and the codec's name as the manifest. This artifact's {@code reference.conf} registers
- * it with Pekko.
+ * Serializes a {@link ReplicatedValue} for replication and durable storage, using the value's codec
+ * and the codec's name as the manifest. This artifact's {@code reference.conf} registers it with
+ * Pekko.
  */
 public final class ReplicatedValueSerializer extends SerializerWithStringManifest {
   /** Never changes: it is part of what is stored. */
@@ -46,7 +46,9 @@ public final class ReplicatedValueSerializer extends SerializerWithStringManifes
     CrdtCodec<?> codec = codecs.find(manifest);
     if (codec == null) {
       throw new NotSerializableException(
-          "codec '" + manifest + "' not found; register it with CodecRegistry.get(system).add at startup on every node");
+          "codec '"
+              + manifest
+              + "' not found; register it with CodecRegistry.get(system).add at startup on every node");
     }
     return decode(codec, bytes);
   }

@@ -1,6 +1,6 @@
 /**
- * Integrates the {@code converge-crdt} types with the Replicator of Pekko Distributed Data.
- * Start with {@link dev.converge.distributeddata.ReplicatedValue}.
+ * Integrates the {@code converge-crdt} types with the Replicator of Pekko Distributed Data. Start
+ * with {@link dev.converge.distributeddata.ReplicatedValue}.
  */
 @NullMarked
 package dev.converge.distributeddata;

@@ -1,8 +1,8 @@
 package dev.converge.crdt.algebra;
 
 /**
- * A state-based CRDT: a value that replicas modify independently and then merge. Formally, it
- * is an element of a join semilattice.
+ * A state-based CRDT: a value that replicas modify independently and then merge. Formally, it is an
+ * element of a join semilattice.
  *
  * <p>For all {@code a}, {@code b} and {@code c}, merging obeys these laws:
  *
@@ -16,8 +16,8 @@ package dev.converge.crdt.algebra;
  * <p>Replicas that have merged the same values are therefore equal, even if the values were
  * reordered, batched or duplicated.
  *
- * <p>A <em>mutator</em> never modifies its receiver. It returns a <em>delta</em>: a small value
- * of the same type that applies the operation when it is merged.
+ * <p>A <em>mutator</em> never modifies its receiver. It returns a <em>delta</em>: a small value of
+ * the same type that applies the operation when it is merged.
  *
  * <pre>{@code
  * GCounter delta = counter.increment(replica, 5);
@@ -25,10 +25,9 @@ package dev.converge.crdt.algebra;
  * send(delta);                        // and, sooner or later, everywhere else
  * }</pre>
  *
- * <p>Implementations are immutable and thread-safe, and {@code equals} reports whether two
- * values are the same point of the lattice. See Shapiro et al., <em>Conflict-free Replicated
- * Data Types</em> (2011); Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em>
- * (2018).
+ * <p>Implementations are immutable and thread-safe, and {@code equals} reports whether two values
+ * are the same point of the lattice. See Shapiro et al., <em>Conflict-free Replicated Data
+ * Types</em> (2011); Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018).
  *
  * @param <S> the implementing type
  */

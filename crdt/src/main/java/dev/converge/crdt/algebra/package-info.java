@@ -1,6 +1,5 @@
 /**
- * The merge contract that all replicated types implement: {@link
- * dev.converge.crdt.algebra.Crdt}.
+ * The merge contract that all replicated types implement: {@link dev.converge.crdt.algebra.Crdt}.
  */
 @NullMarked
 package dev.converge.crdt.algebra;

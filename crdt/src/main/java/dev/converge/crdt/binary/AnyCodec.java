@@ -14,9 +14,8 @@ import org.jspecify.annotations.Nullable;
  * A codec for values of several types, each prefixed with a type number.
  *
  * <p>It supports strings (0), longs (1), big integers (2), booleans (3), doubles (4), 32-bit
- * integers (5), UUIDs (6), {@link Bytes} (7) and {@link Timestamped} values of these (8).
- * Custom types are numbered from 16. Class names are never read from the input. Immutable and
- * thread-safe.
+ * integers (5), UUIDs (6), {@link Bytes} (7) and {@link Timestamped} values of these (8). Custom
+ * types are numbered from 16. Class names are never read from the input. Immutable and thread-safe.
  */
 public final class AnyCodec implements ElementCodec<Object> {
   private static final int OF_TIME = 8;
@@ -83,7 +82,9 @@ public final class AnyCodec implements ElementCodec<Object> {
     Known<?> known = byClass.get(value.getClass());
     if (known == null) {
       throw new IllegalArgumentException(
-          "no codec is registered for " + value.getClass() + "; add one with AnyCodec.with(number, class, codec)");
+          "no codec is registered for "
+              + value.getClass()
+              + "; add one with AnyCodec.with(number, class, codec)");
     }
     return known;
   }

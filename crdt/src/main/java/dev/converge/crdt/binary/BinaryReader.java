@@ -9,9 +9,9 @@ import java.util.Arrays;
 /**
  * Reads the output of a {@link BinaryWriter} from untrusted input.
  *
- * <p>If the input is truncated, is not canonically encoded or exceeds a limit, every method
- * throws a {@link DecodingException} and no other exception. Counts are checked against the
- * remaining input before memory is allocated. Not thread-safe.
+ * <p>If the input is truncated, is not canonically encoded or exceeds a limit, every method throws
+ * a {@link DecodingException} and no other exception. Counts are checked against the remaining
+ * input before memory is allocated. Not thread-safe.
  */
 public final class BinaryReader {
   private final byte[] bytes;
@@ -36,7 +36,8 @@ public final class BinaryReader {
    */
   public BinaryReader(byte[] bytes, int from, int to, DecodingLimits limits) {
     if (from < 0 || to < from || to > bytes.length) {
-      throw new IndexOutOfBoundsException("the byte range " + from + " to " + to + " is out of bounds");
+      throw new IndexOutOfBoundsException(
+          "the byte range " + from + " to " + to + " is out of bounds");
     }
     this.bytes = bytes;
     this.position = from;
@@ -168,7 +169,8 @@ public final class BinaryReader {
           Long.toUnsignedString(count) + " elements exceed the limit of " + limits.maxElements());
     }
     if (count * bytesEach > remaining()) {
-      throw malformed("truncated input: " + count + " elements do not fit in " + remaining() + " bytes");
+      throw malformed(
+          "truncated input: " + count + " elements do not fit in " + remaining() + " bytes");
     }
     return (int) count;
   }
@@ -264,7 +266,10 @@ public final class BinaryReader {
   private int checkLength(long length) {
     if (length < 0 || length > limits.maxStringBytes()) {
       throw malformed(
-          "a string of " + Long.toUnsignedString(length) + " bytes exceeds the limit of " + limits.maxStringBytes());
+          "a string of "
+              + Long.toUnsignedString(length)
+              + " bytes exceeds the limit of "
+              + limits.maxStringBytes());
     }
     require((int) length);
     return (int) length;
@@ -325,8 +330,7 @@ public final class BinaryReader {
   }
 
   /**
-   * Reads numbers written by {@link BinaryWriter#writeSteps}. The caller must limit {@code
-   * count}.
+   * Reads numbers written by {@link BinaryWriter#writeSteps}. The caller must limit {@code count}.
    */
   public long[] readSteps(int count) {
     long[] numbers = readRuns(count);

@@ -4,8 +4,7 @@ import java.math.BigInteger;
 import java.util.Arrays;
 
 /**
- * A growable buffer that writes the primitives of the binary format in their canonical
- * encoding.
+ * A growable buffer that writes the primitives of the binary format in their canonical encoding.
  *
  * <p>Not thread-safe. Every method costs O(bytes written).
  */
@@ -143,9 +142,9 @@ public final class BinaryWriter {
   }
 
   /**
-   * Writes a string as UTF-8, prefixed with its length in bytes. An unpaired surrogate, which
-   * UTF-8 cannot represent, is written in three bytes like any other character of its range, so
-   * that every string round-trips.
+   * Writes a string as UTF-8, prefixed with its length in bytes. An unpaired surrogate, which UTF-8
+   * cannot represent, is written in three bytes like any other character of its range, so that
+   * every string round-trips.
    */
   public BinaryWriter writeString(String text) {
     int length = text.length();
@@ -180,7 +179,8 @@ public final class BinaryWriter {
     int length = size - start - 2;
     size = start;
     if (length > 0xFFFF) {
-      throw new IllegalArgumentException("a string of " + length + " bytes exceeds the limit of 65,535");
+      throw new IllegalArgumentException(
+          "a string of " + length + " bytes exceeds the limit of 65,535");
     }
     writeFixed16(length);
     size += length;
@@ -213,8 +213,8 @@ public final class BinaryWriter {
   }
 
   /**
-   * Writes numbers with run-length encoding, as pairs of a zigzag value and a run length. Runs
-   * are maximal, and {@code count} itself is not written.
+   * Writes numbers with run-length encoding, as pairs of a zigzag value and a run length. Runs are
+   * maximal, and {@code count} itself is not written.
    */
   public BinaryWriter writeRuns(long[] numbers, int count) {
     int i = 0;

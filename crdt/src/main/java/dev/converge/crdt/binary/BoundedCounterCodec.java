@@ -80,7 +80,8 @@ final class BoundedCounterCodec extends CrdtCodec<BoundedCounter> {
   private static int readIndex(BinaryReader in, Replicas replicas, int after, BitSet used) {
     int index = in.readInt(Integer.MAX_VALUE);
     if (index <= after || index >= replicas.size()) {
-      throw in.malformed("replica number " + index + " is duplicated, out of order or out of range");
+      throw in.malformed(
+          "replica number " + index + " is duplicated, out of order or out of range");
     }
     used.set(index);
     return index;

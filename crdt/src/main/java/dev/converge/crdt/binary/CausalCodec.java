@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A codec for a causal type, usable on its own or for values nested in a map, which share the
- * map's causal context.
+ * A codec for a causal type, usable on its own or for values nested in a map, which share the map's
+ * causal context.
  *
  * @param <V> the CRDT type
  */

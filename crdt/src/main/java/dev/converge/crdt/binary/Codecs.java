@@ -73,8 +73,7 @@ public final class Codecs {
   }
 
   /**
-   * Returns the codec for values of any built-in plain type. Add types with {@link
-   * AnyCodec#with}.
+   * Returns the codec for values of any built-in plain type. Add types with {@link AnyCodec#with}.
    */
   public static AnyCodec any() {
     return AnyCodec.BUILT_IN;

@@ -157,7 +157,11 @@ final class Columns {
   private static int replica(BinaryReader in, Replicas replicas, long number) {
     if (number < 0 || number >= replicas.size()) {
       throw in.malformed(
-          "a dot refers to replica number " + Long.toUnsignedString(number) + ", but the table has " + replicas.size() + " replicas");
+          "a dot refers to replica number "
+              + Long.toUnsignedString(number)
+              + ", but the table has "
+              + replicas.size()
+              + " replicas");
     }
     return (int) number;
   }
@@ -167,7 +171,9 @@ final class Columns {
     long sequence = seen.replicas().sequence(replica, step, in);
     if (!seen.contains(replica, sequence)) {
       throw in.malformed(
-          "dot " + new Dot(seen.replicas().get(replica), sequence) + " is in the store but not in the causal context");
+          "dot "
+              + new Dot(seen.replicas().get(replica), sequence)
+              + " is in the store but not in the causal context");
     }
     return sequence;
   }

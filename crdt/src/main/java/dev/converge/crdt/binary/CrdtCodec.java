@@ -6,10 +6,10 @@ import java.util.Objects;
  * A binary codec for one CRDT type.
  *
  * <p>Use {@link #encode} and {@link #decode} for standalone data, such as a file or a message.
- * Their encoding starts with a header that identifies the format, its version and the type, and
- * is compressed if that reduces its size. Use {@link #write} and {@link #read} to embed the
- * bare value in your own framing. Equal values have identical encodings; with compression, this
- * requires the same zlib version. Implementations are immutable and thread-safe.
+ * Their encoding starts with a header that identifies the format, its version and the type, and is
+ * compressed if that reduces its size. Use {@link #write} and {@link #read} to embed the bare value
+ * in your own framing. Equal values have identical encodings; with compression, this requires the
+ * same zlib version. Implementations are immutable and thread-safe.
  *
  * @param <T> the CRDT type
  */

@@ -4,12 +4,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when binary or JSON input is not a valid value of the requested type. The input may be
- * truncated, corrupt, malicious, inconsistent, of another type, of a newer format version, or
- * over a limit.
+ * truncated, corrupt, malicious, inconsistent, of another type, of a newer format version, or over
+ * a limit.
  *
- * <p>Decoders throw no other exception, whatever the input. The message describes the error and
- * its location. Nothing has been merged, so the caller can discard the input and request it
- * again.
+ * <p>Decoders throw no other exception, whatever the input. The message describes the error and its
+ * location. Nothing has been merged, so the caller can discard the input and request it again.
  */
 public final class DecodingException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -34,8 +33,8 @@ public final class DecodingException extends RuntimeException {
    * Creates an exception for an error at {@code offset}.
    *
    * @param message the description of the error
-   * @param offset the byte offset at which the error was detected, relative to the input or, if
-   *     the message says so, to the decompressed data
+   * @param offset the byte offset at which the error was detected, relative to the input or, if the
+   *     message says so, to the decompressed data
    */
   public DecodingException(String message, int offset) {
     super(message + " (at byte " + offset + ")");

@@ -8,8 +8,8 @@ package dev.converge.crdt.binary;
  *
  * @param maxBytes the maximum input size, before and after decompression
  * @param maxDepth the maximum nesting depth of maps
- * @param maxElements the maximum number of elements, keys, dots or replicas in one collection.
- *     It also limits the out-of-order dots of a causal context
+ * @param maxElements the maximum number of elements, keys, dots or replicas in one collection. It
+ *     also limits the out-of-order dots of a causal context
  * @param maxStringBytes the maximum size of a string or byte array, in bytes
  */
 public record DecodingLimits(int maxBytes, int maxDepth, int maxElements, int maxStringBytes) {
@@ -29,7 +29,15 @@ public record DecodingLimits(int maxBytes, int maxDepth, int maxElements, int ma
   public DecodingLimits {
     if (maxBytes < 1 || maxDepth < 1 || maxElements < 1 || maxStringBytes < 1) {
       throw new IllegalArgumentException(
-          "all limits must be positive, but were " + maxBytes + " bytes, " + maxDepth + " levels, " + maxElements + " elements and " + maxStringBytes + " bytes per string");
+          "all limits must be positive, but were "
+              + maxBytes
+              + " bytes, "
+              + maxDepth
+              + " levels, "
+              + maxElements
+              + " elements and "
+              + maxStringBytes
+              + " bytes per string");
     }
   }
 

@@ -5,12 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A binary codec for plain immutable values, such as set elements, map keys and register
- * values.
+ * A binary codec for plain immutable values, such as set elements, map keys and register values.
  *
- * <p>A custom codec writes the fields of its class and reads them in the same order. It must
- * encode equal values identically, and {@link #read} must throw a {@code RuntimeException} for
- * input that {@link #write} never produces. Implementations are immutable and thread-safe.
+ * <p>A custom codec writes the fields of its class and reads them in the same order. It must encode
+ * equal values identically, and {@link #read} must throw a {@code RuntimeException} for input that
+ * {@link #write} never produces. Implementations are immutable and thread-safe.
  *
  * @param <E> the element type, which must be immutable and implement {@code equals} and {@code
  *     hashCode}

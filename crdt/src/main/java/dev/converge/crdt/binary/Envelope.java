@@ -88,7 +88,11 @@ final class Envelope {
     int version = in.readByte();
     if (version != VERSION) {
       throw in.malformed(
-          "unsupported format version " + version + "; this reader supports version " + VERSION + " and must be upgraded to read others");
+          "unsupported format version "
+              + version
+              + "; this reader supports version "
+              + VERSION
+              + " and must be upgraded to read others");
     }
     int compression = in.readByte();
     if (compression > DEFLATED) {

@@ -37,8 +37,8 @@ public abstract class StoreCodec<S extends DotStore> {
   }
 
   /**
-   * Returns a self-describing codec for stores of any shape, whose keys and values must be of
-   * types that {@code any} supports. Use it to relay data without knowing its CRDT type.
+   * Returns a self-describing codec for stores of any shape, whose keys and values must be of types
+   * that {@code any} supports. Use it to relay data without knowing its CRDT type.
    */
   public static StoreCodec<DotStore> selfDescribing(AnyCodec any) {
     return new SelfDescribingCodec(any);

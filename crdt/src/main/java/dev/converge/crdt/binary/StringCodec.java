@@ -103,7 +103,8 @@ final class StringCodec implements ElementCodec<String> {
       int from = shared[i] & 0xFF;
       length = from + lengths[i];
       if (from > before || length > in.limits().maxStringBytes()) {
-        throw in.malformed("a string is too long, or its shared prefix is longer than the previous string");
+        throw in.malformed(
+            "a string is too long, or its shared prefix is longer than the previous string");
       }
       in.require(lengths[i]);
       if (length > bytes.length) {

@@ -1,6 +1,5 @@
 /**
- * A compact, canonical binary encoding for all types that is safe to decode from untrusted
- * sources.
+ * A compact, canonical binary encoding for all types that is safe to decode from untrusted sources.
  *
  * <p>Use a {@link dev.converge.crdt.binary.CrdtCodec} to encode and decode values. Build custom
  * codecs on {@link dev.converge.crdt.binary.BinaryWriter} and {@link

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class represents both the states and the deltas of all observed-remove types. A write
  * delta has a new dot in its store and its context; a removal delta has the removed dots in its
- * context only. Immutable and thread-safe. Merging costs O(delta · log n), where delta is the
- * size of the smaller context or of the difference between the two states, whichever is less.
- * See Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7.
+ * context only. Immutable and thread-safe. Merging costs O(delta · log n), where delta is the size
+ * of the smaller context or of the difference between the two states, whichever is less. See
+ * Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7.
  *
  * <pre>{@code
  * Causal<DotSet> flag = Causal.empty(DotSet.none());
@@ -111,7 +111,8 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
 
   static CausalContext contextOf(DotStore store, Dot dot, Collection<Dot> replaced) {
     if (store.size() != 1 || !store.contains(dot)) {
-      throw new IllegalArgumentException("the store must contain only the dot " + dot + ", but was " + store);
+      throw new IllegalArgumentException(
+          "the store must contain only the dot " + dot + ", but was " + store);
     }
     if (replaced.isEmpty()) {
       return CausalContext.ofDots(dot);
@@ -224,12 +225,11 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
   }
 
   /**
-   * Returns the delta that replaces everything under {@code key} of {@code map} with {@code
-   * store}. O(log n) plus O(replaced dots).
+   * Returns the delta that replaces everything under {@code key} of {@code map} with {@code store}.
+   * O(log n) plus O(replaced dots).
    *
-   * <p>Where possible, the delta caches the resulting map, so that merging it into the same
-   * {@code map} instance costs O(1). Until that merge, the delta keeps a reference to {@code
-   * map}.
+   * <p>Where possible, the delta caches the resulting map, so that merging it into the same {@code
+   * map} instance costs O(1). Until that merge, the delta keeps a reference to {@code map}.
    *
    * @param dot the only dot in {@code store}
    * @throws IllegalArgumentException if {@code store} has other dots, or its shape differs from
@@ -255,8 +255,8 @@ public final class Causal<S extends DotStore> implements Crdt<Causal<S>> {
   }
 
   /**
-   * Returns the delta that removes {@code key} from {@code map}; it is empty if the key is
-   * absent. O(log n) plus O(removed dots). Like a write delta, it caches the resulting map.
+   * Returns the delta that removes {@code key} from {@code map}; it is empty if the key is absent.
+   * O(log n) plus O(removed dots). Like a write delta, it caches the resulting map.
    */
   public static <K, T extends DotStore> Causal<DotMap<K, T>> remove(
       Causal<DotMap<K, T>> map, K key) {

@@ -88,7 +88,12 @@ public final class CausalType<V extends CausalCrdt<V>> {
   public void check(DotStore store) {
     if (store.shape() != shape.shape()) {
       throw new IllegalArgumentException(
-          "a value of type " + name + " requires a " + shape.shape().getSimpleName() + ", but found a " + store.shape().getSimpleName());
+          "a value of type "
+              + name
+              + " requires a "
+              + shape.shape().getSimpleName()
+              + ", but found a "
+              + store.shape().getSimpleName());
     }
     check.accept(store);
   }

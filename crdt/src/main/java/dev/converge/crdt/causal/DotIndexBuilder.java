@@ -114,7 +114,12 @@ final class DotIndexBuilder<K> {
     private void requireFree(long sequence, @Nullable Object present, Object key) {
       if (present != null) {
         throw new IllegalArgumentException(
-            "dot " + new Dot(replica, sequence) + " appears under two keys: " + present + " and " + key);
+            "dot "
+                + new Dot(replica, sequence)
+                + " appears under two keys: "
+                + present
+                + " and "
+                + key);
       }
     }
   }

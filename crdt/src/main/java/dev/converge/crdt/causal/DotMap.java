@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * A dot store that maps keys to nested stores. A key is present as long as its store has a live
  * dot. With {@code S = DotStore}, each key can have a store of a different shape.
  *
- * <p>The map also keeps an index from dots to keys, which lets it merge a delta in O(delta ·
- * log n). The index is updated lazily and lags by up to {@value #MOST_LAG} changes, so most
- * writes do not touch it. The O(log n) cost of a write is therefore amortized, and a single
- * write can cost up to {@value #MOST_LAG} times as much. Maps with few dots, which include most
- * deltas, have no index and are scanned instead.
+ * <p>The map also keeps an index from dots to keys, which lets it merge a delta in O(delta · log
+ * n). The index is updated lazily and lags by up to {@value #MOST_LAG} changes, so most writes do
+ * not touch it. The O(log n) cost of a write is therefore amortized, and a single write can cost up
+ * to {@value #MOST_LAG} times as much. Maps with few dots, which include most deltas, have no index
+ * and are scanned instead.
  *
  * <pre>{@code
  * DotMap<String, DotSet> elements = DotMap.of("milk", DotSet.of(Dot.of(phone, 1)));
@@ -94,13 +94,14 @@ public final class DotMap<K, S extends DotStore> extends DotStore
    *
    * @param keys distinct keys
    * @param stores one non-empty store for each key
-   * @throws IllegalArgumentException if a key is duplicated, a dot appears under two keys, a
-   *     store is empty, or the lists differ in length
+   * @throws IllegalArgumentException if a key is duplicated, a dot appears under two keys, a store
+   *     is empty, or the lists differ in length
    */
   public static <K, S extends DotStore> DotMap<K, S> ofLists(List<K> keys, List<S> stores) {
     int count = keys.size();
     if (stores.size() != count) {
-      throw new IllegalArgumentException("the lists differ in length: " + count + " keys and " + stores.size() + " stores");
+      throw new IllegalArgumentException(
+          "the lists differ in length: " + count + " keys and " + stores.size() + " stores");
     }
     DotMap<K, S> few = count <= FEW ? ofFew(keys, stores) : null;
     if (few != null) {
@@ -267,9 +268,9 @@ public final class DotMap<K, S extends DotStore> extends DotStore
   }
 
   /**
-   * Calls {@code action} for each key whose store is not the same instance in both maps. The
-   * stores may still be equal if the maps were built independently. Shared structure is skipped,
-   * so comparing a map with one derived from it takes time proportional to the changes.
+   * Calls {@code action} for each key whose store is not the same instance in both maps. The stores
+   * may still be equal if the maps were built independently. Shared structure is skipped, so
+   * comparing a map with one derived from it takes time proportional to the changes.
    */
   public void forEachChangedKey(DotMap<K, S> other, Consumer<? super K> action) {
     stores.forEachDifference(other.stores, (key, mine, theirs) -> action.accept(key));

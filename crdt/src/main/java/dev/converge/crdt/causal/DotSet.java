@@ -47,7 +47,8 @@ public abstract sealed class DotSet extends DotStore {
    */
   public static DotSet of(ReplicaId replica, long sequence) {
     if (sequence < 1) {
-      throw new IllegalArgumentException("a dot's sequence number must be at least 1, but was " + sequence);
+      throw new IllegalArgumentException(
+          "a dot's sequence number must be at least 1, but was " + sequence);
     }
     return new One(replica, sequence);
   }

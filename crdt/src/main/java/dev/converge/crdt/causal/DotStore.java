@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The live dots of a causal value: a {@link DotSet}, a {@link DotFun} with a value for each
- * dot, or a {@link DotMap} of stores by key.
+ * The live dots of a causal value: a {@link DotSet}, a {@link DotFun} with a value for each dot, or
+ * a {@link DotMap} of stores by key.
  *
- * <p>The causal join of stores {@code s} and {@code t} with contexts {@code c} and {@code d}
- * keeps the dots that are in both stores, the dots of {@code s} that are not in {@code d}, and
- * the dots of {@code t} that are not in {@code c} (Almeida, Shoker, Baquero 2018, section 7).
+ * <p>The causal join of stores {@code s} and {@code t} with contexts {@code c} and {@code d} keeps
+ * the dots that are in both stores, the dots of {@code s} that are not in {@code d}, and the dots
+ * of {@code t} that are not in {@code c} (Almeida, Shoker, Baquero 2018, section 7).
  *
  * <p>Immutable and thread-safe. The <em>shape</em> of a store is its class and, for a map, the
  * shape of its values. Only stores of the same shape can be joined.
@@ -51,8 +51,8 @@ public abstract sealed class DotStore permits DotSet, DotFun, DotMap {
   }
 
   /**
-   * Calls {@code action} for each dot, in unspecified order, without allocating a {@link Dot} for
-   * a single-dot store. O(n).
+   * Calls {@code action} for each dot, in unspecified order, without allocating a {@link Dot} for a
+   * single-dot store. O(n).
    */
   public void forEachDotParts(DotParts action) {
     forEachDot(dot -> action.accept(dot.replica(), dot.sequence()));

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * A set of dots, stored as a version vector for the contiguous dots and a <em>cloud</em> of the
  * remaining dots.
  *
- * <p>The representation is normalized: a cloud dot that directly follows the vector moves into
- * it, so equal sets are equal values. Immutable and thread-safe. With {@code r} replicas and
- * {@code c} dots in the cloud, {@link #contains}, {@link #next} and {@link #with} cost O(log r
- * + log c), plus O(r) to copy an array on update. {@link #merge} has that cost for each dot in
- * the argument's cloud, so merging the small context of a delta into a large one is cheap. See
- * Almeida, Shoker, Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7.
+ * <p>The representation is normalized: a cloud dot that directly follows the vector moves into it,
+ * so equal sets are equal values. Immutable and thread-safe. With {@code r} replicas and {@code c}
+ * dots in the cloud, {@link #contains}, {@link #next} and {@link #with} cost O(log r + log c), plus
+ * O(r) to copy an array on update. {@link #merge} has that cost for each dot in the argument's
+ * cloud, so merging the small context of a delta into a large one is cheap. See Almeida, Shoker,
+ * Baquero, <em>Delta State Replicated Data Types</em> (2018), section 7.
  *
  * <pre>{@code
  * CausalContext seen = CausalContext.ofDots(Dot.of(phone, 1), Dot.of(phone, 3));
@@ -82,8 +82,8 @@ public final class CausalContext implements Crdt<CausalContext> {
   }
 
   /**
-   * Returns whether the set contains the dot {@code (replica, sequence)}, where {@code sequence}
-   * is at least 1.
+   * Returns whether the set contains the dot {@code (replica, sequence)}, where {@code sequence} is
+   * at least 1.
    */
   public boolean contains(ReplicaId replica, long sequence) {
     return sequence <= vector.get(replica) || cloud.contains(replica, sequence);
@@ -91,8 +91,8 @@ public final class CausalContext implements Crdt<CausalContext> {
 
   /**
    * Returns whether the set contains all dots of {@code replica} from {@code first} to {@code
-   * last}; true for an empty range. O(log n) if the vector covers the range, otherwise one step
-   * per 64 uncovered dots, up to the first missing one.
+   * last}; true for an empty range. O(log n) if the vector covers the range, otherwise one step per
+   * 64 uncovered dots, up to the first missing one.
    */
   public boolean containsRange(ReplicaId replica, long first, long last) {
     long from = Math.max(first, vector.get(replica) + 1);
@@ -132,7 +132,8 @@ public final class CausalContext implements Crdt<CausalContext> {
    */
   public CausalContext withRange(ReplicaId replica, long first, long last) {
     if (first < 1 || first > last) {
-      throw new IllegalArgumentException("invalid range of sequence numbers: " + first + " to " + last);
+      throw new IllegalArgumentException(
+          "invalid range of sequence numbers: " + first + " to " + last);
     }
     long seen = vector.get(replica);
     if (first - 1 <= seen) {
@@ -301,9 +302,9 @@ public final class CausalContext implements Crdt<CausalContext> {
   }
 
   /**
-   * Calls {@code action} for each dot that is also in {@code other}. Costs one step per common
-   * dot, per run of this set, and per dot between the vector of {@code other} and the highest dot
-   * of its cloud.
+   * Calls {@code action} for each dot that is also in {@code other}. Costs one step per common dot,
+   * per run of this set, and per dot between the vector of {@code other} and the highest dot of its
+   * cloud.
    */
   public void forEachCommon(CausalContext other, Consumer<? super Dot> action) {
     forEachRun(

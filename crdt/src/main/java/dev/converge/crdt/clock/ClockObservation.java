@@ -1,12 +1,12 @@
 package dev.converge.crdt.clock;
 
 /**
- * The result of a {@link HybridLogicalClock} observing a remote timestamp: the updated clock,
- * and how far the timestamp is ahead of the local wall clock.
+ * The result of a {@link HybridLogicalClock} observing a remote timestamp: the updated clock, and
+ * how far the timestamp is ahead of the local wall clock.
  *
- * <p>A timestamp far in the future indicates clock skew, and the caller decides how to handle
- * it. A <em>replica</em> must accept writes that other replicas have acknowledged, or it would
- * diverge. It keeps the updated clock and reports the skew:
+ * <p>A timestamp far in the future indicates clock skew, and the caller decides how to handle it. A
+ * <em>replica</em> must accept writes that other replicas have acknowledged, or it would diverge.
+ * It keeps the updated clock and reports the skew:
  *
  * <pre>{@code
  * ClockObservation seen = clock.observe(remote, nowMillis, 500);
@@ -16,8 +16,8 @@ package dev.converge.crdt.clock;
  * }
  * }</pre>
  *
- * <p>A <em>gateway</em> has not yet acknowledged the write, so it can reject a device with a
- * skewed clock and leave its own clock unchanged:
+ * <p>A <em>gateway</em> has not yet acknowledged the write, so it can reject a device with a skewed
+ * clock and leave its own clock unchanged:
  *
  * <pre>{@code
  * ClockObservation offered = clock.observe(remote, nowMillis, 500);
@@ -31,8 +31,8 @@ package dev.converge.crdt.clock;
  * <p>Immutable and thread-safe.
  *
  * @param clock the clock after observing the remote timestamp
- * @param aheadMillis the milliseconds by which the remote timestamp is ahead of the wall clock,
- *     or 0
+ * @param aheadMillis the milliseconds by which the remote timestamp is ahead of the wall clock, or
+ *     0
  * @param boundMillis the tolerated skew in milliseconds
  */
 public record ClockObservation(HybridLogicalClock clock, long aheadMillis, long boundMillis) {
@@ -44,7 +44,10 @@ public record ClockObservation(HybridLogicalClock clock, long aheadMillis, long 
   public ClockObservation {
     if (aheadMillis < 0 || boundMillis < 0) {
       throw new IllegalArgumentException(
-          "aheadMillis and boundMillis must not be negative, but were " + aheadMillis + " and " + boundMillis);
+          "aheadMillis and boundMillis must not be negative, but were "
+              + aheadMillis
+              + " and "
+              + boundMillis);
     }
   }
 

@@ -6,9 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The unique id of a write: the replica that made it and a per-replica sequence number.
  *
- * <p>Immutable and thread-safe. Ordered by replica, then by sequence number. See Almeida et
- * al., <em>Scalable and Accurate Causality Tracking for Eventually Consistent Stores</em> (DAIS
- * 2014).
+ * <p>Immutable and thread-safe. Ordered by replica, then by sequence number. See Almeida et al.,
+ * <em>Scalable and Accurate Causality Tracking for Eventually Consistent Stores</em> (DAIS 2014).
  *
  * <pre>{@code
  * Dot dot = Dot.of(phone, 7);
@@ -27,7 +26,8 @@ public record Dot(ReplicaId replica, long sequence) implements Comparable<Dot> {
   public Dot {
     Objects.requireNonNull(replica, "replica");
     if (sequence < 1) {
-      throw new IllegalArgumentException("a dot's sequence number must be at least 1, but was " + sequence);
+      throw new IllegalArgumentException(
+          "a dot's sequence number must be at least 1, but was " + sequence);
     }
   }
 

@@ -5,10 +5,10 @@ package dev.converge.crdt.clock;
  * wall-clock time.
  *
  * <p>A timestamp issued after {@link #observe} is greater than every observed timestamp, so an
- * event that happened before another has the smaller timestamp. The converse does not hold; use
- * a {@link VersionVector} to detect concurrency. Two replicas can issue the same timestamp, so
- * break ties by {@link ReplicaId} for a total order. If timestamps should approximate real
- * time, use a {@link HybridLogicalClock}.
+ * event that happened before another has the smaller timestamp. The converse does not hold; use a
+ * {@link VersionVector} to detect concurrency. Two replicas can issue the same timestamp, so break
+ * ties by {@link ReplicaId} for a total order. If timestamps should approximate real time, use a
+ * {@link HybridLogicalClock}.
  *
  * <pre>{@code
  * LamportClock mine = LamportClock.START.tick();          // 1
@@ -18,8 +18,8 @@ package dev.converge.crdt.clock;
  * }</pre>
  *
  * <p>Thread-safe; to share a clock between threads, keep it in an {@code AtomicReference}. All
- * operations are O(1). See Lamport, <em>Time, Clocks, and the Ordering of Events in a
- * Distributed System</em> (1978).
+ * operations are O(1). See Lamport, <em>Time, Clocks, and the Ordering of Events in a Distributed
+ * System</em> (1978).
  *
  * @param time the latest timestamp issued or observed; not negative
  */
@@ -38,7 +38,8 @@ public record LamportClock(long time) implements Comparable<LamportClock> {
 
   private static void requireReading(long time) {
     if (time < 0) {
-      throw new IllegalArgumentException("a Lamport timestamp must not be negative, but was " + time);
+      throw new IllegalArgumentException(
+          "a Lamport timestamp must not be negative, but was " + time);
     }
   }
 

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Create the incarnation together with the storage that records which dots have been used. A
  * replica that starts with empty storage is then a new writer and never reuses a dot. Ids are
- * ordered by name, then by incarnation. This order is part of the total order of events and
- * must never change.
+ * ordered by name, then by incarnation. This order is part of the total order of events and must
+ * never change.
  *
  * <p>Immutable and thread-safe. All operations are O(length of the name).
  *
@@ -34,10 +34,13 @@ public record ReplicaId(String name, long incarnation) implements Comparable<Rep
     Objects.requireNonNull(name, "name");
     if (!isValidName(name)) {
       throw new IllegalArgumentException(
-          "a replica name must have 1 to 64 characters from [A-Za-z0-9._-], but was '" + name + "'");
+          "a replica name must have 1 to 64 characters from [A-Za-z0-9._-], but was '"
+              + name
+              + "'");
     }
     if (incarnation < 0) {
-      throw new IllegalArgumentException("an incarnation must not be negative, but was " + incarnation);
+      throw new IllegalArgumentException(
+          "an incarnation must not be negative, but was " + incarnation);
     }
   }
 

@@ -12,13 +12,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A version vector, often called a vector clock: the highest contiguous sequence number
- * observed from each replica.
+ * A version vector, often called a vector clock: the highest contiguous sequence number observed
+ * from each replica.
  *
- * <p>An absent replica has the value 0. Immutable and thread-safe. With {@code r} replicas,
- * lookups cost O(log r) and all other operations O(r). Operations that change nothing do not
- * allocate. See Parker et al., <em>Detection of Mutual Inconsistency in Distributed
- * Systems</em> (1983).
+ * <p>An absent replica has the value 0. Immutable and thread-safe. With {@code r} replicas, lookups
+ * cost O(log r) and all other operations O(r). Operations that change nothing do not allocate. See
+ * Parker et al., <em>Detection of Mutual Inconsistency in Distributed Systems</em> (1983).
  *
  * <pre>{@code
  * VersionVector mine = VersionVector.of(Map.of(phone, 3L));
@@ -57,7 +56,10 @@ public final class VersionVector implements Crdt<VersionVector> {
         (replica, sequence) -> {
           if (sequence < 0) {
             throw new IllegalArgumentException(
-                "version vector entries must not be negative, but found " + replica + "=" + sequence);
+                "version vector entries must not be negative, but found "
+                    + replica
+                    + "="
+                    + sequence);
           }
           if (sequence > 0) {
             copy.put(replica, sequence);

@@ -91,7 +91,11 @@ final class CrdtDeserializers extends Deserializers.Base {
     private static void checkVersion(JsonInput in) throws IOException {
       if (!in.parser().getText().equals(String.valueOf(CrdtSerializers.VERSION))) {
         throw in.malformed(
-            "unsupported format version " + DotText.shown(in.parser().getText()) + "; this reader supports version " + CrdtSerializers.VERSION + " and must be upgraded to read others");
+            "unsupported format version "
+                + DotText.shown(in.parser().getText())
+                + "; this reader supports version "
+                + CrdtSerializers.VERSION
+                + " and must be upgraded to read others");
       }
     }
 

@@ -24,8 +24,8 @@ import java.util.Objects;
  * ORSet<String> read = json.read(text, new TypeReference<ORSet<String>>() {});
  * }</pre>
  *
- * <p>Equal values produce identical JSON. Immutable and thread-safe. Reading and writing cost
- * O(n log n).
+ * <p>Equal values produce identical JSON. Immutable and thread-safe. Reading and writing cost O(n
+ * log n).
  */
 public final class CrdtJson {
   private final JsonMapper mapper;
@@ -47,8 +47,8 @@ public final class CrdtJson {
   }
 
   /**
-   * Creates an instance from the caller's mapper builder, which may have modules for custom
-   * element types.
+   * Creates an instance from the caller's mapper builder, which may have modules for custom element
+   * types.
    *
    * @param builder a builder created with {@link #factory}, so that the limits are enforced; it
    *     must not be reused
@@ -87,7 +87,8 @@ public final class CrdtJson {
     try {
       return mapper.writeValueAsString(value);
     } catch (JacksonException e) {
-      throw new IllegalArgumentException("cannot serialize the value as JSON: " + e.getMessage(), e);
+      throw new IllegalArgumentException(
+          "cannot serialize the value as JSON: " + e.getMessage(), e);
     }
   }
 
@@ -96,7 +97,8 @@ public final class CrdtJson {
     try {
       return mapper.writeValueAsBytes(value);
     } catch (JacksonException e) {
-      throw new IllegalArgumentException("cannot serialize the value as JSON: " + e.getMessage(), e);
+      throw new IllegalArgumentException(
+          "cannot serialize the value as JSON: " + e.getMessage(), e);
     }
   }
 
@@ -118,8 +120,7 @@ public final class CrdtJson {
     Objects.requireNonNull(type, "type");
     if (bytes.length > limits.maxBytes()) {
       throw new DecodingException(
-          "input of " + bytes.length + " bytes exceeds the limit of " + limits.maxBytes(),
-          null);
+          "input of " + bytes.length + " bytes exceeds the limit of " + limits.maxBytes(), null);
     }
     try {
       T value = mapper.readValue(bytes, type);
@@ -130,7 +131,8 @@ public final class CrdtJson {
     } catch (DecodingException e) {
       throw e;
     } catch (JacksonException e) {
-      throw new DecodingException("invalid JSON for the requested type: " + e.getOriginalMessage(), e);
+      throw new DecodingException(
+          "invalid JSON for the requested type: " + e.getOriginalMessage(), e);
     } catch (IOException | RuntimeException e) {
       throw new DecodingException("invalid JSON for the requested type: " + e.getMessage(), e);
     }

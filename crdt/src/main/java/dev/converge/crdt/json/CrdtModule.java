@@ -17,9 +17,8 @@ import java.util.Objects;
  *
  * <p>The mapper serializes elements, keys and values according to their static types. Default
  * typing is not needed, and class names are never read from the input. Invalid input causes a
- * {@code JsonMappingException} that describes the error. The limits on input size, depth and
- * string length come from the mapper's {@code StreamReadConstraints}; {@link CrdtJson}
- * configures them.
+ * {@code JsonMappingException} that describes the error. The limits on input size, depth and string
+ * length come from the mapper's {@code StreamReadConstraints}; {@link CrdtJson} configures them.
  */
 public final class CrdtModule extends Module {
   private final DecodingLimits limits;
@@ -32,8 +31,8 @@ public final class CrdtModule extends Module {
   /**
    * Creates an instance with the given decoding limits.
    *
-   * @param limits the limits, of which this module enforces the element count and the nesting
-   *     depth of variants
+   * @param limits the limits, of which this module enforces the element count and the nesting depth
+   *     of variants
    */
   public CrdtModule(DecodingLimits limits) {
     this.limits = Objects.requireNonNull(limits, "limits");

@@ -76,7 +76,8 @@ final class DotText {
   private static int colon(String text) {
     int colon = text.lastIndexOf(':');
     if (colon < 0) {
-      throw new IllegalArgumentException("invalid dot " + shown(text) + "; expected a value such as node-1:7");
+      throw new IllegalArgumentException(
+          "invalid dot " + shown(text) + "; expected a value such as node-1:7");
     }
     return colon;
   }
@@ -110,11 +111,13 @@ final class DotText {
   static HybridTimestamp time(String text) {
     int point = text.indexOf('.');
     if (point < 0) {
-      throw new IllegalArgumentException("invalid timestamp " + shown(text) + "; expected a value such as 1763712000000.5");
+      throw new IllegalArgumentException(
+          "invalid timestamp " + shown(text) + "; expected a value such as 1763712000000.5");
     }
     long counter = number(text.substring(point + 1));
     if (counter > HybridTimestamp.MAX_COUNTER) {
-      throw new IllegalArgumentException("the counter of a timestamp must be at most 65535: " + shown(text));
+      throw new IllegalArgumentException(
+          "the counter of a timestamp must be at most 65535: " + shown(text));
     }
     return new HybridTimestamp(number(text.substring(0, point)), (int) counter);
   }

@@ -113,7 +113,8 @@ abstract class JsonShape {
         throw in.malformed("a write requires a dot and a value");
       }
       if (timing == Timing.ALWAYS ? time == null : timing == Timing.NEVER && time != null) {
-        throw in.malformed("a time is required for writes of last-writer-wins types and not allowed for others");
+        throw in.malformed(
+            "a time is required for writes of last-writer-wins types and not allowed for others");
       }
       Object write = time == null ? content : new Timestamped<>(time, content);
       if (writes.put(dot, write) != null) {

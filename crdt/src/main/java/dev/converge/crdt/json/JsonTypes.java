@@ -97,7 +97,9 @@ final class JsonTypes {
     Known known = find(nested);
     if (known == null) {
       throw new IllegalArgumentException(
-          "cannot read an ORMap as " + type + "; use a TypeReference of ORMap<key type, CRDT type>");
+          "cannot read an ORMap as "
+              + type
+              + "; use a TypeReference of ORMap<key type, CRDT type>");
     }
     return new Known("ormap", mapType(known.type()), set(type, known.shape()));
   }

@@ -2,10 +2,10 @@
  * A JSON encoding of all types, for human readers and other languages, implemented as a Jackson
  * module.
  *
- * <p>This is the only package that requires {@code jackson-databind} on the class path or
- * module path. Use {@link dev.converge.crdt.json.CrdtJson}, or register {@link
- * dev.converge.crdt.json.CrdtModule} with your own {@code ObjectMapper}. The format is
- * specified in {@code docs/formats.md}.
+ * <p>This is the only package that requires {@code jackson-databind} on the class path or module
+ * path. Use {@link dev.converge.crdt.json.CrdtJson}, or register {@link
+ * dev.converge.crdt.json.CrdtModule} with your own {@code ObjectMapper}. The format is specified in
+ * {@code docs/formats.md}.
  */
 @NullMarked
 package dev.converge.crdt.json;

@@ -6,16 +6,16 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map with non-negative {@code long} keys, implemented as a 32-way radix tree.
- * Updates share structure with the original.
+ * An immutable map with non-negative {@code long} keys, implemented as a 32-way radix tree. Updates
+ * share structure with the original.
  *
  * <p>The map is designed for sequentially assigned keys, of which any fraction may remain.
- * Excluding the values, an entry uses about 4.7 bytes in dense runs and about 40 bytes when
- * keys are sparse; memory usage depends on the number of entries, not on the key range. The
- * tree is canonical: maps with equal entries have the same shape. {@link #get}, {@link #put}
- * and {@link #remove} cost O(log<sub>32</sub> range), which is at most O(log n) for dense keys.
- * Null values are rejected. Thread-safe. See Okasaki, Gill, <em>Fast Mergeable Integer
- * Maps</em> (1998) for path compression.
+ * Excluding the values, an entry uses about 4.7 bytes in dense runs and about 40 bytes when keys
+ * are sparse; memory usage depends on the number of entries, not on the key range. The tree is
+ * canonical: maps with equal entries have the same shape. {@link #get}, {@link #put} and {@link
+ * #remove} cost O(log<sub>32</sub> range), which is at most O(log n) for dense keys. Null values
+ * are rejected. Thread-safe. See Okasaki, Gill, <em>Fast Mergeable Integer Maps</em> (1998) for
+ * path compression.
  *
  * <pre>{@code
  * PersistentLongMap<String> one = PersistentLongMap.<String>empty().put(1, "a");
@@ -77,8 +77,8 @@ public final class PersistentLongMap<V> {
   }
 
   /**
-   * Builds a map from the entries at indexes {@code from} to {@code end} (exclusive). O(n),
-   * without temporary allocations.
+   * Builds a map from the entries at indexes {@code from} to {@code end} (exclusive). O(n), without
+   * temporary allocations.
    *
    * @param keys the keys, strictly ascending within that range
    * @param values the value for each key, at the same index
@@ -96,7 +96,8 @@ public final class PersistentLongMap<V> {
     }
     for (int i = from; i < end; i++) {
       if (keys[i] < 0 || (i > from && keys[i] <= keys[i - 1])) {
-        throw new IllegalArgumentException("keys must be non-negative and strictly ascending, but found " + keys[i]);
+        throw new IllegalArgumentException(
+            "keys must be non-negative and strictly ascending, but found " + keys[i]);
       }
     }
     return new PersistentLongMap<>(

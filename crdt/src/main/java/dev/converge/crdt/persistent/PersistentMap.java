@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * An immutable hash map whose updates share structure with the original.
  *
- * <p>The map is a compressed hash-array mapped prefix tree (CHAMP) whose leaves are buckets of
- * up to eight entries. The tree is canonical: maps with equal entries have the same shape,
- * regardless of their update history. {@link #get}, {@link #put} and {@link #remove} cost
- * O(log<sub>32</sub> n) in time and allocation. Only keys with identical 32-bit hashes share a
- * larger bucket, which is searched linearly. An entry uses 14 to 17 bytes in addition to its
- * key and value. Iteration order is unspecified. Null keys and values are rejected.
- * Thread-safe. See Steindorfer, Vinju, <em>Optimizing Hash-Array Mapped Tries for Fast and Lean
- * Immutable JVM Collections</em> (OOPSLA 2015).
+ * <p>The map is a compressed hash-array mapped prefix tree (CHAMP) whose leaves are buckets of up
+ * to eight entries. The tree is canonical: maps with equal entries have the same shape, regardless
+ * of their update history. {@link #get}, {@link #put} and {@link #remove} cost O(log<sub>32</sub>
+ * n) in time and allocation. Only keys with identical 32-bit hashes share a larger bucket, which is
+ * searched linearly. An entry uses 14 to 17 bytes in addition to its key and value. Iteration order
+ * is unspecified. Null keys and values are rejected. Thread-safe. See Steindorfer, Vinju,
+ * <em>Optimizing Hash-Array Mapped Tries for Fast and Lean Immutable JVM Collections</em> (OOPSLA
+ * 2015).
  *
  * <pre>{@code
  * PersistentMap<String, Integer> one = PersistentMap.of("a", 1);
@@ -81,7 +81,8 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
    */
   public static <K, V> PersistentMap<K, V> ofLists(List<K> keys, List<V> values) {
     if (keys.size() != values.size()) {
-      throw new IllegalArgumentException("the lists differ in length: " + keys.size() + " keys and " + values.size() + " values");
+      throw new IllegalArgumentException(
+          "the lists differ in length: " + keys.size() + " keys and " + values.size() + " values");
     }
     return keys.isEmpty()
         ? empty()

@@ -10,8 +10,8 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable hash set whose updates share structure with the original. It has the same
- * structure and costs as {@link PersistentMap}, and uses 10 to 13 bytes per element.
+ * An immutable hash set whose updates share structure with the original. It has the same structure
+ * and costs as {@link PersistentMap}, and uses 10 to 13 bytes per element.
  *
  * <pre>{@code
  * PersistentSet<String> one = PersistentSet.<String>empty().add("a");
@@ -109,8 +109,8 @@ public final class PersistentSet<E> implements Iterable<E> {
   }
 
   /**
-   * Returns the union, or this set if it contains all of {@code other}. The cost is that of
-   * {@link PersistentMap#merge}.
+   * Returns the union, or this set if it contains all of {@code other}. The cost is that of {@link
+   * PersistentMap#merge}.
    */
   public PersistentSet<E> union(PersistentSet<E> other) {
     if (other.isEmpty()) {

@@ -5,13 +5,12 @@ import java.util.Optional;
 
 /**
  * A stable position between two elements, for cursors, selections and comments. An anchor is
- * attached to one side of an element and follows it through edits. If the element is deleted,
- * the anchor stays at its former position.
+ * attached to one side of an element and follows it through edits. If the element is deleted, the
+ * anchor stays at its former position.
  *
- * <p>Content inserted at the position follows an anchor that is {@link Side#AFTER} an element,
- * and precedes one that is {@link Side#BEFORE} an element. {@link #START} and {@link #END} are
- * attached to the ends of the list. Use {@link #toString} and {@link #parse} to store or
- * transmit an anchor.
+ * <p>Content inserted at the position follows an anchor that is {@link Side#AFTER} an element, and
+ * precedes one that is {@link Side#BEFORE} an element. {@link #START} and {@link #END} are attached
+ * to the ends of the list. Use {@link #toString} and {@link #parse} to store or transmit an anchor.
  *
  * <p>Immutable and thread-safe. {@link Text} and {@link RGA} create and resolve anchors.
  *

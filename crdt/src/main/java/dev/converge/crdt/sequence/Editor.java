@@ -150,7 +150,12 @@ final class Editor {
   static void checkRange(int index, int count, int length) {
     if (index < 0 || count < 0 || index > length - count) {
       throw new IndexOutOfBoundsException(
-          "a range of " + count + " elements from index " + index + " is out of bounds for length " + length);
+          "a range of "
+              + count
+              + " elements from index "
+              + index
+              + " is out of bounds for length "
+              + length);
     }
   }
 

@@ -6,11 +6,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The part of a state that stays invisible until other deltas arrive: insertions whose
- * neighbours are missing, and deletions of missing elements.
+ * The part of a state that stays invisible until other deltas arrive: insertions whose neighbours
+ * are missing, and deletions of missing elements.
  *
- * <p>Most of a standalone delta is pending. If changes remain pending in a replica's state, a
- * delta was lost; request it again, or request the full state.
+ * <p>Most of a standalone delta is pending. If changes remain pending in a replica's state, a delta
+ * was lost; request it again, or request the full state.
  *
  * <pre>{@code
  * Text hello = Text.empty().insert(phone, 0, "hello");

@@ -18,34 +18,33 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replicated growable array: an ordered list in which replicas independently insert and
- * delete at any position. The merged list contains every inserted element that no replica has
- * deleted.
+ * A replicated growable array: an ordered list in which replicas independently insert and delete at
+ * any position. The merged list contains every inserted element that no replica has deleted.
  *
  * <p><b>Order.</b> Each element records the two neighbours between which it was inserted.
- * Concurrent insertions at the same position are ordered by FugueMax (Weidner, Kleppmann,
- * <em>The Art of the Fugue: Minimizing Interleaving in Collaborative Text Editing</em>,
- * 2023/2025), which is proven to be maximally non-interleaving: a run that one replica types,
- * forwards or backwards, stays contiguous. The original RGA of Roh et al. (2011), which gives
- * this class its name, interleaves runs that are typed backwards.
+ * Concurrent insertions at the same position are ordered by FugueMax (Weidner, Kleppmann, <em>The
+ * Art of the Fugue: Minimizing Interleaving in Collaborative Text Editing</em>, 2023/2025), which
+ * is proven to be maximally non-interleaving: a run that one replica types, forwards or backwards,
+ * stays contiguous. The original RGA of Roh et al. (2011), which gives this class its name,
+ * interleaves runs that are typed backwards.
  *
- * <p><b>Tombstones.</b> Deleting an element discards its content immediately. Its id and
- * position remain, because existing or future elements may refer to it as a neighbour.
- * Tombstones are stored as runs: elements that were inserted and deleted consecutively form one
- * record of about 60 bytes, or about 10 when encoded. Their size therefore depends on the
- * number of runs ever inserted, including splits caused by edits within them, and not on the
- * number of deleted or visible elements. Tombstones are never removed, even after all replicas
- * have received the deletion, because they determine the order of later insertions. To reclaim
- * the space, create a new list from the content.
+ * <p><b>Tombstones.</b> Deleting an element discards its content immediately. Its id and position
+ * remain, because existing or future elements may refer to it as a neighbour. Tombstones are stored
+ * as runs: elements that were inserted and deleted consecutively form one record of about 60 bytes,
+ * or about 10 when encoded. Their size therefore depends on the number of runs ever inserted,
+ * including splits caused by edits within them, and not on the number of deleted or visible
+ * elements. Tombstones are never removed, even after all replicas have received the deletion,
+ * because they determine the order of later insertions. To reclaim the space, create a new list
+ * from the content.
  *
  * <p><b>Out-of-order deltas.</b> An element whose neighbours have not arrived is {@linkplain
- * #pending pending}, as is the deletion of an element that has not arrived. Both are part of
- * the state, so merging remains a join.
+ * #pending pending}, as is the deletion of an element that has not arrived. Both are part of the
+ * state, so merging remains a join.
  *
- * <p><b>Cost.</b> With {@code n} runs, reading, inserting, deleting and merging a delta of
- * {@code d} runs cost O(d · log n) in time and allocation. Immutable and thread-safe. Mutators
- * return deltas (see {@link Crdt}). For many consecutive edits, use a {@linkplain #edit
- * session}, which edits in place.
+ * <p><b>Cost.</b> With {@code n} runs, reading, inserting, deleting and merging a delta of {@code
+ * d} runs cost O(d · log n) in time and allocation. Immutable and thread-safe. Mutators return
+ * deltas (see {@link Crdt}). For many consecutive edits, use a {@linkplain #edit session}, which
+ * edits in place.
  *
  * <pre>{@code
  * RGA<String> list = RGA.empty();
@@ -74,7 +73,8 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
   }
 
   /**
-   * Returns the binary codec, using {@code elements} for the elements; equal lists have identical encodings.
+   * Returns the binary codec, using {@code elements} for the elements; equal lists have identical
+   * encodings.
    */
   public static <E> CrdtCodec<RGA<E>> codec(ElementCodec<E> elements) {
     return new RGACodec<>(elements);
@@ -226,8 +226,8 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
   }
 
   /**
-   * Returns an anchor at {@code index} that is attached to the preceding element if {@code
-   * stickTo} is {@link Anchor.Side#BEFORE}, and otherwise to the following one. O(log n).
+   * Returns an anchor at {@code index} that is attached to the preceding element if {@code stickTo}
+   * is {@link Anchor.Side#BEFORE}, and otherwise to the following one. O(log n).
    *
    * @throws IndexOutOfBoundsException if {@code index} is negative or greater than {@link #size}
    */
@@ -256,8 +256,7 @@ public final class RGA<E> implements Crdt<RGA<E>>, Iterable<E> {
   /**
    * {@inheritDoc}
    *
-   * <p>O(d · log n) for a delta of {@code d} runs. Structure that the two states share is
-   * skipped.
+   * <p>O(d · log n) for a delta of {@code d} runs. Structure that the two states share is skipped.
    *
    * @throws dev.converge.crdt.causal.DotConflictException if the same id identifies two different
    *     elements

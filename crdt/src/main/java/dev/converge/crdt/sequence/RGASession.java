@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * A mutable editor for an {@link RGA} that applies local edits and remote deltas in place.
- * Opening a session and obtaining an immutable value both cost O(1); structure shared with
- * values is copied on first write.
+ * A mutable editor for an {@link RGA} that applies local edits and remote deltas in place. Opening
+ * a session and obtaining an immutable value both cost O(1); structure shared with values is copied
+ * on first write.
  *
- * <p>Not thread-safe. While a session is open, no other writer may use its replica id, because
- * both would generate the same element ids.
+ * <p>Not thread-safe. While a session is open, no other writer may use its replica id, because both
+ * would generate the same element ids.
  *
  * <pre>{@code
  * RGASession<String> session = RGA.<String>empty().edit(phone);
@@ -63,8 +63,8 @@ public final class RGASession<E> {
    * Merges a remote delta or state. O(d · log n) for a delta of {@code d} runs.
    *
    * @throws dev.converge.crdt.causal.DotConflictException if the same id identifies two different
-   *     elements. The merge may then be partial, so continue from a {@link #value} obtained
-   *     before the call
+   *     elements. The merge may then be partial, so continue from a {@link #value} obtained before
+   *     the call
    */
   public void merge(RGA<E> other) {
     session.editor.integrate(other.state);

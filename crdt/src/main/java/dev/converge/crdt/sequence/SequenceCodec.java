@@ -90,8 +90,7 @@ abstract class SequenceCodec {
     }
     origins.checkAllUsed(in);
     if (visible < 0 || visible > in.limits().maxElements()) {
-      throw in.malformed(
-          visible + " elements exceed the limit of " + in.limits().maxElements());
+      throw in.malformed(visible + " elements exceed the limit of " + in.limits().maxElements());
     }
     List<Object> content = cut(readContent(in, visible), lengths);
     Editor editor = new Editor(empty);

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The complete state of a sequence, for custom encodings: its elements in runs, and its pending
- * deletions. {@link Text#parts} and {@link RGA#parts} decompose a value; {@link Text#of} and
- * {@link RGA#of} validate the parts and rebuild it. The list order is not stored, because it
- * can be derived from the parts.
+ * deletions. {@link Text#parts} and {@link RGA#parts} decompose a value; {@link Text#of} and {@link
+ * RGA#of} validate the parts and rebuild it. The list order is not stored, because it can be
+ * derived from the parts.
  *
  * <pre>{@code
  * Text text = Text.empty().insert(phone, 0, "hello");
@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Text again = Text.of(parts);                    // equals text
  * }</pre>
  *
- * <p>The parts of a value are sorted by replica and sequence number, and each run is maximal,
- * so equal values have equal parts. When building parts, you may split runs and list them in
- * any order.
+ * <p>The parts of a value are sorted by replica and sequence number, and each run is maximal, so
+ * equal values have equal parts. When building parts, you may split runs and list them in any
+ * order.
  *
  * @param runs the elements, including pending ones; each id appears only once
  * @param deletions the deletions of elements that have not arrived yet
@@ -90,7 +90,11 @@ public record SequenceParts<C>(List<Run<C>> runs, List<Deletion> deletions) {
     Objects.requireNonNull(first, "first");
     if (length < 1 || first.sequence() > Long.MAX_VALUE - length) {
       throw new IllegalArgumentException(
-          "invalid range of " + length + " ids from " + first + ": the length must be at least 1 and must not overflow the sequence number");
+          "invalid range of "
+              + length
+              + " ids from "
+              + first
+              + ": the length must be at least 1 and must not overflow the sequence number");
     }
   }
 }

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
  * Collaborative text that replicas edit independently. The merged text contains every inserted
  * character that no replica has deleted.
  *
- * <p><b>Positions count Unicode code points</b>, not {@code char}s, so edits and merges never
- * split a surrogate pair. Within the Basic Multilingual Plane the two are the same; otherwise
- * convert with {@link String#codePointCount} and {@link String#offsetByCodePoints}. Unpaired
- * surrogates are rejected.
+ * <p><b>Positions count Unicode code points</b>, not {@code char}s, so edits and merges never split
+ * a surrogate pair. Within the Basic Multilingual Plane the two are the same; otherwise convert
+ * with {@link String#codePointCount} and {@link String#offsetByCodePoints}. Unpaired surrogates are
+ * rejected.
  *
- * <p>See {@link RGA} for ordering, tombstones, pending deltas and costs. Immutable and
- * thread-safe. Mutators return deltas (see {@link Crdt}). For many edits or merges, use a
- * {@linkplain #edit session}.
+ * <p>See {@link RGA} for ordering, tombstones, pending deltas and costs. Immutable and thread-safe.
+ * Mutators return deltas (see {@link Crdt}). For many edits or merges, use a {@linkplain #edit
+ * session}.
  *
  * <pre>{@code
  * Text text = Text.empty();
@@ -55,8 +55,8 @@ public final class Text implements Crdt<Text> {
    * Builds a text from the result of {@link #parts} or from decoded parts. O(n log n).
    *
    * @throws IllegalArgumentException if an id is duplicated, the content of a run does not match
-   *     its length or has an unpaired surrogate, or a pending deletion refers to an element that
-   *     is present
+   *     its length or has an unpaired surrogate, or a pending deletion refers to an element that is
+   *     present
    */
   public static Text of(SequenceParts<String> parts) {
     return new Text(PartsOf.TEXT.put(parts));
@@ -134,8 +134,7 @@ public final class Text implements Crdt<Text> {
    * Returns an anchor at {@code index} that is attached to the preceding code point if {@code
    * stickTo} is {@link Anchor.Side#BEFORE}, and otherwise to the following one. O(log n).
    *
-   * @throws IndexOutOfBoundsException if {@code index} is negative or greater than {@link
-   *     #length}
+   * @throws IndexOutOfBoundsException if {@code index} is negative or greater than {@link #length}
    */
   public Anchor anchor(int index, Anchor.Side stickTo) {
     return Sequences.anchor(new Editor(state), index, stickTo);
@@ -162,8 +161,7 @@ public final class Text implements Crdt<Text> {
   /**
    * {@inheritDoc}
    *
-   * <p>O(d · log n) for a delta of {@code d} runs. Structure that the two states share is
-   * skipped.
+   * <p>O(d · log n) for a delta of {@code d} runs. Structure that the two states share is skipped.
    *
    * @throws dev.converge.crdt.causal.DotConflictException if the same id identifies two different
    *     elements

@@ -4,12 +4,12 @@ import dev.converge.crdt.clock.ReplicaId;
 import java.util.OptionalInt;
 
 /**
- * A mutable editor for a {@link Text} that applies local edits and remote deltas in place.
- * Opening a session and obtaining an immutable value both cost O(1); structure shared with
- * values is copied on first write.
+ * A mutable editor for a {@link Text} that applies local edits and remote deltas in place. Opening
+ * a session and obtaining an immutable value both cost O(1); structure shared with values is copied
+ * on first write.
  *
- * <p>Not thread-safe. While a session is open, no other writer may use its replica id, because
- * both would generate the same element ids. Positions count code points, as in {@link Text}.
+ * <p>Not thread-safe. While a session is open, no other writer may use its replica id, because both
+ * would generate the same element ids. Positions count code points, as in {@link Text}.
  *
  * <pre>{@code
  * TextSession typing = Text.empty().edit(phone);
@@ -29,8 +29,7 @@ public final class TextSession {
   /**
    * Inserts {@code text} at {@code index}. O(log n), and usually O(1) for consecutive typing.
    *
-   * @throws IndexOutOfBoundsException if {@code index} is negative or greater than {@link
-   *     #length}
+   * @throws IndexOutOfBoundsException if {@code index} is negative or greater than {@link #length}
    * @throws IllegalArgumentException if {@code text} contains an unpaired surrogate
    */
   public void insert(int index, String text) {
@@ -50,8 +49,8 @@ public final class TextSession {
    * Merges a remote delta or state. O(d · log n) for a delta of {@code d} runs.
    *
    * @throws dev.converge.crdt.causal.DotConflictException if the same id identifies two different
-   *     elements. The merge may then be partial, so continue from a {@link #value} obtained
-   *     before the call
+   *     elements. The merge may then be partial, so continue from a {@link #value} obtained before
+   *     the call
    */
   public void merge(Text other) {
     session.editor.integrate(other.state);

@@ -79,7 +79,8 @@ class HostileBytesTest {
     byte[] bytes = SETS.encode(ORSet.empty());
     bytes[2] = 2;
     refused(bytes, SETS, "version 2");
-    refused("{\"type\"".getBytes(java.nio.charset.StandardCharsets.UTF_8), SETS, "not an encoded CRDT");
+    refused(
+        "{\"type\"".getBytes(java.nio.charset.StandardCharsets.UTF_8), SETS, "not an encoded CRDT");
     refused(new byte[0], SETS, "truncated input");
     bytes[2] = 1;
     bytes[3] = 7;
@@ -287,7 +288,8 @@ class HostileBytesTest {
       out.writeByte(2).writeVarint(1).writeByte(0);
       strings(out, "x");
     }
-    refused(out.toByteArray(), Codecs.variant(Codecs.any()), "nesting exceeds the limit of 32 levels");
+    refused(
+        out.toByteArray(), Codecs.variant(Codecs.any()), "nesting exceeds the limit of 32 levels");
   }
 
   @Test

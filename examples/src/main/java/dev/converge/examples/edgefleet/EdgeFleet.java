@@ -29,8 +29,7 @@ import picocli.CommandLine.Spec;
 /** Simulates a fleet of devices that write in teams, and prints the backlog as it drains. */
 @Command(
     name = "edge-fleet",
-    description =
-        "Simulate thousands of devices that write and sync over separate connections.",
+    description = "Simulate thousands of devices that write and sync over separate connections.",
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 public final class EdgeFleet implements ExampleMain {
@@ -57,7 +56,8 @@ public final class EdgeFleet implements ExampleMain {
   @Option(
       names = "--stay",
       paramLabel = "SECONDS",
-      description = "Time to keep the devices online at the end, so that you can inspect /v1/devices.")
+      description =
+          "Time to keep the devices online at the end, so that you can inspect /v1/devices.")
   private int stay;
 
   @Option(
@@ -140,7 +140,10 @@ public final class EdgeFleet implements ExampleMain {
     boolean areAll = made >= devices && areOnline(devices);
     say(
         String.format(
-            Locale.ROOT, "%,d devices are online after %.1f s.", tally.online.get(), secondsSince(began)));
+            Locale.ROOT,
+            "%,d devices are online after %.1f s.",
+            tally.online.get(),
+            secondsSince(began)));
     return areAll;
   }
 

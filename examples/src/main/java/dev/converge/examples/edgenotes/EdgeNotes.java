@@ -74,7 +74,9 @@ public final class EdgeNotes implements ExampleMain {
   /** The steps of the scenario and the expected state after each. */
   private record Story(ExampleCluster cluster, EdgeClient anna, EdgeClient ben, PrintWriter out) {
     boolean tell() throws InterruptedException {
-      say(out, "1. Anna writes a note. It syncs to Ben's phone, which is connected to another node.");
+      say(
+          out,
+          "1. Anna writes a note. It syncs to Ben's phone, which is connected to another node.");
       write(anna, "title", "Party");
       boolean good = expect("title=Party", this::phones);
 
@@ -95,7 +97,9 @@ public final class EdgeNotes implements ExampleMain {
       good &= expect("cake=plum drinks=lemonade title=Party", this::nodes);
       say(
           out,
-          good ? "   All edits were merged automatically." : "   FAILED: unexpected state; see above.");
+          good
+              ? "   All edits were merged automatically."
+              : "   FAILED: unexpected state; see above.");
       return good;
     }
 

@@ -36,7 +36,8 @@ public final class EdgeTelemetryExample implements ExampleMain {
   private static boolean overBroker(PrintWriter out)
       throws StartupException, InterruptedException, IOException {
     try (LocalBroker broker = LocalBroker.start()) {
-      out.println("Starting two nodes. The sensors connect only to the broker at " + broker.url() + ".");
+      out.println(
+          "Starting two nodes. The sensors connect only to the broker at " + broker.url() + ".");
       EdgeConfig edge = EdgeConfig.DEFAULT.withMqtt(new MqttConfig(broker.url(), true));
       try (NodesInJvm cluster = NodesInJvm.start(2, List.of(), node -> node.edge(edge))) {
         URI address = URI.create(broker.url());

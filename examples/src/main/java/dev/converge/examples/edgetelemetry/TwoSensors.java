@@ -60,7 +60,9 @@ record TwoSensors(List<NodeClient> nodes, HttpClient http, PrintWriter out) {
       out.println("4. GET /v1/telemetry/" + query);
       query(nodes.get(0), query).forEach(line -> out.println("   " + line));
       out.println(
-          fits ? "No readings were lost or duplicated." : "FAILED: the nodes' readings or alarms differ from the sensors'.");
+          fits
+              ? "No readings were lost or duplicated."
+              : "FAILED: the nodes' readings or alarms differ from the sensors'.");
       return fits;
     } finally {
       NodesInJvm.delete(folder);
@@ -74,7 +76,8 @@ record TwoSensors(List<NodeClient> nodes, HttpClient http, PrintWriter out) {
   /** Waits until each node has {@code count} readings, and compares them with the sensor's. */
   private boolean expect(Sensor sensor, int count, Set<UUID> alarms) throws InterruptedException {
     List<String> expected = contents(sensor.taken.stream().limit(count));
-    StringBuilder line = new StringBuilder("   " + sensor.name + " recorded " + sensor.taken.size());
+    StringBuilder line =
+        new StringBuilder("   " + sensor.name + " recorded " + sensor.taken.size());
     boolean fits = true;
     for (NodeClient node : nodes) {
       TelemetrySummary summary =

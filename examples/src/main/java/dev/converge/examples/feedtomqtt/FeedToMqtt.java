@@ -23,8 +23,7 @@ import picocli.CommandLine.Spec;
 /** Runs a {@link FeedCopier} against an existing broker, or runs a self-contained demo. */
 @Command(
     name = "feed-to-mqtt",
-    description =
-        "Publish the feed to an MQTT broker, in order and exactly once across crashes.",
+    description = "Publish the feed to an MQTT broker, in order and exactly once across crashes.",
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 public final class FeedToMqtt implements ExampleMain {
@@ -48,7 +47,8 @@ public final class FeedToMqtt implements ExampleMain {
   @Option(
       names = "--from",
       paramLabel = "CURSOR",
-      description = "Initial feed position: start, end or an event's cursor. Use on the first run only. Requires --broker.")
+      description =
+          "Initial feed position: start, end or an event's cursor. Use on the first run only. Requires --broker.")
   private @Nullable String from;
 
   @Option(

@@ -43,7 +43,8 @@ record KilledCopier(String broker, NodeClient node, PrintWriter out) {
             received.add(
                 subscriber
                     .receive(LIMIT)
-                    .orElseThrow(() -> new IOException("timed out waiting for an event from the copier")));
+                    .orElseThrow(
+                        () -> new IOException("timed out waiting for an event from the copier")));
           }
         } finally {
           copier.destroyForcibly().waitFor();

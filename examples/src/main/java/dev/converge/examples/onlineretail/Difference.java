@@ -26,6 +26,7 @@ record Difference(String cart, String node, String item, int expected, int actua
 
   @Override
   public String toString() {
-    return String.format("%s on %s: %s has quantity %d, expected %d", cart, node, item, actual, expected);
+    return String.format(
+        "%s on %s: %s has quantity %d, expected %d", cart, node, item, actual, expected);
   }
 }

@@ -37,9 +37,7 @@ public final class OrderNumbers implements ExampleMain {
       ConvergeNode first = nodes.nodes().get(0);
       first.stop();
       good &= number(out, desks.subList(1, 3), 0, "oil", 4);
-      say(
-          out,
-          good ? "   The numbers have no duplicates or gaps." : "   FAILED: see above.");
+      say(out, good ? "   The numbers have no duplicates or gaps." : "   FAILED: see above.");
       return good ? 0 : 1;
     }
   }
@@ -57,7 +55,12 @@ public final class OrderNumbers implements ExampleMain {
               return desks.stream().allMatch(desk -> desk.heard().contains(news));
             },
             heard -> heard);
-    say(out, "   " + (isHeard ? "All nodes received: " + news : order + " did not get the expected number"));
+    say(
+        out,
+        "   "
+            + (isHeard
+                ? "All nodes received: " + news
+                : order + " did not get the expected number"));
     return isHeard;
   }
 

@@ -89,7 +89,9 @@ final class Packer extends EventSourcedBehavior<Packer.Command, Parcels, Parcels
         .onCommand(
             Failed.class,
             (parcels, failed) -> {
-              context.getLog().warn("cannot read the feed, retrying: {}", failed.error().toString());
+              context
+                  .getLog()
+                  .warn("cannot read the feed, retrying: {}", failed.error().toString());
               context.scheduleOnce(PAUSE, context.getSelf(), Next.PAGE);
               return Effect().none();
             })

@@ -38,7 +38,9 @@ public final class PlugIn implements ExampleMain {
     try {
       Path plugins = Files.createDirectories(folder.resolve("plugins"));
       PluginJar.build(plugins.resolve("seats.jar"), folder.resolve("build"));
-      say(out, "Built examples/plugin as plugins/seats.jar, which provides the entity type 'hall'.");
+      say(
+          out,
+          "Built examples/plugin as plugins/seats.jar, which provides the entity type 'hall'.");
       say(out, "Starting two nodes that load the plug-in.");
       try (NodesInJvm nodes = NodesInJvm.start(2, List.of(), plugins)) {
         return tell(nodes, out) ? 0 : 1;

@@ -57,7 +57,8 @@ final class PluginJar {
   private static Path unpack(String name, Path to) throws IOException {
     try (InputStream source = PluginJar.class.getResourceAsStream("sources/" + name)) {
       if (source == null) {
-        throw new IllegalStateException("resource sources/" + name + " not found on the class path");
+        throw new IllegalStateException(
+            "resource sources/" + name + " not found on the class path");
       }
       Files.createDirectories(to.resolveSibling("."));
       Files.copy(source, to);

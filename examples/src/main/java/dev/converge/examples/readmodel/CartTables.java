@@ -104,7 +104,8 @@ final class CartTables implements AutoCloseable {
   void take(String from, JsonNode page) throws SQLException {
     try {
       if (update("UPDATE place SET feed_cursor = ? WHERE feed_cursor = ?", next(page), from) != 1) {
-        throw new IllegalStateException("another consumer is writing to this database; run only one");
+        throw new IllegalStateException(
+            "another consumer is writing to this database; run only one");
       }
       for (JsonNode event : page.path("events")) {
         apply(event);

@@ -45,7 +45,10 @@ public final class ReadModel implements ExampleMain {
       description = "Number of baskets to write, 1 to " + Basket.ALL + ".")
   private int baskets = 30;
 
-  @Option(names = "--kills", paramLabel = "N", description = "Number of times to kill the consumer.")
+  @Option(
+      names = "--kills",
+      paramLabel = "N",
+      description = "Number of times to kill the consumer.")
   private int kills = 2;
 
   @Override
@@ -82,7 +85,9 @@ public final class ReadModel implements ExampleMain {
         if (part < kills) {
           CompletableFuture.anyOf(writes.toArray(CompletableFuture<?>[]::new)).join();
           follower.destroyForcibly().waitFor();
-          say(out, "Killed the consumer after " + commands + " commands to " + nodes.size() + " nodes.");
+          say(
+              out,
+              "Killed the consumer after " + commands + " commands to " + nodes.size() + " nodes.");
           follower = Follower.start(database, from, nodes);
           say(out, "A new consumer (pid " + follower.pid() + ") resumes from the stored cursor.");
         }
@@ -144,7 +149,8 @@ public final class ReadModel implements ExampleMain {
   private void check(String option, int value, int least, int most) {
     if (value < least || value > most) {
       throw new ParameterException(
-          spec.commandLine(), option + " must be from " + least + " to " + most + ", but was " + value);
+          spec.commandLine(),
+          option + " must be from " + least + " to " + most + ", but was " + value);
     }
   }
 

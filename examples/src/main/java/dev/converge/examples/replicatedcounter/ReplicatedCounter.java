@@ -42,7 +42,10 @@ public final class ReplicatedCounter implements ExampleMain {
       throws InterruptedException {
     ConvergeNode first = nodes.get(0);
     ConvergeNode third = nodes.get(2);
-    say(out, "1. node-1 adds 10 and responds as soon as its local journal has the event: " + add(first, 10));
+    say(
+        out,
+        "1. node-1 adds 10 and responds as soon as its local journal has the event: "
+            + add(first, 10));
     boolean good = expect(nodes, 10, out);
 
     say(out, "2. A network partition isolates node-3 from node-1 and node-2.");
@@ -55,11 +58,17 @@ public final class ReplicatedCounter implements ExampleMain {
     third.faults().heal();
     good &= expect(nodes, 7, out);
 
-    say(out, "4. The nodes converge because they apply the same events and conflict rule in the same order:");
+    say(
+        out,
+        "4. The nodes converge because they apply the same events and conflict rule in the same order:");
     List<String> stories = nodes.stream().map(ReplicatedCounter::story).toList();
     say(out, stories.get(0));
     boolean same = Set.copyOf(stories).size() == 1;
-    say(out, same ? "   The history is identical on all three nodes." : "   FAILED: the histories differ: " + stories);
+    say(
+        out,
+        same
+            ? "   The history is identical on all three nodes."
+            : "   FAILED: the histories differ: " + stories);
     return good && same;
   }
 

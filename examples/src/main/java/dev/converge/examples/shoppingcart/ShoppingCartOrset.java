@@ -67,12 +67,16 @@ public final class ShoppingCartOrset implements ExampleMain {
     }
 
     boolean tell() throws InterruptedException {
-      say("1. %s adds milk and bread. Gossip replicates them to the other nodes.".formatted(first.name()));
+      say(
+          "1. %s adds milk and bread. Gossip replicates them to the other nodes."
+              .formatted(first.name()));
       first.add("milk");
       first.add("bread");
       expect(nodes, List.of("bread", "milk"));
 
-      say("2. A network partition isolates %s from %s and %s.".formatted(third.name(), first.name(), second.name()));
+      say(
+          "2. A network partition isolates %s from %s and %s."
+              .formatted(third.name(), first.name(), second.name()));
       // Heal the partition on Ctrl-C, because the cluster may outlive this example.
       Thread healing = new Thread(this::healQuietly, "heal");
       Runtime.getRuntime().addShutdownHook(healing);
@@ -114,14 +118,15 @@ public final class ShoppingCartOrset implements ExampleMain {
       say(
           "  milk    remains: a remove cancels only the adds that it has observed. %s had not observed"
               .formatted(first.name()));
-      say(
-          "          the concurrent add by %s, so that add wins."
-              .formatted(third.name()));
+      say("          the concurrent add by %s, so that add wins.".formatted(third.name()));
       say(
           "  bread   is removed: %s had observed its only add, and there was no concurrent add."
               .formatted(third.name()));
       say("  eggs and coffee remain: they were added on one side and never removed.");
-      say(asExplained ? "All nodes converged as expected." : "FAILED: unexpected state; see above.");
+      say(
+          asExplained
+              ? "All nodes converged as expected."
+              : "FAILED: unexpected state; see above.");
     }
 
     private void expect(List<SharedSet> some, List<String> expected) throws InterruptedException {

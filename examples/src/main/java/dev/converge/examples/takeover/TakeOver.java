@@ -111,7 +111,9 @@ public final class TakeOver implements ExampleMain {
     try {
       NodeClient client =
           new NodeClient(URI.create("http://" + config.http()), NodeClient.newHttpClient());
-      say(out, "3. A node starts on the migrated data. It has the same carts, each with its history:");
+      say(
+          out,
+          "3. A node starts on the migrated data. It has the same carts, each with its history:");
       SortedMap<String, List<OldCart.Event>> found = new TreeMap<>();
       SALES.keySet().forEach(cart -> found.put(cart, history(client, cart)));
       found.forEach((cart, events) -> say(out, "   " + cart + ": " + events));

@@ -13,7 +13,8 @@ class FeedToMqttTest {
     assumeTrue(LocalBroker.isInstalled(), "Mosquitto is not installed");
     Run run = Run.of(new FeedToMqtt(), "--kills", "1");
 
-    assertThat(run.lines()).contains("200 of 200 events were delivered exactly once, in feed order.");
+    assertThat(run.lines())
+        .contains("200 of 200 events were delivered exactly once, in feed order.");
     assertThat(run.exit()).isZero();
   }
 }

@@ -15,7 +15,10 @@ class OnlineRetailTest {
 
       assertThat(run.lines()).contains("0 differences");
       assertThat(run.exit()).isZero();
-      assertThat(run.lines()).first().asString().startsWith("60 baskets, 5 of them written on two nodes");
+      assertThat(run.lines())
+          .first()
+          .asString()
+          .startsWith("60 baskets, 5 of them written on two nodes");
       assertThat(run.lines()).anyMatch(l -> l.startsWith("throughput: "));
       assertThat(run.lines()).anyMatch(l -> l.startsWith("convergence: "));
     }

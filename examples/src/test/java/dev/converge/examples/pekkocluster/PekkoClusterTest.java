@@ -11,7 +11,8 @@ class PekkoClusterTest {
   void theNodesOfThreeMembersFindEachOther() {
     Run run = Run.of(new PekkoCluster());
 
-    assertThat(run.lines()).contains("Each member counted one visit. Totals on the three members: [3, 3, 3]");
+    assertThat(run.lines())
+        .contains("Each member counted one visit. Totals on the three members: [3, 3, 3]");
     assertThat(run.exit()).isZero();
   }
 }

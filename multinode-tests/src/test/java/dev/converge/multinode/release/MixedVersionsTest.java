@@ -144,7 +144,8 @@ class MixedVersionsTest {
       }
       ReleasedNode tooLate = ReleasedNode.start(Release.FIRST, config(2));
       try {
-        await(() -> first.get("/v1/replicas").body().path("notes").toString(), "node-2 is rejected");
+        await(
+            () -> first.get("/v1/replicas").body().path("notes").toString(), "node-2 is rejected");
         await(this::printed, "node-1 speaks versions 2 to 2");
         assertThat(forms(first)).contains("\"written\":2");
       } finally {

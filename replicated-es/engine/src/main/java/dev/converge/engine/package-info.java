@@ -1,11 +1,11 @@
 /**
  * The replication engine, which computes the same state on every replica from the same set of
- * events, regardless of delivery order. It uses no threads, clocks or I/O; time, randomness and
- * ids are passed as arguments.
+ * events, regardless of delivery order. It uses no threads, clocks or I/O; time, randomness and ids
+ * are passed as arguments.
  *
- * <p>Most users need two classes: {@link dev.converge.engine.fold.EntityModel}, which defines
- * the semantics of events, and {@link dev.converge.engine.replica.EntityReplica}, which holds
- * one entity on one replica. The packages, from the lowest layer up, are:
+ * <p>Most users need two classes: {@link dev.converge.engine.fold.EntityModel}, which defines the
+ * semantics of events, and {@link dev.converge.engine.replica.EntityReplica}, which holds one
+ * entity on one replica. The packages, from the lowest layer up, are:
  *
  * <ul>
  *   <li>{@link dev.converge.engine.event}: replicated events and their metadata.

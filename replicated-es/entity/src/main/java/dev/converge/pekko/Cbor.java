@@ -91,7 +91,8 @@ final class Cbor<E> implements EventCodec<E> {
       }
       return event;
     } catch (IOException e) {
-      throw new WireException("cannot decode " + name() + ": " + e.getMessage() + graph.advice(), e);
+      throw new WireException(
+          "cannot decode " + name() + ": " + e.getMessage() + graph.advice(), e);
     }
   }
 

@@ -1,8 +1,8 @@
 package dev.converge.pekko;
 
 /**
- * The author of a command. The author may have read the entity from another replica, or long
- * ago, and so may not have seen all events of this replica; see {@code RunOptions.seen}.
+ * The author of a command. The author may have read the entity from another replica, or long ago,
+ * and so may not have seen all events of this replica; see {@code RunOptions.seen}.
  *
  * @param <S> the state type
  */

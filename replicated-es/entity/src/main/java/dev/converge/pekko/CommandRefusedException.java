@@ -1,8 +1,7 @@
 package dev.converge.pekko;
 
 /**
- * Thrown when the entity's rules reject a command. Nothing was written, and retrying does
- * not help.
+ * Thrown when the entity's rules reject a command. Nothing was written, and retrying does not help.
  */
 public class CommandRefusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;

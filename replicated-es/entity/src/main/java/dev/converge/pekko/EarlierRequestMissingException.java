@@ -3,8 +3,8 @@ package dev.converge.pekko;
 import dev.converge.engine.event.OriginId;
 
 /**
- * Thrown when a command depends on an earlier request that this node has not applied yet.
- * Nothing was written. Send the earlier request to this node, then retry the command.
+ * Thrown when a command depends on an earlier request that this node has not applied yet. Nothing
+ * was written. Send the earlier request to this node, then retry the command.
  */
 public final class EarlierRequestMissingException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -14,6 +14,9 @@ public final class EarlierRequestMissingException extends RuntimeException {
     super(
         "the command depends on request '"
             + request
-            + "', which this node has not applied; send that request first", null, false, false);
+            + "', which this node has not applied; send that request first",
+        null,
+        false,
+        false);
   }
 }

@@ -3,8 +3,8 @@ package dev.converge.pekko;
 import java.util.List;
 
 /**
- * The result of {@link ReplicatedEntity#onCommand}: persist events, do nothing, or reject
- * the command.
+ * The result of {@link ReplicatedEntity#onCommand}: persist events, do nothing, or reject the
+ * command.
  *
  * @param <E> the event type
  */
@@ -19,7 +19,8 @@ public sealed interface Effect<E> {
     public Persist {
       events = List.copyOf(events);
       if (events.isEmpty()) {
-        throw new IllegalArgumentException("persist requires at least one event; use Effect.none() to persist nothing");
+        throw new IllegalArgumentException(
+            "persist requires at least one event; use Effect.none() to persist nothing");
       }
     }
   }

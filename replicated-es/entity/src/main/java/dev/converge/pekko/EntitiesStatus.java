@@ -8,18 +8,16 @@ import java.util.Map;
  *
  * @param live the number of entities in memory
  * @param maxLive the maximum number of entities in memory
- * @param notSettled the number of entities in memory with events that are not final or not
- *     known to be on all replicas
+ * @param notSettled the number of entities in memory with events that are not final or not known to
+ *     be on all replicas
  * @param damaged the entities that are unavailable until they are repaired, each with its error
- * @param parked the entities in memory that have events of a newer schema version than this
- *     node supports, each with the number of such events
- * @param differing the entities whose state differs from a peer's at equal versions, each with
- *     the evidence; any entry needs an operator's attention
- * @param cameTooLate the entities in memory that received events ordered before events that
- *     were already final, each with those events; this means that a replica violated its
- *     watermark
- * @param hooksWaiting the number of local events that are waiting for finality or for their
- *     hook
+ * @param parked the entities in memory that have events of a newer schema version than this node
+ *     supports, each with the number of such events
+ * @param differing the entities whose state differs from a peer's at equal versions, each with the
+ *     evidence; any entry needs an operator's attention
+ * @param cameTooLate the entities in memory that received events ordered before events that were
+ *     already final, each with those events; this means that a replica violated its watermark
+ * @param hooksWaiting the number of local events that are waiting for finality or for their hook
  * @param hookFailures the events whose last hook call failed, each with its error
  */
 public record EntitiesStatus(

@@ -15,7 +15,7 @@ public record EntityClasses(JavaType commands, JavaType events, JavaType states)
       throw new IllegalArgumentException(
           entity.getClass().getName()
               + " is generic, so its command, event and state types are unknown at run"
-                  + " time: use a subclass that specifies them");
+              + " time: use a subclass that specifies them");
     }
     JavaType declared =
         TypeFactory.defaultInstance()

@@ -4,8 +4,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when the entity and its history have been permanently erased ({@code
- * Entities.erase}). It has no state and accepts no commands.
+ * Thrown when the entity and its history have been permanently erased ({@code Entities.erase}). It
+ * has no state and accepts no commands.
  */
 public final class EntityErasedException extends RuntimeException {
   private static final long serialVersionUID = 1L;

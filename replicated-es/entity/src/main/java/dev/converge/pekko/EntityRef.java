@@ -14,19 +14,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reference to the local replica of one entity. It is thread-safe, cheap to create and
- * needs no closing. Operations involve other nodes only if their consistency level requires it.
+ * A reference to the local replica of one entity. It is thread-safe, cheap to create and needs no
+ * closing. Operations involve other nodes only if their consistency level requires it.
  *
  * <p>Every operation may fail with:
  *
  * <ul>
  *   <li>{@link EntityUnavailableException} if the replica cannot respond now; retry later.
  *   <li>{@link EntityDamagedException} if the entity's journal is damaged; repair it.
- *   <li>{@link dev.converge.engine.fold.FoldException} if the entity's event handler or
- *     resolver threw on a stored event.
- *   <li>{@link dev.converge.engine.fold.UserCodeException} if a command's events cannot be
- *     encoded, decoded or folded, or if its handler threw an error. In that case nothing is
- *     stored. An unchecked exception from the command handler is propagated unchanged.
+ *   <li>{@link dev.converge.engine.fold.FoldException} if the entity's event handler or resolver
+ *       threw on a stored event.
+ *   <li>{@link dev.converge.engine.fold.UserCodeException} if a command's events cannot be encoded,
+ *       decoded or folded, or if its handler threw an error. In that case nothing is stored. An
+ *       unchecked exception from the command handler is propagated unchanged.
  * </ul>
  *
  * @param <C> the command type
@@ -43,33 +43,34 @@ public interface EntityRef<C, E, S> {
   }
 
   /**
-   * Runs a command. Completes with the resulting state once the events are committed to the
-   * local journal and to as many replicas as the write level requires.
+   * Runs a command. Completes with the resulting state once the events are committed to the local
+   * journal and to as many replicas as the write level requires.
    *
-   * <p>A request that was already applied, on this or another node, is deduplicated: it is not
-   * run again, and the response has the current state. A request that wrote no events or was
-   * rejected is not recorded, so a retry runs it again.
+   * <p>A request that was already applied, on this or another node, is deduplicated: it is not run
+   * again, and the response has the current state. A request that wrote no events or was rejected
+   * is not recorded, so a retry runs it again.
    *
    * @return the response. Fails with {@link CommandRefusedException} if the entity rejects the
-   *     command, with {@link WriteLevelNotReachedException} if it is committed locally but does
-   *     not reach enough replicas in time, and with {@link EntityUnavailableException} if it
-   *     could not be run or its outcome is unknown
+   *     command, with {@link WriteLevelNotReachedException} if it is committed locally but does not
+   *     reach enough replicas in time, and with {@link EntityUnavailableException} if it could not
+   *     be run or its outcome is unknown
    */
   CompletionStage<EntityAnswer<S>> run(C command, RunOptions options);
 
   /**
-   * Works like {@link #run(Object, RunOptions)} if the entity meets a condition. The check and
-   * the command are atomic on this replica, but other replicas may still accept concurrent
-   * commands. The condition is not checked for a deduplicated request.
+   * Works like {@link #run(Object, RunOptions)} if the entity meets a condition. The check and the
+   * command are atomic on this replica, but other replicas may still accept concurrent commands.
+   * The condition is not checked for a deduplicated request.
    *
-   * @param condition must not block. Its argument has the id, state, version and parked count;
-   *     the other components are empty or false
-   * @return the response. Fails with {@link PreconditionFailedException} if the condition does
-   *     not hold
+   * @param condition must not block. Its argument has the id, state, version and parked count; the
+   *     other components are empty or false
+   * @return the response. Fails with {@link PreconditionFailedException} if the condition does not
+   *     hold
    */
   default CompletionStage<EntityAnswer<S>> runIf(
       Predicate<EntityAnswer<S>> condition, C command, RunOptions options) {
-    throw new UnsupportedOperationException(getClass().getName() + " does not support conditional commands");
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not support conditional commands");
   }
 
   /** Returns the state of the local replica. */
@@ -86,8 +87,8 @@ public interface EntityRef<C, E, S> {
   CompletionStage<EntityAnswer<S>> get(ReadLevel level, @Nullable Duration limit);
 
   /**
-   * Returns a page of events in fold order, each with its conflict decision. Events that are
-   * no longer in memory are read from the journal. If older events were compacted, {@link
+   * Returns a page of events in fold order, each with its conflict decision. Events that are no
+   * longer in memory are read from the journal. If older events were compacted, {@link
    * HistoryPage#from} reports where the page starts.
    *
    * @param from the zero-based position of the first event
@@ -106,15 +107,15 @@ public interface EntityRef<C, E, S> {
   /**
    * Completes once an event is final.
    *
-   * @return the event with its outcome; empty if it has been final for so long that it is no
-   *     longer in memory. Fails with {@link EntityUnavailableException} if the event does not
-   *     arrive and become final within the timeout
+   * @return the event with its outcome; empty if it has been final for so long that it is no longer
+   *     in memory. Fails with {@link EntityUnavailableException} if the event does not arrive and
+   *     become final within the timeout
    */
   CompletionStage<Optional<Folded<E>>> awaitFinal(Dot event, Duration limit);
 
   /**
-   * Completes with the current state once all events of {@code version} have arrived and are
-   * final. Fails with {@link EntityUnavailableException} on timeout.
+   * Completes with the current state once all events of {@code version} have arrived and are final.
+   * Fails with {@link EntityUnavailableException} on timeout.
    */
   CompletionStage<EntityAnswer<S>> awaitFinal(VersionVector version, Duration limit);
 
@@ -125,8 +126,8 @@ public interface EntityRef<C, E, S> {
    * subscribers.
    *
    * <p>The publisher supports any number of subscribers. A subscription fails with one of the
-   * exceptions listed for this interface if the entity stops, and completes when the node stops.
-   * In both cases, subscribe again.
+   * exceptions listed for this interface if the entity stops, and completes when the node stops. In
+   * both cases, subscribe again.
    */
   @BeyondApi26("only nodes implement this interface")
   Flow.Publisher<EntityAnswer<S>> changes();

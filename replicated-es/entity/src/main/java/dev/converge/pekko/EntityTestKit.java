@@ -16,8 +16,8 @@ public final class EntityTestKit {
   private EntityTestKit() {}
 
   /**
-   * Creates a test kit with the named replicas and no events. Each command is treated as
-   * having seen all events of its replica.
+   * Creates a test kit with the named replicas and no events. Each command is treated as having
+   * seen all events of its replica.
    */
   public static <C, E, S> ReplicatedEntityTestKit<S, E, C> of(
       ReplicatedEntity<C, E, S> entity, String... replicas) {

@@ -15,19 +15,19 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of a type of replicated entity: its name, its event and state codecs, and
- * its factory.
+ * The definition of a type of replicated entity: its name, its event and state codecs, and its
+ * factory.
  *
- * @param name 1 to 64 characters of {@code [A-Za-z0-9._-]}; it is part of every key in the
- *     journal and must never change
+ * @param name 1 to 64 characters of {@code [A-Za-z0-9._-]}; it is part of every key in the journal
+ *     and must never change
  * @param events the event codec
- * @param states the state codec. If null, no entity snapshots (checkpoints) are stored, so
- *     loading an entity replays its whole journal, and states are not compared between replicas
- * @param upcasters the upcasters, keyed by the schema version that they convert from; if a
- *     version has none, the next version reads its payloads unchanged
+ * @param states the state codec. If null, no entity snapshots (checkpoints) are stored, so loading
+ *     an entity replays its whole journal, and states are not compared between replicas
+ * @param upcasters the upcasters, keyed by the schema version that they convert from; if a version
+ *     has none, the next version reads its payloads unchanged
  * @param finalHook the hook that is called for each event that becomes final, or null
- * @param escalates whether conflicts may be escalated for manual resolution; if so, entities
- *     are loaded to detect conflicts when events arrive from other replicas
+ * @param escalates whether conflicts may be escalated for manual resolution; if so, entities are
+ *     loaded to detect conflicts when events arrive from other replicas
  * @param factory creates the entity for an id
  * @param <C> the command type
  * @param <E> the event type
@@ -59,7 +59,10 @@ public record EntityType<C, E, S>(
     upcasters = Collections.unmodifiableSortedMap(new TreeMap<>(upcasters));
     if (!upcasters.isEmpty() && upcasters.firstKey() < 1) {
       throw new IllegalArgumentException(
-          "schema versions start at 1, but an upcaster of " + name + " is registered for version " + upcasters.firstKey());
+          "schema versions start at 1, but an upcaster of "
+              + name
+              + " is registered for version "
+              + upcasters.firstKey());
     }
     if (states != null) {
       states = RevisedStates.of(name, states, Revision.of(factory));
@@ -79,8 +82,8 @@ public record EntityType<C, E, S>(
   }
 
   /**
-   * Defines a type from its entity class: {@code EntityType.of("room", Room::new)}. The event
-   * class is inferred from the entity's type arguments, and events are encoded with {@link
+   * Defines a type from its entity class: {@code EntityType.of("room", Room::new)}. The event class
+   * is inferred from the entity's type arguments, and events are encoded with {@link
    * EventCodec#cbor}.
    *
    * @throws IllegalArgumentException if the event classes cannot be deserialized; the message
@@ -126,8 +129,8 @@ public record EntityType<C, E, S>(
   }
 
   /**
-   * Returns a copy with an upcaster from schema version {@code from} to the next. New events
-   * are written with the entity's {@link ReplicatedEntity#schemaVersion}.
+   * Returns a copy with an upcaster from schema version {@code from} to the next. New events are
+   * written with the entity's {@link ReplicatedEntity#schemaVersion}.
    */
   public EntityType<C, E, S> withUpcaster(int from, Upcaster upcaster) {
     TreeMap<Integer, Upcaster> more = new TreeMap<>(upcasters);
@@ -141,18 +144,18 @@ public record EntityType<C, E, S>(
   }
 
   /**
-   * Returns a copy whose conflicts may be escalated for manual resolution. The node scans for
-   * such conflicts in the background.
+   * Returns a copy whose conflicts may be escalated for manual resolution. The node scans for such
+   * conflicts in the background.
    */
   public EntityType<C, E, S> withEscalation() {
     return new EntityType<>(name, events, states, upcasters, finalHook, true, factory);
   }
 
   /**
-   * Returns a copy with the given revision of the entity's code. Increase it whenever the
-   * same events would produce a different state: after a change to the state, to {@code onEvent}
-   * or to the resolver. An entity with snapshots of an older revision is rebuilt if the journal
-   * has all its events, and {@linkplain #migrateState migrated} if it was compacted.
+   * Returns a copy with the given revision of the entity's code. Increase it whenever the same
+   * events would produce a different state: after a change to the state, to {@code onEvent} or to
+   * the resolver. An entity with snapshots of an older revision is rebuilt if the journal has all
+   * its events, and {@linkplain #migrateState migrated} if it was compacted.
    *
    * @param revision at least 1, which is the default
    */
@@ -170,13 +173,12 @@ public record EntityType<C, E, S>(
   }
 
   /**
-   * Returns a copy that converts the state of a compacted entity from revision {@code from}
-   * to the next. A node does not start if one of its compacted entities needs a missing
-   * migration.
+   * Returns a copy that converts the state of a compacted entity from revision {@code from} to the
+   * next. A node does not start if one of its compacted entities needs a missing migration.
    *
-   * @param migration a pure function, which may modify and return its argument. A state that is
-   *     not a JSON object is passed as {@code {"value": state}}. Components that are missing from
-   *     the result are taken from the empty state
+   * @param migration a pure function, which may modify and return its argument. A state that is not
+   *     a JSON object is passed as {@code {"value": state}}. Components that are missing from the
+   *     result are taken from the empty state
    * @throws IllegalArgumentException if the type has a custom state codec
    */
   public EntityType<C, E, S> migrateState(int from, UnaryOperator<ObjectNode> migration) {
@@ -184,7 +186,8 @@ public record EntityType<C, E, S>(
       throw new IllegalArgumentException(
           "revisions start at 1, but a migration of entity type '"
               + name
-              + "' is registered for revision " + from);
+              + "' is registered for revision "
+              + from);
     }
     return with(Revision.of(factory).withMigration(from, Objects.requireNonNull(migration)));
   }

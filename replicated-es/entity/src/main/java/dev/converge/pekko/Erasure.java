@@ -7,8 +7,8 @@ import dev.converge.pekko.wire.EventRecord;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The record that remains when an entity and its history are erased. If two nodes erase an
- * entity concurrently, all nodes keep the record that comes first in the total order of events.
+ * The record that remains when an entity and its history are erased. If two nodes erase an entity
+ * concurrently, all nodes keep the record that comes first in the total order of events.
  *
  * @param dot the record's dot; its replica is the one that accepted the erasure
  * @param time the time of the erasure

@@ -5,8 +5,8 @@ import dev.converge.pekko.wire.WireException;
 import java.util.function.Consumer;
 
 /**
- * Serializes and deserializes the events of an entity type. Implementations must be
- * thread-safe and deterministic: equal events must produce equal bytes.
+ * Serializes and deserializes the events of an entity type. Implementations must be thread-safe and
+ * deterministic: equal events must produce equal bytes.
  *
  * @param <E> the event type
  */
@@ -33,9 +33,9 @@ public interface EventCodec<E> {
   }
 
   /**
-   * Returns the lowest schema version that can read {@code event}. A type that only adds new
-   * kinds of events can override this method and leave {@link ReplicatedEntity#schemaVersion}
-   * unchanged. Older nodes then park only the new kinds.
+   * Returns the lowest schema version that can read {@code event}. A type that only adds new kinds
+   * of events can override this method and leave {@link ReplicatedEntity#schemaVersion} unchanged.
+   * Older nodes then park only the new kinds.
    */
   default int versionOf(E event) {
     return 1;
@@ -47,8 +47,8 @@ public interface EventCodec<E> {
   }
 
   /**
-   * Returns a CBOR codec that uses Jackson. {@code type} must be a record, a sealed interface
-   * of records, or a class with Jackson annotations. Subtypes are identified by name, so only
+   * Returns a CBOR codec that uses Jackson. {@code type} must be a record, a sealed interface of
+   * records, or a class with Jackson annotations. Subtypes are identified by name, so only
    * permitted or listed subtypes can be deserialized.
    *
    * @throws IllegalArgumentException if {@code type} would read class names from the serialized
@@ -60,7 +60,8 @@ public interface EventCodec<E> {
         && info.use() != JsonTypeInfo.Id.NAME
         && info.use() != JsonTypeInfo.Id.DEDUCTION) {
       throw new IllegalArgumentException(
-          type.getName() + " identifies its subtypes by "
+          type.getName()
+              + " identifies its subtypes by "
               + info.use()
               + "; use JsonTypeInfo.Id.NAME");
     }

@@ -98,7 +98,8 @@ record FixtureFile(int format, String type, int revision, boolean keepsHistory, 
     try {
       FixtureFile read = new ObjectMapper().readValue(Files.readAllBytes(file), FixtureFile.class);
       if (read.format() != FORMAT) {
-        throw new IOException("unsupported format version " + read.format() + "; expected " + FORMAT);
+        throw new IOException(
+            "unsupported format version " + read.format() + "; expected " + FORMAT);
       }
       return read;
     } catch (IOException e) {

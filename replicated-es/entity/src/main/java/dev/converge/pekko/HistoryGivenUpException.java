@@ -1,9 +1,9 @@
 package dev.converge.pekko;
 
 /**
- * Thrown when a client presents a session token or cursor that was issued after the backup
- * from which the cluster was restored. That part of the history is permanently lost. Discard
- * all {@link SessionToken}s and cursors, and read the current state again.
+ * Thrown when a client presents a session token or cursor that was issued after the backup from
+ * which the cluster was restored. That part of the history is permanently lost. Discard all {@link
+ * SessionToken}s and cursors, and read the current state again.
  */
 public final class HistoryGivenUpException extends RuntimeException {
   private static final long serialVersionUID = 1L;

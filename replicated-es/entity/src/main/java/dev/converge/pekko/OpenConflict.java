@@ -11,8 +11,7 @@ import java.util.List;
  * @param id the entity's id
  * @param escalation the conflict's id, reason and sides, and which sides are still open
  * @param sides the conflicting events in dot order, each with its outcome
- * @param token the session token that covers this view of the conflict; pass it with the
- *     decision
+ * @param token the session token that covers this view of the conflict; pass it with the decision
  * @param <E> the event type
  */
 public record OpenConflict<E>(

@@ -9,9 +9,9 @@ public final class PreconditionFailedException extends RuntimeException {
     super(
         type
             + " '"
-                + id
-                + "' does not meet the command's precondition on this node, so nothing was"
-                + " written; read the entity again",
+            + id
+            + "' does not meet the command's precondition on this node, so nothing was"
+            + " written; read the entity again",
         null,
         false,
         false);

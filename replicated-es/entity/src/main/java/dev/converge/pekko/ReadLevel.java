@@ -13,8 +13,8 @@ public sealed interface ReadLevel {
   record Session(SessionToken token) implements ReadLevel {}
 
   /**
-   * Includes everything that a majority of the current replica set, including this replica,
-   * held when the read arrived. That covers every earlier write acknowledged with {@link
+   * Includes everything that a majority of the current replica set, including this replica, held
+   * when the read arrived. That covers every earlier write acknowledged with {@link
    * WriteLevel#majority}. This level is not linearizable: a write that has not reached a majority
    * may be visible to one read and missing from a later read on another node.
    */

@@ -9,8 +9,8 @@ import java.util.List;
  * @param id the entity's id
  * @param checked the number of rows that were checked
  * @param repaired a description of each repaired row, with the peer that supplied the copy
- * @param lost a description of each damaged row for which no copy was found. If this list is
- *     not empty, nothing was changed
+ * @param lost a description of each damaged row for which no copy was found. If this list is not
+ *     empty, nothing was changed
  */
 public record RepairReport(
     String type, String id, long checked, List<String> repaired, List<String> lost) {

@@ -6,13 +6,13 @@ import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
 
 /**
- * An active-active, event-sourced entity: every node accepts writes for it. Commands are
- * validated against the local replica and produce events. The events of all replicas are folded
- * in one total order, so replicas with the same events have the same state.
+ * An active-active, event-sourced entity: every node accepts writes for it. Commands are validated
+ * against the local replica and produce events. The events of all replicas are folded in one total
+ * order, so replicas with the same events have the same state.
  *
  * <p>An instance serves one replica of one entity and is called by one thread at a time. {@link
- * #onEvent} and the resolver run again when an event arrives late, so they must be pure: they
- * must not use a clock, randomness or I/O, or modify their arguments. States must be immutable.
+ * #onEvent} and the resolver run again when an event arrives late, so they must be pure: they must
+ * not use a clock, randomness or I/O, or modify their arguments. States must be immutable.
  *
  * @param <C> the command type
  * @param <E> the event type
@@ -29,8 +29,8 @@ public abstract class ReplicatedEntity<C, E, S> {
   public abstract Effect<E> onCommand(S state, C command);
 
   /**
-   * Handles a command whose events depend on what its author had seen, for example on whether
-   * the author meant to create the entity or which values they replace. Validate everything else
+   * Handles a command whose events depend on what its author had seen, for example on whether the
+   * author meant to create the entity or which values they replace. Validate everything else
    * against the state of this replica. The default implementation calls {@link #onCommand(Object,
    * Object)}, which has no other caller.
    */
@@ -39,17 +39,15 @@ public abstract class ReplicatedEntity<C, E, S> {
   }
 
   /**
-   * Turns a manual decision on a conflict into events. The {@linkplain
-   * ConflictResolver#resolution resolver} must recognize these events as resolving the conflict,
-   * and {@link #onEvent} applies them like any other event. The default implementation rejects
-   * the decision.
+   * Turns a manual decision on a conflict into events. The {@linkplain ConflictResolver#resolution
+   * resolver} must recognize these events as resolving the conflict, and {@link #onEvent} applies
+   * them like any other event. The default implementation rejects the decision.
    *
    * @param conflict an open conflict of this entity
    */
   public Effect<E> onDecision(S state, OpenConflict<E> conflict, Choice<C> choice) {
-    return Effect.refuse("entity type '"
-        + conflict.type()
-        + "' does not support manual conflict resolution");
+    return Effect.refuse(
+        "entity type '" + conflict.type() + "' does not support manual conflict resolution");
   }
 
   /** Returns the state after {@code event}. Must be a pure function. */
@@ -61,9 +59,9 @@ public abstract class ReplicatedEntity<C, E, S> {
   }
 
   /**
-   * Returns whether concurrent events produce the same state in any order and the resolver
-   * always applies them. If so, a late event is applied on arrival, without folding later events
-   * again. Returning true incorrectly makes replicas diverge.
+   * Returns whether concurrent events produce the same state in any order and the resolver always
+   * applies them. If so, a late event is applied on arrival, without folding later events again.
+   * Returning true incorrectly makes replicas diverge.
    */
   public boolean commutes() {
     return false;
@@ -90,8 +88,8 @@ public abstract class ReplicatedEntity<C, E, S> {
   /**
    * Returns the schema version of the events that this code writes and reads, starting at 1.
    * Increase it when older code could not read the new events; nodes with older code then park
-   * those events until they are upgraded. The type's {@linkplain EntityType#withUpcaster
-   * upcasters} convert events of older versions.
+   * those events until they are upgraded. The type's {@linkplain EntityType#withUpcaster upcasters}
+   * convert events of older versions.
    */
   public int schemaVersion() {
     return 1;
@@ -99,16 +97,15 @@ public abstract class ReplicatedEntity<C, E, S> {
 
   /**
    * Returns the deduplication window for requests with an id, in milliseconds; see {@link
-   * EntityModel#rememberRequestsMillis}. It must be the same on all nodes. The default is 30
-   * days.
+   * EntityModel#rememberRequestsMillis}. It must be the same on all nodes. The default is 30 days.
    */
   public long rememberRequestsMillis() {
     return 30L * 24 * 60 * 60 * 1000;
   }
 
   /**
-   * Returns this entity as a model for the fold engine, which is used by the entity's actor
-   * and by tests that run without actors.
+   * Returns this entity as a model for the fold engine, which is used by the entity's actor and by
+   * tests that run without actors.
    */
   public final EntityModel<S, E> model() {
     return new EntityModel<>() {

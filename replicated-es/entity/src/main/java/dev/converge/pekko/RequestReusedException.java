@@ -3,8 +3,8 @@ package dev.converge.pekko;
 import dev.converge.engine.event.OriginId;
 
 /**
- * Thrown when a request id was already used for a different command that was applied.
- * Nothing was written, and retrying does not help; use a unique id for each request.
+ * Thrown when a request id was already used for a different command that was applied. Nothing was
+ * written, and retrying does not help; use a unique id for each request.
  */
 public final class RequestReusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;

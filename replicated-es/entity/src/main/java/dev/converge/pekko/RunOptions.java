@@ -13,19 +13,19 @@ import org.jspecify.annotations.Nullable;
  * @param request the request id, which makes the command idempotent across retries on any node;
  *     null disables deduplication
  * @param seen the client's causal context: the {@linkplain EntityAnswer#token token} of the
- *     response on which the command is based. The command is treated as concurrent with all
- *     events that the token does not cover, so conflicts with them are detected. If this node
- *     lacks events that the token covers, the command waits for them. Null means that the
- *     client has seen all events on this node
+ *     response on which the command is based. The command is treated as concurrent with all events
+ *     that the token does not cover, so conflicts with them are detected. If this node lacks events
+ *     that the token covers, the command waits for them. Null means that the client has seen all
+ *     events on this node
  * @param level how many replicas must have the events before the command completes
  * @param limit the timeout; null for the {@code askTimeout} of the entities' settings
  * @param commandHash a short hash of the command, used to detect reuse of the request id for a
  *     different command; null disables the check
  * @param own the client's earlier requests to this entity whose effects it has seen, although
- *     {@code seen} does not cover them; ignored without {@code seen}. A {@linkplain
- *     OriginId#author numbered} request also covers its author's requests with lower numbers
- * @param notAfter the latest timestamp that the command's events may have, in milliseconds
- *     since 1970; null for no deadline
+ *     {@code seen} does not cover them; ignored without {@code seen}. A {@linkplain OriginId#author
+ *     numbered} request also covers its author's requests with lower numbers
+ * @param notAfter the latest timestamp that the command's events may have, in milliseconds since
+ *     1970; null for no deadline
  * @param author the caller's name, which is recorded in the events; null for none
  */
 public record RunOptions(
@@ -102,8 +102,8 @@ public record RunOptions(
   }
 
   /**
-   * Returns a copy with a request id and the request's content. If the id was already used
-   * with different content, the command fails with a {@link RequestReusedException}.
+   * Returns a copy with a request id and the request's content. If the id was already used with
+   * different content, the command fails with a {@link RequestReusedException}.
    *
    * @param command any bytes that are identical on every retry, such as the request body; only a
    *     short hash of them is stored
@@ -119,18 +119,18 @@ public record RunOptions(
   }
 
   /**
-   * Returns a copy with the client's causal context, and with its earlier requests to this
-   * entity that it built on before learning their outcome. If this node has not applied one of
-   * them, the command fails with an {@link EarlierRequestMissingException}.
+   * Returns a copy with the client's causal context, and with its earlier requests to this entity
+   * that it built on before learning their outcome. If this node has not applied one of them, the
+   * command fails with an {@link EarlierRequestMissingException}.
    */
   public RunOptions withSeen(SessionToken token, List<OriginId> requests) {
     return new RunOptions(request, token, level, limit, commandHash, requests, notAfter, author);
   }
 
   /**
-   * Returns a copy with a deadline for the events' timestamps. A command that would run later
-   * fails with a {@link CommandTooLateException} and has no effect. This tells the sender when an
-   * attempt on one node can no longer succeed.
+   * Returns a copy with a deadline for the events' timestamps. A command that would run later fails
+   * with a {@link CommandTooLateException} and has no effect. This tells the sender when an attempt
+   * on one node can no longer succeed.
    *
    * @param millis milliseconds since 1970, by the cluster's clock
    */
@@ -149,8 +149,8 @@ public record RunOptions(
   }
 
   /**
-   * Returns a copy with the caller's name, which appears in histories and in the feed. It
-   * does not affect conflict resolution.
+   * Returns a copy with the caller's name, which appears in histories and in the feed. It does not
+   * affect conflict resolution.
    *
    * @param name 1 to {@value EventFields#MAX_AUTHOR} bytes of UTF-8; null for none
    * @throws IllegalArgumentException if the name is empty or too long

@@ -12,21 +12,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history that a client has seen, as a log sequence number (LSN) for each origin
- * replica. Every response contains a token, and the client passes it with its next request to
- * any node. This implements the session guarantees of Terry et al., <em>Session Guarantees for
- * Weakly Consistent Replicated Data</em> (1994).
+ * The history that a client has seen, as a log sequence number (LSN) for each origin replica. Every
+ * response contains a token, and the client passes it with its next request to any node. This
+ * implements the session guarantees of Terry et al., <em>Session Guarantees for Weakly Consistent
+ * Replicated Data</em> (1994).
  *
- * <p>For each replica, the token of a response identifies the last event <em>of that
- * entity</em> that is included in the returned state. It therefore specifies exactly which of
- * the entity's events the client saw. It also covers other entities: rows are stored in causal
- * order, so a node that holds these rows holds everything that their authors held when writing
- * them. Merged tokens ({@link #merge}) can therefore carry a session across entities. To detect
- * conflicts with later changes, pass the token of the exact response that the user saw as
- * {@code RunOptions.seen}.
+ * <p>For each replica, the token of a response identifies the last event <em>of that entity</em>
+ * that is included in the returned state. It therefore specifies exactly which of the entity's
+ * events the client saw. It also covers other entities: rows are stored in causal order, so a node
+ * that holds these rows holds everything that their authors held when writing them. Merged tokens
+ * ({@link #merge}) can therefore carry a session across entities. To detect conflicts with later
+ * changes, pass the token of the exact response that the user saw as {@code RunOptions.seen}.
  *
- * <p>The string form is opaque. It consists of {@code A-Z a-z 0-9 - _}, with about 20
- * characters for each replica. Immutable and thread-safe.
+ * <p>The string form is opaque. It consists of {@code A-Z a-z 0-9 - _}, with about 20 characters
+ * for each replica. Immutable and thread-safe.
  */
 public final class SessionToken {
   /** The token of a client that has seen nothing. */

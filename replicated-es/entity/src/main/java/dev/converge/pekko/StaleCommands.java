@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Implemented by a {@link ReplicatedEntity} whose state has enough information to handle a
- * command from beyond the offline horizon, such as the dots of an observed-remove set. For
- * other entities, such a command fails with a {@link StaleContextException}.
+ * Implemented by a {@link ReplicatedEntity} whose state has enough information to handle a command
+ * from beyond the offline horizon, such as the dots of an observed-remove set. For other entities,
+ * such a command fails with a {@link StaleContextException}.
  *
  * @param <C> the command type
  * @param <E> the event type
@@ -19,9 +19,9 @@ public interface StaleCommands<C, E, S> {
   Collection<Dot> namedEvents(S state);
 
   /**
-   * Handles a command whose author has missed events from before the offline horizon. The
-   * resulting events are treated as based on {@code state}, so their payloads must specify what
-   * they apply to.
+   * Handles a command whose author has missed events from before the offline horizon. The resulting
+   * events are treated as based on {@code state}, so their payloads must specify what they apply
+   * to.
    *
    * @param state the current state
    * @param seen tests whether the author had seen one of the {@link #namedEvents}

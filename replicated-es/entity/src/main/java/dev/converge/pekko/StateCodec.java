@@ -4,10 +4,9 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import dev.converge.pekko.wire.WireException;
 
 /**
- * Serializes and deserializes the states of an entity type, for entity snapshots
- * (checkpoints) and for comparing replicas. Implementations must be thread-safe and canonical:
- * equal states must produce equal bytes on every node, and a decoded state must equal the
- * original.
+ * Serializes and deserializes the states of an entity type, for entity snapshots (checkpoints) and
+ * for comparing replicas. Implementations must be thread-safe and canonical: equal states must
+ * produce equal bytes on every node, and a decoded state must equal the original.
  *
  * @param <S> the state type
  */
@@ -23,8 +22,8 @@ public interface StateCodec<S> {
   S decode(byte[] bytes);
 
   /**
-   * Returns the format version that this codec writes, starting at 1. Increase it when the
-   * state format changes. It is also the type's {@linkplain EntityType#revision() revision}.
+   * Returns the format version that this codec writes, starting at 1. Increase it when the state
+   * format changes. It is also the type's {@linkplain EntityType#revision() revision}.
    */
   default int version() {
     return 1;
@@ -47,10 +46,10 @@ public interface StateCodec<S> {
   }
 
   /**
-   * Returns a CBOR codec that uses Jackson. Properties, map entries and set elements are
-   * sorted, so equal states produce equal bytes, unless the type declares a {@code LinkedHashSet}
-   * or {@code LinkedHashMap}. Snapshots always preserve the iteration order. Use {@link
-   * #cbor(TypeReference)} for a generic type.
+   * Returns a CBOR codec that uses Jackson. Properties, map entries and set elements are sorted, so
+   * equal states produce equal bytes, unless the type declares a {@code LinkedHashSet} or {@code
+   * LinkedHashMap}. Snapshots always preserve the iteration order. Use {@link #cbor(TypeReference)}
+   * for a generic type.
    */
   static <S> StateCodec<S> cbor(Class<S> type) {
     return CborStates.of(CborStates.MAPPER.constructType(type));

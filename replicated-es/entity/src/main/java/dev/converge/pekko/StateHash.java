@@ -7,8 +7,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hash of an entity's state on one replica, used to detect divergence: replicas with
- * equal versions must have equal states. The array must not be modified.
+ * The hash of an entity's state on one replica, used to detect divergence: replicas with equal
+ * versions must have equal states. The array must not be modified.
  *
  * @param version the events that the state includes
  * @param hash SHA-256 over the version and the state's canonical bytes

@@ -20,7 +20,11 @@ public final class StoredStates {
         (bytes, version) -> {
           if (version != codec.version()) {
             throw new WireException(
-                "the state has revision " + version + ", but this node runs revision " + codec.version(), null);
+                "the state has revision "
+                    + version
+                    + ", but this node runs revision "
+                    + codec.version(),
+                null);
           }
           return RevisedStates.plain(codec) instanceof CborStates<S> cbor
               ? cbor.decodeUnchanged(bytes)

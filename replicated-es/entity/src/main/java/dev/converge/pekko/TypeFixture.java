@@ -27,8 +27,8 @@ public final class TypeFixture {
   private static final String ID = "example";
 
   /**
-   * The states that the new version produces from the whole recorded history. If the two
-   * differ, nodes that compacted at different positions will diverge until they are repaired.
+   * The states that the new version produces from the whole recorded history. If the two differ,
+   * nodes that compacted at different positions will diverge until they are repaired.
    *
    * @param refolded the state on a node that has all events
    * @param migrated the state on a node that compacted all events; empty if the recorded version
@@ -68,8 +68,7 @@ public final class TypeFixture {
 
   /**
    * Checks that {@code type} can be deployed on the recorded data: it must read and fold every
-   * event, read or migrate every state, and declare a new revision if it produces different
-   * states.
+   * event, read or migrate every state, and declare a new revision if it produces different states.
    *
    * @throws AssertionError with the first event or state that fails, and the remedy
    */
@@ -100,7 +99,8 @@ public final class TypeFixture {
 
   private static <E> E read(EntityType<?, E, ?> type, int schemaVersion, Step step) {
     if (step.schemaVersion() > Math.max(schemaVersion, type.events().newestVersion())) {
-      throw new AssertionError("it has a newer schema version than the type supports, and would be parked");
+      throw new AssertionError(
+          "it has a newer schema version than the type supports, and would be parked");
     }
     byte[] payload = step.payload();
     for (int from = step.schemaVersion(); from < schemaVersion; from++) {
@@ -178,9 +178,9 @@ public final class TypeFixture {
       throw new AssertionError(
           written
               + " is decoded as "
-                  + read
-                  + ", which is not equal to it. Implement equals() by value in its classes,"
-                  + " and declare precise component types");
+              + read
+              + ", which is not equal to it. Implement equals() by value in its classes,"
+              + " and declare precise component types");
     }
   }
 }

@@ -6,8 +6,8 @@ import java.util.Map;
 /**
  * The compatibility of a node's entity types with its peers' types and with its stored data.
  *
- * @param differences the differences found in the last exchange with peers, which runs every
- *     few seconds. Types in this list are not compacted
+ * @param differences the differences found in the last exchange with peers, which runs every few
+ *     seconds. Types in this list are not compacted
  * @param incompatible the requested entities, as {@code type/id}, that the deployed code cannot
  *     rebuild, each with the reason
  */

@@ -5,9 +5,9 @@ import dev.converge.pekko.wire.WireException;
 import java.util.function.UnaryOperator;
 
 /**
- * Converts the payload of an event from one schema version to the next when it is read;
- * stored events are not rewritten. Implementations must be pure, deterministic and thread-safe,
- * so that all replicas get the same result.
+ * Converts the payload of an event from one schema version to the next when it is read; stored
+ * events are not rewritten. Implementations must be pure, deterministic and thread-safe, so that
+ * all replicas get the same result.
  */
 @FunctionalInterface
 public interface Upcaster {

@@ -1,9 +1,9 @@
 package dev.converge.pekko;
 
 /**
- * The consistency level of a write: the number of replicas that must commit a command's
- * events before it completes. At every level, the events are committed locally first, and they
- * are not rolled back if the level is not reached.
+ * The consistency level of a write: the number of replicas that must commit a command's events
+ * before it completes. At every level, the events are committed locally first, and they are not
+ * rolled back if the level is not reached.
  */
 public sealed interface WriteLevel {
   /** The local replica only. */
@@ -22,7 +22,8 @@ public sealed interface WriteLevel {
      */
     public Replicas {
       if (count < 1) {
-        throw new IllegalArgumentException("a write level requires at least 1 replica, but was " + count);
+        throw new IllegalArgumentException(
+            "a write level requires at least 1 replica, but was " + count);
       }
     }
   }

@@ -1,6 +1,6 @@
 /**
- * The API for defining a replicated entity, independent of where it runs: its commands,
- * events and states ({@link dev.converge.pekko.ReplicatedEntity}), its name and codecs ({@link
+ * The API for defining a replicated entity, independent of where it runs: its commands, events and
+ * states ({@link dev.converge.pekko.ReplicatedEntity}), its name and codecs ({@link
  * dev.converge.pekko.EntityType}), and the interface for sending requests to it ({@link
  * dev.converge.pekko.EntityRef}), with responses, consistency levels and exceptions. The actors
  * that host entities on a node are in {@code converge-pekko}, in packages of the same name.

@@ -12,8 +12,7 @@ import java.util.regex.Pattern;
  * One entry of a device's telemetry log.
  *
  * @param run identifies the run, from opening the log to closing it, in which the entry was
- *     appended. A device that is restored from a backup repeats sequence numbers, but never a
- *     run
+ *     appended. A device that is restored from a backup repeats sequence numbers, but never a run
  * @param sequence the sequence number in the log, starting at 1
  * @param eventId the event id, which is globally unique unless the application chose it
  * @param timestamp milliseconds since 1970
@@ -58,8 +57,8 @@ public record Reading(
     /** Adds its id. The reading is treated as a duplicate if the id is already in the set. */
     ADD,
     /**
-     * A tombstone. Its fields identify the additions that it cancels, as one sequence number
-     * per run.
+     * A tombstone. Its fields identify the additions that it cancels, as one sequence number per
+     * run.
      */
     REMOVE
   }
@@ -67,8 +66,10 @@ public record Reading(
   /** Checks the ranges. */
   public Reading {
     checkType(type);
-    require(sequence >= 1 && sequence <= MAX_SEQUENCE, "a sequence number must be from 1 to 2^53 - 1");
-    require(timestamp >= 0 && timestamp < YEAR_10000, "a timestamp must be in the years 1970 to 9999");
+    require(
+        sequence >= 1 && sequence <= MAX_SEQUENCE, "a sequence number must be from 1 to 2^53 - 1");
+    require(
+        timestamp >= 0 && timestamp < YEAR_10000, "a timestamp must be in the years 1970 to 9999");
     require(schemaVersion >= 1, "schema versions start at 1");
   }
 
@@ -102,9 +103,8 @@ public record Reading(
   }
 
   private static void checkDepth(JsonNode node, int depth) {
-    require(depth <= MAX_DEPTH, "fields must not be nested more than "
-        + MAX_DEPTH
-        + " levels deep");
+    require(
+        depth <= MAX_DEPTH, "fields must not be nested more than " + MAX_DEPTH + " levels deep");
     node.forEach(child -> checkDepth(child, depth + 1));
   }
 

@@ -78,7 +78,8 @@ public final class ReadingMigrator {
   }
 
   private synchronized void warn(Reading reading, String text) {
-    String subject = "readings of '" + reading.type() + "' with schema version " + reading.schemaVersion();
+    String subject =
+        "readings of '" + reading.type() + "' with schema version " + reading.schemaVersion();
     if (warned.size() < MAX_WARNINGS && warned.add(subject)) {
       warnings.accept(subject + " " + text);
     }

@@ -44,22 +44,23 @@ public final class ReadingSchemas {
    * Registers the migration from a version to the next. Without a migration, the fields are
    * unchanged.
    *
-   * @param step receives a copy of the fields, which it may modify and return; must be
-   *     thread-safe
+   * @param step receives a copy of the fields, which it may modify and return; must be thread-safe
    */
   public ReadingSchemas migration(String type, int from, UnaryOperator<ObjectNode> step) {
     Schema schema = registered(type);
     Reading.require(
         from >= 1 && from < schema.version(),
-        "a migration of '" + type + "' must start at a version of at least 1 and below " + schema.version());
+        "a migration of '"
+            + type
+            + "' must start at a version of at least 1 and below "
+            + schema.version());
     Map<Integer, UnaryOperator<ObjectNode>> steps = new HashMap<>(schema.migrations());
     steps.put(from, step);
     return with(type, new Schema(schema.version(), schema.fields(), steps, schema.tracksIds()));
   }
 
   /**
-   * Tracks the ids of a type's readings in an observed-remove set. Only devices need this
-   * setting.
+   * Tracks the ids of a type's readings in an observed-remove set. Only devices need this setting.
    */
   public ReadingSchemas trackingIds(String type) {
     Schema schema = registered(type);

@@ -19,8 +19,8 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consecutive readings of one run, in a compressed columnar format. Immutable; holds only
- * the encoded bytes.
+ * Consecutive readings of one run, in a compressed columnar format. Immutable; holds only the
+ * encoded bytes.
  */
 public final class Segment {
   /** The maximum number of readings in a segment. */

@@ -62,9 +62,8 @@ final class SegmentColumns {
   }
 
   static List<Reading> read(JsonNode json) {
-    Reading.require(whole(json.required("form")) == FORM, "only format version "
-        + FORM
-        + " is supported");
+    Reading.require(
+        whole(json.required("form")) == FORM, "only format version " + FORM + " is supported");
     UUID run = UUID.fromString(json.required("run").asText());
     long first = whole(json.required("first"));
     JsonNode order = json.required("order");

@@ -81,9 +81,8 @@ final class TelemetryEntity
       summary.add(reading);
     }
     if (summary.gaps() > Math.max(gaps, MAX_GAPS)) {
-      return Effect.refuse("the log has reached the limit of "
-          + MAX_GAPS
-          + " gaps; number readings consecutively");
+      return Effect.refuse(
+          "the log has reached the limit of " + MAX_GAPS + " gaps; number readings consecutively");
     }
     if (summary.activeIds().size() > Math.max(ids, MAX_IDS)) {
       return Effect.refuse("a device is limited to " + MAX_IDS + " active ids; remove some");

@@ -12,19 +12,20 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The built-in entity type for telemetry, with one entity per device. Every node hosts it.
- * To register reading migrations on a node, serve an instance that has schemas, or declare a
- * subclass in a plug-in.
+ * The built-in entity type for telemetry, with one entity per device. Every node hosts it. To
+ * register reading migrations on a node, serve an instance that has schemas, or declare a subclass
+ * in a plug-in.
  */
 public class TelemetryType implements HostedType<TelemetryCommand, TelemetryEvent, TelemetryState> {
   /**
-   * The type's name. It is qualified so that it does not collide with a custom type named
-   * {@code telemetry}.
+   * The type's name. It is qualified so that it does not collide with a custom type named {@code
+   * telemetry}.
    */
   public static final String NAME = "converge.telemetry";
 
   /** The error message for a name that {@link #isDevice} rejects. */
-  public static final String DEVICE_RULE = "a device name must be 1 to 40 characters of [A-Za-z0-9-]";
+  public static final String DEVICE_RULE =
+      "a device name must be 1 to 40 characters of [A-Za-z0-9-]";
 
   /** The type, for use in Java. */
   public static final EntityType<TelemetryCommand, TelemetryEvent, TelemetryState> TYPE =

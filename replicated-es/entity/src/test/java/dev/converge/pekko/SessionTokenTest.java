@@ -46,7 +46,8 @@ class SessionTokenTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("characters other than");
     assertThatThrownBy(() -> SessionToken.parse("")).hasMessageContaining("it is empty");
-    assertThatThrownBy(() -> SessionToken.parse("Ag")).hasMessageContaining("it has format version 2");
+    assertThatThrownBy(() -> SessionToken.parse("Ag"))
+        .hasMessageContaining("it has format version 2");
     assertThatThrownBy(() -> SessionToken.parse(text + "AAAA"))
         .hasMessageContaining("has trailing bytes");
     for (int i = 1; i < text.length(); i++) {

@@ -154,8 +154,10 @@ interface DatabaseLocation {
     public void moveUp(ReplicaId former) {
       if (present.dialect().isFile()) {
         throw new JournalException(
-            former + " has ended and its database must be moved aside; open it by its directory"
-                + " instead of an address", null);
+            former
+                + " has ended and its database must be moved aside; open it by its directory"
+                + " instead of an address",
+            null);
       }
       attic.move(former);
     }

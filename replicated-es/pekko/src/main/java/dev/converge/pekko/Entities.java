@@ -34,8 +34,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * The replicated entities of one node. They run in an actor system without remoting whose
- * configuration includes {@link #config}, and they do not depend on other nodes being
- * available. Thread-safe.
+ * configuration includes {@link #config}, and they do not depend on other nodes being available.
+ * Thread-safe.
  */
 @SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public final class Entities {
@@ -53,9 +53,8 @@ public final class Entities {
    * @param askTimeout the default request timeout
    * @param maxLive the maximum number of entities in memory; at the limit, idle entities are
    *     evicted, and requests are rejected if there are none
-   * @param checkpointEvents the number of events evicted from memory after which an entity
-   *     snapshot (checkpoint) is written; a tenth of this number is enough when the entity itself
-   *     is evicted
+   * @param checkpointEvents the number of events evicted from memory after which an entity snapshot
+   *     (checkpoint) is written; a tenth of this number is enough when the entity itself is evicted
    * @param checkpointInterval the minimum time between snapshots of an entity
    */
   public record Settings(
@@ -156,8 +155,8 @@ public final class Entities {
   }
 
   /**
-   * Returns the time up to which all events of all entities are present and in their final
-   * order. A command sent after this call sees those events. Does not access the database.
+   * Returns the time up to which all events of all entities are present and in their final order. A
+   * command sent after this call sees those events. Does not access the database.
    */
   public HybridTimestamp finalTime() {
     return hosting.frontier().finalTime();
@@ -176,9 +175,8 @@ public final class Entities {
 
   private void requireHosted(EntityType<?, ?, ?> type) {
     if (types.get(type.name()) != type) {
-      throw new IllegalArgumentException("entity type '"
-          + type.name()
-          + "' is not hosted on this node");
+      throw new IllegalArgumentException(
+          "entity type '" + type.name() + "' is not hosted on this node");
     }
   }
 
@@ -220,21 +218,21 @@ public final class Entities {
   /**
    * Permanently erases an entity and its history on every replica: the event payloads, the
    * snapshots and any archived rows. The erasure is itself an event of the entity, so it also
-   * reaches replicas that are unreachable or join later. Events that were written concurrently
-   * lose their payloads on each replica that has the erasure. Only the erasure record ({@link
-   * #erasure}) and the dot, timestamp and causal context of each event remain. Afterwards,
-   * commands and reads fail with {@link EntityErasedException}, and listings omit the entity.
+   * reaches replicas that are unreachable or join later. Events that were written concurrently lose
+   * their payloads on each replica that has the erasure. Only the erasure record ({@link #erasure})
+   * and the dot, timestamp and causal context of each event remain. Afterwards, commands and reads
+   * fail with {@link EntityErasedException}, and listings omit the entity.
    *
    * <p>An entity that this node does not know can also be erased, because it may exist on other
    * nodes. Erasing an erased entity has no effect.
    *
-   * @param reason 1 to {@value Erasure#MAX_REASON} characters; it is stored permanently, so it
-   *     must not contain personal data
+   * @param reason 1 to {@value Erasure#MAX_REASON} characters; it is stored permanently, so it must
+   *     not contain personal data
    * @param options the write level sets how many replicas must have the erasure before the call
    *     completes; the options that describe a command are ignored
    * @return the erasure record. Fails with {@link EntityUnavailableException} if it cannot be
-   *     written or does not reach the write level in time, and with {@link
-   *     EntityDamagedException} if the entity must be repaired first
+   *     written or does not reach the write level in time, and with {@link EntityDamagedException}
+   *     if the entity must be repaired first
    */
   public CompletionStage<Erasure> erase(
       EntityType<?, ?, ?> type, String id, String reason, RunOptions options) {
@@ -253,10 +251,10 @@ public final class Entities {
   }
 
   /**
-   * Returns the sorted keys of the entities that this node knows to have a conflict awaiting
-   * manual resolution. For a type {@linkplain EntityType#withEscalation with escalation}, the
-   * list is complete shortly after the events arrive; for other types, it covers only entities
-   * that have been in memory. {@link EntityRef#conflicts} returns the details.
+   * Returns the sorted keys of the entities that this node knows to have a conflict awaiting manual
+   * resolution. For a type {@linkplain EntityType#withEscalation with escalation}, the list is
+   * complete shortly after the events arrive; for other types, it covers only entities that have
+   * been in memory. {@link EntityRef#conflicts} returns the details.
    */
   public List<EntityKey> conflicted() {
     return hosting.conflicted().stream()
@@ -281,26 +279,25 @@ public final class Entities {
   }
 
   /**
-   * Checks all journal rows of an entity and replaces damaged ones with copies from peers. If
-   * no reachable peer has one of the rows, nothing is changed, and the report lists what would be
+   * Checks all journal rows of an entity and replaces damaged ones with copies from peers. If no
+   * reachable peer has one of the rows, nothing is changed, and the report lists what would be
    * lost. After a successful repair, the entity is available again. It is rebuilt from its first
    * event or, if it was compacted, from its oldest snapshot.
    *
-   * @return the report. Fails with {@link EntityUnavailableException} if the journal is
-   *     unavailable
+   * @return the report. Fails with {@link EntityUnavailableException} if the journal is unavailable
    */
   public CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id) {
     return repair(type, id, self().name());
   }
 
   /**
-   * Works like {@link #repair(EntityType, String)}, but replaces the entity's snapshots with
-   * one that {@code node} builds from its own history. Call it on every node, including {@code
-   * node} itself: all nodes then have the same state, even if they compacted at different
-   * positions. No event is removed.
+   * Works like {@link #repair(EntityType, String)}, but replaces the entity's snapshots with one
+   * that {@code node} builds from its own history. Call it on every node, including {@code node}
+   * itself: all nodes then have the same state, even if they compacted at different positions. No
+   * event is removed.
    *
-   * @return the report. Fails with {@link EntityUnavailableException}, and keeps the snapshots,
-   *     if that node is down or runs different code
+   * @return the report. Fails with {@link EntityUnavailableException}, and keeps the snapshots, if
+   *     that node is down or runs different code
    */
   public CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id, String node) {
     requireHosted(type);
@@ -308,8 +305,8 @@ public final class Entities {
   }
 
   /**
-   * Returns whether this node's entity types are compatible with those of its peers and with
-   * its stored data. Does not access the database.
+   * Returns whether this node's entity types are compatible with those of its peers and with its
+   * stored data. Does not access the database.
    */
   public TypesStatus types() {
     return care.types();
@@ -351,9 +348,9 @@ public final class Entities {
   }
 
   /**
-   * Compares the state of the next entity, in key order, with each reachable peer; {@link
-   * #status} reports differences. Call it periodically. Each call runs a query and loads the
-   * entity on this node and on the peers. Blocks on the database.
+   * Compares the state of the next entity, in key order, with each reachable peer; {@link #status}
+   * reports differences. Call it periodically. Each call runs a query and loads the entity on this
+   * node and on the peers. Blocks on the database.
    *
    * @return the entity's key, once the peers have responded; empty at the end of a pass
    */
@@ -399,8 +396,8 @@ public final class Entities {
   }
 
   /**
-   * Waits for running hooks and stores their progress, then evicts all entities. Later
-   * commands are rejected.
+   * Waits for running hooks and stores their progress, then evicts all entities. Later commands are
+   * rejected.
    */
   public CompletionStage<Done> stop() {
     return hosting.stop();

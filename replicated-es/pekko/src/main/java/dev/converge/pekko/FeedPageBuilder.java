@@ -127,9 +127,10 @@ final class FeedPageBuilder {
   private void add(Wanted one, NotHosted missing) {
     String type = one.entity().type();
     if (missing.isElsewhere()) {
-      block("this node does not host entity type '"
-          + type
-          + "', which other nodes may host; deploy it on this node");
+      block(
+          "this node does not host entity type '"
+              + type
+              + "', which other nodes may host; deploy it on this node");
     } else {
       report(one, "no node hosts entity type '" + type + "'");
     }

@@ -36,19 +36,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change feed of all final events of all entities, for projections, search indexes and
- * data warehouses. The order is the same on every node and never changes. A reader that follows
- * its cursor receives each event exactly once, with its permanent outcome. A cursor is valid on
- * every node and across restarts.
+ * A change feed of all final events of all entities, for projections, search indexes and data
+ * warehouses. The order is the same on every node and never changes. A reader that follows its
+ * cursor receives each event exactly once, with its permanent outcome. A cursor is valid on every
+ * node and across restarts.
  *
  * <p>Events are ordered by hybrid timestamp, replica and log sequence number, which is the fold
- * order within an entity. The feed pauses at an event that this node cannot read until the node
- * is upgraded: an event written by newer code, or one of a type that only other nodes host. The
- * feed has no storage of its own. It reads the journal, so it reaches back only as far as
- * compaction allows.
+ * order within an entity. The feed pauses at an event that this node cannot read until the node is
+ * upgraded: an event written by newer code, or one of a type that only other nodes host. The feed
+ * has no storage of its own. It reads the journal, so it reaches back only as far as compaction
+ * allows.
  *
- * <p>Thread-safe and non-blocking. Reading a page reads its rows and folds the entities that
- * are not in memory. The first page after a node starts also reads the timestamps of all rows.
+ * <p>Thread-safe and non-blocking. Reading a page reads its rows and folds the entities that are
+ * not in memory. The first page after a node starts also reads the timestamps of all rows.
  */
 @SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public final class FinalFeed {
@@ -74,8 +74,8 @@ public final class FinalFeed {
   public record FeedEvent(FeedCursor cursor, FinalEvent<?> event) {}
 
   /**
-   * A notice that an entity is erased. Consumers must delete their data about it; its events
-   * no longer appear.
+   * A notice that an entity is erased. Consumers must delete their data about it; its events no
+   * longer appear.
    *
    * @param before the number of events in the page that precede the notice
    */
@@ -110,11 +110,11 @@ public final class FinalFeed {
   }
 
   /**
-   * An event that cannot be delivered and is skipped. Data that the reader has derived from
-   * the entity is incomplete until the reader loads the entity's state.
+   * An event that cannot be delivered and is skipped. Data that the reader has derived from the
+   * entity is incomplete until the reader loads the entity's state.
    *
-   * @param cursor its {@link FeedCursor#last} orders the event among the events and erasures of
-   *     the page
+   * @param cursor its {@link FeedCursor#last} orders the event among the events and erasures of the
+   *     page
    */
   public record Unreadable(FeedCursor cursor, EntityKey entity, Dot dot, String reason) {}
 
@@ -158,15 +158,15 @@ public final class FinalFeed {
   }
 
   /**
-   * Returns the next events after a cursor. A page may have fewer than {@code limit} events
-   * even if more follow. This method cannot advance past an entity whose code fails, and it omits
-   * types that no node hosts; {@link #read} reports both cases and continues.
+   * Returns the next events after a cursor. A page may have fewer than {@code limit} events even if
+   * more follow. This method cannot advance past an entity whose code fails, and it omits types
+   * that no node hosts; {@link #read} reports both cases and continues.
    *
    * @param limit the maximum number of events, at least 1
-   * @return the page. Fails with {@link dev.converge.pekko.feed.FeedGoneException} if events
-   *     after the cursor were compacted, with {@link HistoryGivenUpException} if the cluster was
-   *     restored to a point before the cursor, and like an {@link EntityRef} if the next event's
-   *     entity cannot be read
+   * @return the page. Fails with {@link dev.converge.pekko.feed.FeedGoneException} if events after
+   *     the cursor were compacted, with {@link HistoryGivenUpException} if the cluster was restored
+   *     to a point before the cursor, and like an {@link EntityRef} if the next event's entity
+   *     cannot be read
    */
   public CompletionStage<Page> page(FeedCursor from, int limit) {
     return read(from, limit, entity -> true, false).thenApply(Result::page);
@@ -281,8 +281,7 @@ public final class FinalFeed {
   }
 
   /**
-   * Returns the members that have delayed finality, and therefore the feed, for a second or
-   * more.
+   * Returns the members that have delayed finality, and therefore the feed, for a second or more.
    */
   public CompletionStage<List<ReplicaId>> heldBackBy() {
     return replicas.heldBackBy();

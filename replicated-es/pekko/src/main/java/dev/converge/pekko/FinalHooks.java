@@ -7,13 +7,13 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the {@linkplain FinalHook hooks} that one node calls: those for its own events,
- * and those that it has taken over from retired replicas. Thread-safe and non-blocking.
+ * Manages the {@linkplain FinalHook hooks} that one node calls: those for its own events, and those
+ * that it has taken over from retired replicas. Thread-safe and non-blocking.
  */
 public interface FinalHooks {
   /**
-   * An entity whose hook is failing. The call is retried with a backoff from one second to
-   * about a minute, and the entity's waiting events are not compacted.
+   * An entity whose hook is failing. The call is retried with a backoff from one second to about a
+   * minute, and the entity's waiting events are not compacted.
    *
    * @param event the event whose call fails; null if the journal could not be read
    * @param waiting the number of the entity's waiting events, including the failing one

@@ -137,7 +137,9 @@ public final class Housekeeping implements AutoCloseable {
       Thread.currentThread().interrupt();
       return false;
     } catch (ExecutionException | TimeoutException e) {
-      LOG.warn("compaction is postponed because the members' entity types are unknown: {}", e.toString());
+      LOG.warn(
+          "compaction is postponed because the members' entity types are unknown: {}",
+          e.toString());
       return false;
     }
   }
@@ -173,7 +175,10 @@ public final class Housekeeping implements AutoCloseable {
             ENTITIES_A_STEP);
     last = report.last().orElse("");
     if (report.rows() > 0) {
-      LOG.info("compaction removed {} rows of {} entities from the journal", report.rows(), report.compacted());
+      LOG.info(
+          "compaction removed {} rows of {} entities from the journal",
+          report.rows(),
+          report.compacted());
     }
   }
 

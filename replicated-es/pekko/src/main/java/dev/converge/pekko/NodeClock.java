@@ -10,13 +10,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /**
- * A node's hybrid logical clock. It is shared by all writers on the node and tracks the
- * writes in flight. Thread-safe; reading the clock is lock-free.
+ * A node's hybrid logical clock. It is shared by all writers on the node and tracks the writes in
+ * flight. Thread-safe; reading the clock is lock-free.
  */
 public final class NodeClock implements HybridClock {
   /**
-   * The maximum time for which a pending write holds back the watermark. After that, the
-   * journal rejects the write.
+   * The maximum time for which a pending write holds back the watermark. After that, the journal
+   * rejects the write.
    */
   public static final Duration MOST_HELD = Duration.ofSeconds(5);
 
@@ -78,9 +78,9 @@ public final class NodeClock implements HybridClock {
   }
 
   /**
-   * Reserves {@code count} consecutive timestamps for the events of one request, and returns
-   * the first; see {@link #now()}. If two nodes accept the same request, each event of the copy
-   * that comes second in the total order is therefore ordered after the event that it duplicates.
+   * Reserves {@code count} consecutive timestamps for the events of one request, and returns the
+   * first; see {@link #now()}. If two nodes accept the same request, each event of the copy that
+   * comes second in the total order is therefore ordered after the event that it duplicates.
    *
    * @param count at least 1
    */
@@ -125,8 +125,8 @@ public final class NodeClock implements HybridClock {
   }
 
   /**
-   * Returns a time that is safe to publish as a watermark: all unstored and future local
-   * events are later, except those pending for longer than {@link #MOST_HELD}.
+   * Returns a time that is safe to publish as a watermark: all unstored and future local events are
+   * later, except those pending for longer than {@link #MOST_HELD}.
    */
   @Override
   public HybridTimestamp promisable() {

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Request-response messaging with other nodes, separate from log replication. It is used to
- * repair rows and to compare states. Thread-safe and non-blocking.
+ * Request-response messaging with other nodes, separate from log replication. It is used to repair
+ * rows and to compare states. Thread-safe and non-blocking.
  */
 public interface PeerQuestions extends PeerRequests {
   /** An implementation for a node without peers. */

@@ -16,14 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The databases of a replica: that of its current incarnation, and those of former
- * incarnations whose writes have not been fully recovered. Former databases are kept in the
- * <em>attic</em>, which is a directory next to the database file, or additional schemas in
- * PostgreSQL.
+ * The databases of a replica: that of its current incarnation, and those of former incarnations
+ * whose writes have not been fully recovered. Former databases are kept in the <em>attic</em>,
+ * which is a directory next to the database file, or additional schemas in PostgreSQL.
  *
- * <p>If the database's incarnation has ended, opening moves it to the attic and creates an
- * empty one. A database with a successor incarnation stays in place under the new id. After a
- * crash at any point, the next open resumes the operation. Not thread-safe.
+ * <p>If the database's incarnation has ended, opening moves it to the attic and creates an empty
+ * one. A database with a successor incarnation stays in place under the new id. After a crash at
+ * any point, the next open resumes the operation. Not thread-safe.
  */
 public final class ReplicaHome implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaHome.class);
@@ -90,7 +89,10 @@ public final class ReplicaHome implements AutoCloseable {
         database.close();
         place.moveUp(former);
         database = JournalDatabase.open(place.present(), place.shown(), name, newIncarnation);
-        LOG.info("incarnation {} has ended; starting with an empty database as {}", former, database.self());
+        LOG.info(
+            "incarnation {} has ended; starting with an empty database as {}",
+            former,
+            database.self());
       }
       ReplicaId successor = Replicas.successor(database).orElse(null);
       if (successor != null) {

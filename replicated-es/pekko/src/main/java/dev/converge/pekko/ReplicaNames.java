@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * Display names of replicas: the first incarnation of a name is shown as {@code node-1}, the
- * next as {@code node-1~2}. The number is the rank among the incarnations that this node knows.
+ * Display names of replicas: the first incarnation of a name is shown as {@code node-1}, the next
+ * as {@code node-1~2}. The number is the rank among the incarnations that this node knows.
  * Thread-safe.
  */
 public final class ReplicaNames {
@@ -26,8 +26,7 @@ public final class ReplicaNames {
   }
 
   /**
-   * Returns the display name of {@code replica}, in time linear in the number of its
-   * incarnations.
+   * Returns the display name of {@code replica}, in time linear in the number of its incarnations.
    */
   public String display(ReplicaId replica) {
     int rank = 1 + known.subSet(new ReplicaId(replica.name(), 0), true, replica, false).size();

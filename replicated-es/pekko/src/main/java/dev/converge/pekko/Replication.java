@@ -29,9 +29,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's replication layer: the peer link and the replica set, on top of the node's
- * journal. It runs as long as the journal is open, independently of any actor system.
- * Thread-safe.
+ * A node's replication layer: the peer link and the replica set, on top of the node's journal. It
+ * runs as long as the journal is open, independently of any actor system. Thread-safe.
  *
  * @deprecated Internal wiring of a node. Start one with {@code ConvergeNode.builder} instead.
  */
@@ -161,17 +160,17 @@ public final class Replication implements AutoCloseable {
   }
 
   /**
-   * Completes when this incarnation has ended, or when its database has lost acknowledged
-   * commits. The node must then be restarted, so that it starts a new incarnation or recovers the
-   * missing data.
+   * Completes when this incarnation has ended, or when its database has lost acknowledged commits.
+   * The node must then be restarted, so that it starts a new incarnation or recovers the missing
+   * data.
    */
   public CompletionStage<Void> over() {
     return over;
   }
 
   /**
-   * Completes if a replication thread fails with an {@link Error}, which leaves its work in
-   * an unknown state.
+   * Completes if a replication thread fails with an {@link Error}, which leaves its work in an
+   * unknown state.
    */
   public CompletionStage<Throwable> ended() {
     return ended;

@@ -23,8 +23,9 @@ class EndedMeanwhileTest {
       assertThatThrownBy(() -> join(node.get(Notes.TYPE, "a").run(new Append("two"))))
           .isInstanceOf(CompletionException.class)
           .hasCauseInstanceOf(EntityUnavailableException.class)
-          .hasMessageContaining("the write is stored on this node"
-            + ", but the node has stopped accepting writes (this replica was retired)");
+          .hasMessageContaining(
+              "the write is stored on this node"
+                  + ", but the node has stopped accepting writes (this replica was retired)");
       assertThat(join(node.get(Notes.TYPE, "a").get()).state()).containsExactly("one", "two");
     }
   }

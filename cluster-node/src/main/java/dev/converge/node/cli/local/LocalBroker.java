@@ -71,7 +71,7 @@ public final class LocalBroker implements AutoCloseable {
                 () ->
                     new StartupException(
                         "The Mosquitto MQTT broker was not found. Install it: apt install mosquitto,"
-                + " or brew install mosquitto."));
+                            + " or brew install mosquitto."));
     List<String> lines =
         new ArrayList<>(
             List.of(

@@ -112,7 +112,8 @@ public record LocalLayout(
    */
   String configText(int n) {
     StringBuilder text = new StringBuilder(1024);
-    text.append("# Written by \"converge local\" on every start. Do not edit: changes are"
+    text.append(
+            "# Written by \"converge local\" on every start. Do not edit: changes are"
                 + " overwritten.\n")
         .append("include required(classpath(\"local-cluster.conf\"))\n");
     settings.ifPresent(

@@ -60,7 +60,8 @@ record LocalSecurity(String token, SSLContext trust) {
       }
       return new LocalSecurity(token(data), Authorities.trusting(authority(data)));
     } catch (IOException | IllegalArgumentException e) {
-      throw new StartupException("Cannot set up the cluster's certificates and token: " + e.getMessage(), e);
+      throw new StartupException(
+          "Cannot set up the cluster's certificates and token: " + e.getMessage(), e);
     }
   }
 
@@ -95,7 +96,7 @@ record LocalSecurity(String token, SSLContext trust) {
             + "/v1/cluster",
         layout.url(1) + "/#token=" + token,
         "Open this URL for the console. Accept the browser's certificate warning, or"
-                + " import the CA certificate "
+            + " import the CA certificate "
             + authority(data)
             + ".   Stop: Ctrl-C");
   }

@@ -54,7 +54,8 @@ final class Preflight {
           ConfigFactory.parseFile(
               file.toFile(), ConfigParseOptions.defaults().setAllowMissing(false));
     } catch (ConfigException e) {
-      throw new StartupException("The configuration file " + file + " cannot be read: " + e.getMessage(), e);
+      throw new StartupException(
+          "The configuration file " + file + " cannot be read: " + e.getMessage(), e);
     }
     for (String key : OF_THE_LAYOUT) {
       if (said.hasPathOrNull("converge." + key)) {
@@ -99,7 +100,13 @@ final class Preflight {
   private static void checkPort(int port, String purpose, String option) throws StartupException {
     if (!FreePorts.isFree(port)) {
       throw new StartupException(
-          ("Port " + port + " on " + LocalLayout.HOST + " is already in use (needed for " + purpose + "). ")
+          ("Port "
+                  + port
+                  + " on "
+                  + LocalLayout.HOST
+                  + " is already in use (needed for "
+                  + purpose
+                  + "). ")
               + "Stop the process that uses it, or choose another port range with "
               + option
               + ".");

@@ -36,7 +36,8 @@ public record PeerReport(
     seats = List.copyOf(seats);
     quarantinedBy = Set.copyOf(quarantinedBy);
     if (phase == Phase.Name.IN && (clusterId == null || claim == null)) {
-      throw new IllegalArgumentException(name + " reports that it is in a cluster, but does not identify the cluster");
+      throw new IllegalArgumentException(
+          name + " reports that it is in a cluster, but does not identify the cluster");
     }
   }
 

@@ -30,7 +30,8 @@ public enum Role {
         return role;
       }
     }
-    throw new IllegalArgumentException("'role' must be read, write or operate, but was '" + text + "'");
+    throw new IllegalArgumentException(
+        "'role' must be read, write or operate, but was '" + text + "'");
   }
 
   /** Returns the name as written in files and messages. */

@@ -54,10 +54,7 @@ public record Token(Principal principal, Optional<String> hash) {
     unknown.removeAll(KEYS);
     if (!unknown.isEmpty()) {
       throw new IllegalArgumentException(
-          "unknown key '"
-              + unknown.iterator().next()
-              + "'; valid keys are "
-              + new TreeSet<>(KEYS));
+          "unknown key '" + unknown.iterator().next() + "'; valid keys are " + new TreeSet<>(KEYS));
     }
     return new Token(
         new Principal(

@@ -65,7 +65,9 @@ final class Tokens {
               Known same = byHash.putIfAbsent(head(hash), new Known(hash, principal));
               if (same != null) {
                 throw new IllegalArgumentException(
-                    "'" + same.principal().name() + "' has the same token; create a separate token for each name");
+                    "'"
+                        + same.principal().name()
+                        + "' has the same token; create a separate token for each name");
               }
             });
   }

@@ -66,7 +66,7 @@ final class Claims {
           || (claim.equals("groups") && claims.containsKey("hasgroups"))) {
         throw new RefusedException(
             ("the issuer omitted the claim %s from the token of '%s' because it is too long;"
-                + " use app roles, or fewer groups")
+                    + " use app roles, or fewer groups")
                 .formatted(claim, name));
       }
     }
@@ -105,7 +105,8 @@ final class Claims {
         return Principal.shortened(name, LONGEST_NAME);
       }
     }
-    throw new RefusedException("the token does not identify the caller: the claim sub is missing or blank");
+    throw new RefusedException(
+        "the token does not identify the caller: the claim sub is missing or blank");
   }
 
   /**

@@ -68,7 +68,10 @@ final class IssuerKeys implements JWKSetSource<SecurityContext> {
     JsonNode said = Json.read(web.retrieveResource(document.toURL()).getContent().getBytes(UTF_8));
     if (!said.path("issuer").asText().equals(issuer)) {
       throw new IOException(
-          document + " declares the issuer " + said.path("issuer") + "; configure exactly that issuer");
+          document
+              + " declares the issuer "
+              + said.path("issuer")
+              + "; configure exactly that issuer");
     }
     URI keys = URI.create(said.path("jwks_uri").asText());
     if (!config.issuer().getScheme().equals(keys.getScheme())) {

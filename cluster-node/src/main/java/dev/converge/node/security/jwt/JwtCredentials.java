@@ -153,8 +153,9 @@ public final class JwtCredentials implements Credentials {
         new DefaultJWTClaimsVerifier<>(
             isInAud ? config.audience() : null, exact.build(), Set.of("exp")));
     if (config.issuer().getScheme().equals("http")) {
-      LOG.warn("Signing keys of {} are fetched without TLS; an on-path attacker could forge"
-              + " tokens", config.issuer());
+      LOG.warn(
+          "Signing keys of {} are fetched without TLS; an on-path attacker could forge" + " tokens",
+          config.issuer());
     }
   }
 
@@ -206,7 +207,8 @@ public final class JwtCredentials implements Credentials {
       throw new RefusedException("the token was rejected: " + e.getMessage());
     } catch (JOSEException e) {
       if (issuer.isAway()) {
-        throw new UnavailableException("the token cannot be verified: its issuer's signing keys cannot be fetched;"
+        throw new UnavailableException(
+            "the token cannot be verified: its issuer's signing keys cannot be fetched;"
                 + " retry later");
       }
       // The limit of fetching: the key is none of those that came a moment ago.

@@ -28,10 +28,13 @@ public final class ScopeTemplates {
     for (String one : templates) {
       if (one.isBlank() || !one.matches("[^{}]*(\\{sub}/[^{}]*)?")) {
         return Optional.of(
-            "contains '" + one + "'; a scope must not be blank, and may contain {sub} once, followed by /");
+            "contains '"
+                + one
+                + "'; a scope must not be blank, and may contain {sub} once, followed by /");
       }
       if (areTypes && one.contains(SUB) && !one.matches("[^{:]+:.*")) {
-        return Optional.of("contains '" + one + "'; specify the type before {sub}, as in note:{sub}/");
+        return Optional.of(
+            "contains '" + one + "'; specify the type before {sub}, as in note:{sub}/");
       }
     }
     List<String> personal = templates.stream().filter(one -> one.contains(SUB)).toList();
@@ -40,7 +43,7 @@ public final class ScopeTemplates {
         if (encloses(outer, inner, areTypes)) {
           return Optional.of(
               ("contains '%s', which could give one user access to the '%s' of other users;"
-                  + " use a distinct prefix for each")
+                      + " use a distinct prefix for each")
                   .formatted(outer, inner));
         }
       }

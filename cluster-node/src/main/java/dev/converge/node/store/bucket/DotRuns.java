@@ -292,8 +292,7 @@ public final class DotRuns {
         before = own[i + 1];
       }
       if (own.length == 0 || runs.put(replica, own) != null) {
-        throw new WireFormatException(
-            "the dot runs of " + replica + " are duplicated or empty");
+        throw new WireFormatException("the dot runs of " + replica + " are duplicated or empty");
       }
     }
     return runs.isEmpty() ? EMPTY : new DotRuns(runs);

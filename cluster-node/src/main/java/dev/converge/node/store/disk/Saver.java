@@ -167,7 +167,9 @@ public final class Saver implements AutoCloseable {
   private void failed(Exception error) {
     CommitFailure now = CommitFailure.of(error);
     if (!now.repeats(failure)) {
-      LOG.error("Cannot save the store; writes are rejected until the database recovers: {}", now.message());
+      LOG.error(
+          "Cannot save the store; writes are rejected until the database recovers: {}",
+          now.message());
     }
     failure = now;
     waiters.fail();

@@ -191,7 +191,8 @@ public final class StoreSerializer extends SerializerWithStringManifest {
       }
       case CLOSE -> new Close(readAll(in, 2, StoreSerializer::wanted));
       case CLOSED -> new Closed(readAll(in, 1, StoreSerializer::bucket));
-      default -> throw new WireFormatException("unknown message kind " + kind + "; upgrade this node");
+      default ->
+          throw new WireFormatException("unknown message kind " + kind + "; upgrade this node");
     };
   }
 

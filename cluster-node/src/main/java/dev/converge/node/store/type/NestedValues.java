@@ -36,7 +36,11 @@ public final class NestedValues {
     int bytes = name.getBytes(StandardCharsets.UTF_8).length;
     if (bytes > MAX_NAME_BYTES) {
       throw new BadInputException(
-          "field 'field' has " + bytes + " bytes, but the maximum for a field name is " + MAX_NAME_BYTES, "field");
+          "field 'field' has "
+              + bytes
+              + " bytes, but the maximum for a field name is "
+              + MAX_NAME_BYTES,
+          "field");
     }
     if (!Json.isWellFormed(name)) {
       throw new BadInputException(
@@ -57,14 +61,17 @@ public final class NestedValues {
     int depth = 1;
     for (JsonNode inner = update; inner.has("update"); inner = inner.get("update")) {
       if (++depth > MAX_DEPTH) {
-        throw new BadInputException("maps can be nested at most " + MAX_DEPTH + " levels deep", "update");
+        throw new BadInputException(
+            "maps can be nested at most " + MAX_DEPTH + " levels deep", "update");
       }
     }
     Fields nested = Fields.of("field 'update'", update);
     StoreType<?> type = StoreType.named(nested.text("type"));
     if (!type.isNestable()) {
       throw new BadInputException(
-          "field 'update': a " + type.name() + " cannot be nested in a map; store it under a separate key",
+          "field 'update': a "
+              + type.name()
+              + " cannot be nested in a map; store it under a separate key",
           "update");
     }
     return update(name, type, nested);

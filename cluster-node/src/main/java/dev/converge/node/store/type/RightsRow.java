@@ -66,7 +66,8 @@ public record RightsRow(
       throw new IllegalArgumentException("invalid bounded counter row");
     }
     if (sum(given.values()).add(taken).compareTo(sum(received.values()).add(added)) > 0) {
-      throw new IllegalArgumentException("the amounts transferred and decremented exceed the amounts added and received");
+      throw new IllegalArgumentException(
+          "the amounts transferred and decremented exceed the amounts added and received");
     }
   }
 

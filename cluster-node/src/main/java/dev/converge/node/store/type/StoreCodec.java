@@ -128,7 +128,8 @@ public final class StoreCodec {
           case FUN -> readFun(in, table);
           case MAP -> readMap(in, table);
           default ->
-              throw new WireFormatException("unknown dot store shape " + shape + "; upgrade this node");
+              throw new WireFormatException(
+                  "unknown dot store shape " + shape + "; upgrade this node");
         };
     in.leave();
     return store;
@@ -218,7 +219,8 @@ public final class StoreCodec {
           out.writeString(((JsonValue) write.value()).text());
         }
       } else {
-        throw new IllegalStateException("no encoding is defined for " + content.getClass().getName());
+        throw new IllegalStateException(
+            "no encoding is defined for " + content.getClass().getName());
       }
     }
 

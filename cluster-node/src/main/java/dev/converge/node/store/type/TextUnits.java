@@ -20,7 +20,8 @@ public enum TextUnits {
     public int position(Supplier<String> content, int index) {
       String text = content.get();
       if (index > text.length()) {
-        throw new IndexOutOfBoundsException("index " + index + " is out of bounds for length " + text.length());
+        throw new IndexOutOfBoundsException(
+            "index " + index + " is out of bounds for length " + text.length());
       }
       if (index > 0
           && index < text.length()

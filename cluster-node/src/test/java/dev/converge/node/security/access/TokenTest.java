@@ -34,12 +34,19 @@ class TokenTest {
   @Test
   void what_is_wrong_with_a_file_is_said_with_its_line(@TempDir Path folder) throws Exception {
     Path file = folder.resolve("tokens.conf");
-    assertThatThrownBy(() -> new TokensFile(file)).hasMessageContaining("file " + file + " not found");
+    assertThatThrownBy(() -> new TokensFile(file))
+        .hasMessageContaining("file " + file + " not found");
     String[][] wrong = {
       {"{ name = a }", "line 1: 'role' must be read, write or operate, but was ''"},
-      {"# x\n\n{ name = a, role = root }", "line 3: 'role' must be read, write or operate, but was 'root'"},
+      {
+        "# x\n\n{ name = a, role = root }",
+        "line 3: 'role' must be read, write or operate, but was 'root'"
+      },
       {"{ role = read }", "'name' must have 1 to 64 characters"},
-      {"{ name = a, role = read, hash = 123 }", "'hash' must be sha256: followed by 64 hexadecimal digits"},
+      {
+        "{ name = a, role = read, hash = 123 }",
+        "'hash' must be sha256: followed by 64 hexadecimal digits"
+      },
       {"{ name = a, role = read, keys = 1 }", "'keys' must be a list of strings"},
       {"{ name = a, role = read, until = 2027 }", "'until' must be a date such as 2027-12-31"},
       {"{ name = a, role = read }\n{ name = a, role = write }", "line 2: duplicate token name 'a'"},

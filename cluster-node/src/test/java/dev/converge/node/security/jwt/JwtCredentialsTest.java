@@ -215,7 +215,8 @@ class JwtCredentialsTest {
     assertRefused(issuer.sign(issuer.claims().audience((String) null).build()), "aud");
     assertRefused(issuer.sign(issuer.claims().issuer("https://other").build()), "iss");
     assertRefused(issuer.sign(issuer.claims().issuer(null).build()), "iss");
-    assertRefused(issuer.sign(issuer.claims().subject(null).build()), "does not identify the caller");
+    assertRefused(
+        issuer.sign(issuer.claims().subject(null).build()), "does not identify the caller");
     assertRefused(issuer.sign(issuer.claims().claim("realm_access", null).build()), "'alice' has");
     assertRefused(
         issuer.sign(issuer.claims().claim("converge_keys", Map.of("a", "b")).build()),

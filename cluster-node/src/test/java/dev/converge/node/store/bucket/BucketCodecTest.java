@@ -212,7 +212,8 @@ class BucketCodecTest {
     assertThat(BucketCodec.decode(later(bucket, 2))).isEqualTo(sample());
     assertThatThrownBy(() -> BucketCodec.decode(later(bucket, 4)))
         .isInstanceOf(WireFormatException.class)
-        .hasMessageContaining("a bucket requires format version 4, but this node supports version 2; upgrade");
+        .hasMessageContaining(
+            "a bucket requires format version 4, but this node supports version 2; upgrade");
 
     StoreSerializer serializer = new StoreSerializer();
     StoreMessage message =

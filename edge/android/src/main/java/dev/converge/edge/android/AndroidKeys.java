@@ -10,7 +10,8 @@ import javax.crypto.KeyGenerator;
 import javax.crypto.SecretKey;
 
 /**
- * Provides keys for {@link dev.converge.edge.client.EdgeConfig#storageKey} that never leave the Android Keystore.
+ * Provides keys for {@link dev.converge.edge.client.EdgeConfig#storageKey} that never leave the
+ * Android Keystore.
  */
 public final class AndroidKeys {
   private static final String PROVIDER = "AndroidKeyStore";
@@ -19,7 +20,8 @@ public final class AndroidKeys {
   private AndroidKeys() {}
 
   /**
-   * Returns the application's key with the given alias, and generates it on the first call. The key is usable while the screen is locked, so the application can sync in the background.
+   * Returns the application's key with the given alias, and generates it on the first call. The key
+   * is usable while the screen is locked, so the application can sync in the background.
    *
    * @throws StoreException if the Keystore cannot load or generate the key
    */
@@ -31,7 +33,8 @@ public final class AndroidKeys {
         return key;
       }
       if (store.containsAlias(alias)) {
-        throw new GeneralSecurityException("the alias is in use by an entry that is not an AES key");
+        throw new GeneralSecurityException(
+            "the alias is in use by an entry that is not an AES key");
       }
       KeyGenerator generator = KeyGenerator.getInstance(KeyProperties.KEY_ALGORITHM_AES, PROVIDER);
       generator.init(

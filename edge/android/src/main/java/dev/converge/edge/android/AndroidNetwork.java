@@ -29,7 +29,8 @@ public final class AndroidNetwork implements AutoCloseable {
   }
 
   /**
-   * Monitors the network until the returned object is closed. Requires the {@code ACCESS_NETWORK_STATE} permission.
+   * Monitors the network until the returned object is closed. Requires the {@code
+   * ACCESS_NETWORK_STATE} permission.
    */
   public static AndroidNetwork watch(Context context, EdgeClient client) {
     return new AndroidNetwork(context, client::networkChanged, () -> client.networkChanged(false));

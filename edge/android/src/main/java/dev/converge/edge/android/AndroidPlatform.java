@@ -9,11 +9,14 @@ import dev.converge.edge.client.store.SqlDatabase;
 import java.io.File;
 
 /**
- * The Android platform: the system's SQLite library, and a monotonic clock that keeps running while the device sleeps.
+ * The Android platform: the system's SQLite library, and a monotonic clock that keeps running while
+ * the device sleeps.
  */
 public final class AndroidPlatform implements Platform {
   /**
-   * Returns a configuration for Android. Its data directory is excluded from application backups, because a backup restored to a second phone would duplicate the device name and lack the encryption key.
+   * Returns a configuration for Android. Its data directory is excluded from application backups,
+   * because a backup restored to a second phone would duplicate the device name and lack the
+   * encryption key.
    */
   public static EdgeConfig config(Context context) {
     return EdgeConfig.in(new File(context.getNoBackupFilesDir(), "converge"))

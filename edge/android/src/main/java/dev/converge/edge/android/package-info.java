@@ -1,5 +1,6 @@
 /**
- * Support for the edge client on Android 8 (API 26) and later: SQLite, clock, network monitoring and Keystore.
+ * Support for the edge client on Android 8 (API 26) and later: SQLite, clock, network monitoring
+ * and Keystore.
  */
 @NullMarked
 package dev.converge.edge.android;

@@ -11,12 +11,14 @@ import org.jspecify.annotations.Nullable;
 /** Merges two consecutive, unsent commands for the same entity into one. */
 public interface Coalescer {
   /**
-   * Returns a command that has the effect of both commands, or null to keep them separate. Must not modify its arguments.
+   * Returns a command that has the effect of both commands, or null to keep them separate. Must not
+   * modify its arguments.
    */
   @Nullable JsonNode merge(JsonNode earlier, JsonNode later);
 
   /**
-   * Returns the built-in coalescer for documents and counters, which merges commands with the same name.
+   * Returns the built-in coalescer for documents and counters, which merges commands with the same
+   * name.
    */
   static Coalescer readyMade() {
     return Coalescer::sameKind;

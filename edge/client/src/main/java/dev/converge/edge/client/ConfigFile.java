@@ -134,7 +134,8 @@ final class ConfigFile {
     } catch (IOException | IllegalArgumentException e) {
       throw new IllegalArgumentException(
           keyFile
-              + " must be a readable file with 32 Base64-encoded bytes;" + " generate one with 'openssl rand -base64 32'",
+              + " must be a readable file with 32 Base64-encoded bytes;"
+              + " generate one with 'openssl rand -base64 32'",
           e);
     }
   }
@@ -171,7 +172,8 @@ final class ConfigFile {
     if (READY_MADE_OR_DOCUMENT.contains(name) && !type.has("readyMade")) {
       LOG.warn(
           "The type '{}' is configured as a document type, which hides the built-in type of that"
-              + " name. Set \"readyMade\" to true to use the built-in type, or to false to keep the" + " document type.",
+              + " name. Set \"readyMade\" to true to use the built-in type, or to false to keep the"
+              + " document type.",
           name);
     }
     EdgeConfig config =
@@ -211,7 +213,12 @@ final class ConfigFile {
     Matcher time = TIME.matcher(text);
     if (!time.matches()) {
       throw new BadInputException(
-          "'" + field + "' must be a duration such as 250ms, 30s, 5m, 2h or 1d, but was '" + text + "'", field);
+          "'"
+              + field
+              + "' must be a duration such as 250ms, 30s, 5m, 2h or 1d, but was '"
+              + text
+              + "'",
+          field);
     }
     Duration unit = UNITS.getOrDefault(time.group(2), Duration.ZERO);
     return unit.multipliedBy(Long.parseLong(time.group(1))).toMillis();

@@ -31,7 +31,9 @@ final class DeviceTypes {
     for (String name : sealed.keySet()) {
       if (!(all.get(name) instanceof DocumentType)) {
         throw new IllegalArgumentException(
-            "sealed fields require a document type; register '" + name + "' with EdgeConfig.documents");
+            "sealed fields require a document type; register '"
+                + name
+                + "' with EdgeConfig.documents");
       }
     }
   }
@@ -55,7 +57,10 @@ final class DeviceTypes {
     EngineView<?, ?, ?> view = types.get(name);
     if (view == null) {
       throw new IllegalArgumentException(
-          "entity type '" + name + "' is not registered on this device; registered types: " + types.keySet());
+          "entity type '"
+              + name
+              + "' is not registered on this device; registered types: "
+              + types.keySet());
     }
     return view;
   }

@@ -38,7 +38,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An offline-first client that stores entities on a device. Writes are stored locally and are visible immediately. The client uploads them through any reachable node, the cluster deduplicates them, and the client downloads changes made elsewhere. Thread-safe.
+ * An offline-first client that stores entities on a device. Writes are stored locally and are
+ * visible immediately. The client uploads them through any reachable node, the cluster deduplicates
+ * them, and the client downloads changes made elsewhere. Thread-safe.
  *
  * <pre>{@code
  * try (EdgeClient phone =
@@ -97,7 +99,8 @@ public final class EdgeClient implements AutoCloseable {
   /**
    * Opens the local database and starts syncing in the background.
    *
-   * @throws StoreException if the database cannot be read, the storage key is wrong, the database belongs to a device with a different name, or another process is using it
+   * @throws StoreException if the database cannot be read, the storage key is wrong, the database
+   *     belongs to a device with a different name, or another process is using it
    */
   public static EdgeClient open(EdgeConfig config) {
     return open(config, config.transport());
@@ -112,7 +115,8 @@ public final class EdgeClient implements AutoCloseable {
       if (config.device() != null && !config.device().equals(client.device())) {
         throw new StoreException(
             (config.folder() + " belongs to the device '" + client.device() + "', not '")
-                + (config.device() + "'; use another directory, or open it as its owner and sign out"),
+                + (config.device()
+                    + "'; use another directory, or open it as its owner and sign out"),
             null);
       }
       client.loop.take(new Input.Wake(true));
@@ -149,7 +153,8 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Returns the cluster time in milliseconds since the Unix epoch, or an empty value if the device has no session.
+   * Returns the cluster time in milliseconds since the Unix epoch, or an empty value if the device
+   * has no session.
    */
   public OptionalLong clusterTime() {
     return loop.state().clusterTime(loop.now());
@@ -181,14 +186,16 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Opens a CRDT value of the given kind, such as {@code orset} or {@code pncounter}, and subscribes the device to it.
+   * Opens a CRDT value of the given kind, such as {@code orset} or {@code pncounter}, and
+   * subscribes the device to it.
    */
   public EdgeValue value(String kind, String id) {
     return new EdgeValue(this, subscriptions.wanted("value", id), types.handling("value"), kind);
   }
 
   /**
-   * Generates an id for a new entity, without contacting the cluster. No other device generates the same id, so the id is permanent and references to it remain valid after the sync.
+   * Generates an id for a new entity, without contacting the cluster. No other device generates the
+   * same id, so the id is permanent and references to it remain valid after the sync.
    */
   public String newId(String prefix) {
     return prefix + author() + "." + ids.incrementAndGet();
@@ -208,7 +215,8 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Subscribes to all entities of a type whose ids start with {@code prefix}, including entities that are created later. The subscription persists across restarts.
+   * Subscribes to all entities of a type whose ids start with {@code prefix}, including entities
+   * that are created later. The subscription persists across restarts.
    *
    * @param prefix the id prefix; the empty string selects all entities of the type
    */
@@ -217,16 +225,20 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Subscribes like {@link #want(String, String)}, but only to entities whose state matches the conditions. An entity that no longer matches is removed from the device, unless the application has opened it.
+   * Subscribes like {@link #want(String, String)}, but only to entities whose state matches the
+   * conditions. An entity that no longer matches is removed from the device, unless the application
+   * has opened it.
    *
-   * @param where maps a path, such as {@code fields.state}, to an allowed value or a list of allowed values
+   * @param where maps a path, such as {@code fields.state}, to an allowed value or a list of
+   *     allowed values
    */
   public void want(String type, String prefix, Map<String, ?> where) {
     subscriptions.want(type, prefix, where);
   }
 
   /**
-   * Cancels a subscription created with {@link #want} and deletes the local state of its entities, including those that were opened individually. Pending writes are still uploaded.
+   * Cancels a subscription created with {@link #want} and deletes the local state of its entities,
+   * including those that were opened individually. Pending writes are still uploaded.
    */
   public void leaveAll(String type, String prefix) {
     subscriptions.leaveAll(type, prefix);
@@ -247,21 +259,25 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Runs a query against the local entities, without contacting the cluster. Reads every entity that matches the query's prefix.
+   * Runs a query against the local entities, without contacting the cluster. Reads every entity
+   * that matches the query's prefix.
    */
   public List<Query.Row> query(Query query) {
     return queries.query(query);
   }
 
   /**
-   * Calls {@code watcher} on a client thread with the query result, initially and after changes to entities that match the query's prefix. Run the returned {@code Runnable} to stop watching.
+   * Calls {@code watcher} on a client thread with the query result, initially and after changes to
+   * entities that match the query's prefix. Run the returned {@code Runnable} to stop watching.
    */
   public Runnable watchQuery(Query query, Consumer<List<Query.Row>> watcher) {
     return queries.watchQuery(query, watcher);
   }
 
   /**
-   * Returns the database corruption that was detected at startup, if any. After corruption, the client copies the readable writes to a new database and downloads entity states again automatically.
+   * Returns the database corruption that was detected at startup, if any. After corruption, the
+   * client copies the readable writes to a new database and downloads entity states again
+   * automatically.
    */
   public Optional<Damage> damage() {
     return Optional.ofNullable(damage);
@@ -275,7 +291,8 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Registers a listener for all client events. It is called on a client thread. Run the returned {@code Runnable} to remove the listener.
+   * Registers a listener for all client events. It is called on a client thread. Run the returned
+   * {@code Runnable} to remove the listener.
    */
   public Runnable listen(Consumer<News> listener) {
     return listeners.add(listener);
@@ -298,7 +315,10 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Syncs all subscriptions and writes that were made before this call. The future completes with the counts of the sync, and with an error if the sync failed. It completes exceptionally only if the client is closed first. Entities that are excluded from syncing are listed in {@link #status}, and failed writes in {@link EdgeQueue#refused}.
+   * Syncs all subscriptions and writes that were made before this call. The future completes with
+   * the counts of the sync, and with an error if the sync failed. It completes exceptionally only
+   * if the client is closed first. Entities that are excluded from syncing are listed in {@link
+   * #status}, and failed writes in {@link EdgeQueue#refused}.
    *
    * @throws IllegalStateException if the client is paused, stopped or closed
    */
@@ -316,7 +336,8 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Returns the current sync phase, the last error, and the entities that are excluded from syncing.
+   * Returns the current sync phase, the last error, and the entities that are excluded from
+   * syncing.
    */
   public SyncStatus status() {
     DeviceState state = loop.state();
@@ -324,7 +345,8 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Calls {@code watcher} on a client thread with the status, initially and after each change. Run the returned {@code Runnable} to stop watching.
+   * Calls {@code watcher} on a client thread with the status, initially and after each change. Run
+   * the returned {@code Runnable} to stop watching.
    */
   public Runnable watchStatus(Consumer<SyncStatus> watcher) {
     AtomicReference<@Nullable SyncStatus> last = new AtomicReference<>();
@@ -373,21 +395,27 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Returns the reason why the client has stopped syncing, if it has: the device was revoked, the application must be upgraded, or the token belongs to a different user. Queued writes are retained.
+   * Returns the reason why the client has stopped syncing, if it has: the device was revoked, the
+   * application must be upgraded, or the token belongs to a different user. Queued writes are
+   * retained.
    */
   public Optional<Frame.Problem> stopped() {
     return loop.state().phase() == Phase.STOPPED ? Optional.ofNullable(stopped) : Optional.empty();
   }
 
   /**
-   * Transfers the local data and the unsent writes to the user of the current token, and resumes syncing unless the client is paused. Use this when a token is replaced by one with a different name. When a different person takes over the device, use {@link #signOut} instead.
+   * Transfers the local data and the unsent writes to the user of the current token, and resumes
+   * syncing unless the client is paused. Use this when a token is replaced by one with a different
+   * name. When a different person takes over the device, use {@link #signOut} instead.
    */
   public void acceptNewUser() {
     loop.request(new Input.AcceptNewUser(), null);
   }
 
   /**
-   * Closes the client and deletes its data, including telemetry, so that another user can use the directory. Call {@link #sync} and {@link EdgeQueue#unsent} first to check which writes would be lost.
+   * Closes the client and deletes its data, including telemetry, so that another user can use the
+   * directory. Call {@link #sync} and {@link EdgeQueue#unsent} first to check which writes would be
+   * lost.
    *
    * @return the writes that a majority of nodes had not acknowledged
    * @throws IllegalStateException if the client is closed
@@ -409,7 +437,8 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Stops syncing and closes the database. Pending writes remain on disk. Incomplete futures fail with an {@link EdgeException} that has the code {@code closed}.
+   * Stops syncing and closes the database. Pending writes remain on disk. Incomplete futures fail
+   * with an {@link EdgeException} that has the code {@code closed}.
    */
   @Override
   public void close() {

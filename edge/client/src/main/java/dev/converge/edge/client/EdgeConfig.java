@@ -30,19 +30,24 @@ import org.jspecify.annotations.Nullable;
  * The configuration of an {@link EdgeClient}.
  *
  * @param folder the data directory; null keeps the data in memory until the process exits
- * @param device the device name, 1 to 40 characters of {@code [A-Za-z0-9-]}; null generates a random name, which is stored in the data directory
- * @param gateways the addresses of nodes, such as {@code https://node-1.example}, or of MQTT brokers; the client may use any of them
+ * @param device the device name, 1 to 40 characters of {@code [A-Za-z0-9-]}; null generates a
+ *     random name, which is stored in the data directory
+ * @param gateways the addresses of nodes, such as {@code https://node-1.example}, or of MQTT
+ *     brokers; the client may use any of them
  * @param credential the bearer token that is sent to gateways, or null
  * @param authorities a PEM file with the trusted CA certificates; null uses the JVM's trust store
- * @param survivesPowerLoss whether each write is flushed to disk (fsync) before it returns. If false, a write survives a process crash but may be lost in a power failure
+ * @param survivesPowerLoss whether each write is flushed to disk (fsync) before it returns. If
+ *     false, a write survives a process crash but may be lost in a power failure
  * @param types the entity types that the device uses, which must match those of the cluster
- * @param levels the default consistency level of reads, by entity type; other types use {@link ReadLevel#session}
+ * @param levels the default consistency level of reads, by entity type; other types use {@link
+ *     ReadLevel#session}
  * @param client the application's name and version, for logs
  * @param settings timeouts, intervals and batch sizes
  * @param writes the write policy by entity type; other types use {@link WritePolicy#DEFAULT}
  * @param triesWebSocket whether to try a WebSocket before falling back to HTTP requests
  * @param platform the runtime platform: the JVM or Android
- * @param storageKeys the key that encrypts the data directory, followed by previous keys; empty disables encryption
+ * @param storageKeys the key that encrypts the data directory, followed by previous keys; empty
+ *     disables encryption
  * @param sealed the end-to-end encrypted fields, by document type
  */
 public record EdgeConfig(
@@ -154,7 +159,8 @@ public record EdgeConfig(
   }
 
   /**
-   * Returns a configuration that stores its data in the directory {@code folder} and includes the built-in counter and cart types.
+   * Returns a configuration that stores its data in the directory {@code folder} and includes the
+   * built-in counter and cart types.
    */
   public static EdgeConfig in(File folder) {
     return new EdgeConfig(
@@ -199,9 +205,12 @@ public record EdgeConfig(
   }
 
   /**
-   * Returns a copy that obtains its bearer token from a supplier, for tokens that expire, such as those of an OIDC identity provider.
+   * Returns a copy that obtains its bearer token from a supplier, for tokens that expire, such as
+   * those of an OIDC identity provider.
    *
-   * @param token called on a background thread for each request or connection, so it should cache the token. It may block. If it throws, the attempt fails with the code {@code unauthenticated} and is retried with backoff
+   * @param token called on a background thread for each request or connection, so it should cache
+   *     the token. It may block. If it throws, the attempt fails with the code {@code
+   *     unauthenticated} and is retried with backoff
    */
   public EdgeConfig credential(Supplier<String> token) {
     Platform base = CredentialPlatform.baseOf(platform);
@@ -218,7 +227,8 @@ public record EdgeConfig(
   }
 
   /**
-   * Returns a copy that flushes each write to disk (fsync). Writes are slower, but survive a power failure.
+   * Returns a copy that flushes each write to disk (fsync). Writes are slower, but survive a power
+   * failure.
    */
   public EdgeConfig survivingPowerLoss() {
     return with(next -> next.survivesPowerLoss = true);
@@ -276,10 +286,12 @@ public record EdgeConfig(
   }
 
   /**
-   * Returns a copy that encrypts states, writes and telemetry at rest. Existing data in the directory is encrypted as well.
+   * Returns a copy that encrypts states, writes and telemetry at rest. Existing data in the
+   * directory is encrypted as well.
    *
    * @param key an AES key
-   * @param earlier previous keys with which the directory may still be encrypted; opening the client rotates it to {@code key}
+   * @param earlier previous keys with which the directory may still be encrypted; opening the
+   *     client rotates it to {@code key}
    */
   public EdgeConfig storageKey(SecretKey key, SecretKey... earlier) {
     List<SecretKey> keys = new ArrayList<>(List.of(earlier));
@@ -288,9 +300,11 @@ public record EdgeConfig(
   }
 
   /**
-   * Returns a copy that encrypts fields of a {@linkplain #documents document type} end to end, before they leave the device. Call this method once per type.
+   * Returns a copy that encrypts fields of a {@linkplain #documents document type} end to end,
+   * before they leave the device. Call this method once per type.
    *
-   * @param fields the fields that the nodes' configuration lists as {@code sealed}, or {@code *} for all fields
+   * @param fields the fields that the nodes' configuration lists as {@code sealed}, or {@code *}
+   *     for all fields
    */
   public EdgeConfig sealed(String type, Keyring keys, String... fields) {
     if (fields.length == 0 || sealed.containsKey(type)) {

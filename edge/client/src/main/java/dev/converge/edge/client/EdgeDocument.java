@@ -60,14 +60,16 @@ public final class EdgeDocument extends EdgeEntity {
   }
 
   /**
-   * Adds an element to the array at a path. Elements are unique by value, or by their {@code id} field.
+   * Adds an element to the array at a path. Elements are unique by value, or by their {@code id}
+   * field.
    */
   public Written push(String path, Object element) {
     return editAt(PathEdit.Op.PUSH, path, Commands.tree(element));
   }
 
   /**
-   * Removes an element from the array at a path. Elements are matched by value, or by their {@code id} field.
+   * Removes an element from the array at a path. Elements are matched by value, or by their {@code
+   * id} field.
    */
   public Written pull(String path, Object element) {
     return editAt(PathEdit.Op.PULL, path, Commands.tree(element));
@@ -79,9 +81,13 @@ public final class EdgeDocument extends EdgeEntity {
   }
 
   /**
-   * Passes a copy of the fields to {@code change}, and writes the resulting difference as path edits. Returns an empty value if nothing changed.
+   * Passes a copy of the fields to {@code change}, and writes the resulting difference as path
+   * edits. Returns an empty value if nothing changed.
    *
-   * @throws RefusedException with the code {@code not-loaded} if the document has not been {@linkplain View#isKnown loaded} yet. This does not apply if its id comes from {@link EdgeClient#newId}, or if the device has already written to it and the change replaces no array or object
+   * @throws RefusedException with the code {@code not-loaded} if the document has not been
+   *     {@linkplain View#isKnown loaded} yet. This does not apply if its id comes from {@link
+   *     EdgeClient#newId}, or if the device has already written to it and the change replaces no
+   *     array or object
    */
   public Optional<Written> update(Consumer<ObjectNode> change) {
     return client.locked(
@@ -114,14 +120,17 @@ public final class EdgeDocument extends EdgeEntity {
   }
 
   /**
-   * Re-encrypts with the current key all fields that are encrypted with a different key. Returns an empty value if there are none. This is a regular write, so it may overwrite a concurrent write to the same field.
+   * Re-encrypts with the current key all fields that are encrypted with a different key. Returns an
+   * empty value if there are none. This is a regular write, so it may overwrite a concurrent write
+   * to the same field.
    */
   public Optional<Written> reseal() {
     return rewrite(SealedDocument::underOtherKeys);
   }
 
   /**
-   * Encrypts sealed fields that still contain plaintext because they were written before they were sealed. The plaintext is accepted as authentic. Like {@link #reseal}, this is a regular write.
+   * Encrypts sealed fields that still contain plaintext because they were written before they were
+   * sealed. The plaintext is accepted as authentic. Like {@link #reseal}, this is a regular write.
    */
   public Optional<Written> sealPlaintext() {
     return rewrite(SealedDocument::notEncrypted);

@@ -36,7 +36,8 @@ public class EdgeEntity {
   }
 
   /**
-   * Returns a handle to the same entity whose writes depend on {@code needed}. They are sent only after a node has accepted that write, and are refused if it is refused.
+   * Returns a handle to the same entity whose writes depend on {@code needed}. They are sent only
+   * after a node has accepted that write, and are refused if it is refused.
    */
   public EdgeEntity after(Written needed) {
     return new EdgeEntity(
@@ -44,10 +45,12 @@ public class EdgeEntity {
   }
 
   /**
-   * Stores a command and applies it to the local view immediately. The command is uploaded when the cluster is reachable.
+   * Stores a command and applies it to the local view immediately. The command is uploaded when the
+   * cluster is reachable.
    *
    * @param command the command, in the format of {@code POST /v1/entities/{type}/{id}}
-   * @throws RefusedException if the command violates a rule of the entity type, is too large, or contains an invalid value
+   * @throws RefusedException if the command violates a rule of the entity type, is too large, or
+   *     contains an invalid value
    * @throws dev.converge.edge.client.store.StoreException if the command cannot be stored
    */
   public Written write(JsonNode command) {
@@ -55,7 +58,8 @@ public class EdgeEntity {
   }
 
   /**
-   * Joins this entity's presence room, whose members share transient state such as cursor positions.
+   * Joins this entity's presence room, whose members share transient state such as cursor
+   * positions.
    *
    * @param state the state to share with the other members, at most 1,024 bytes as JSON
    * @param watcher called on a client thread with all other members whenever they change
@@ -82,7 +86,8 @@ public class EdgeEntity {
   }
 
   /**
-   * Returns the reason why this entity does not sync, if any: access is denied, the entity was erased, its latest state cannot be decoded, or the gateway does not support its type.
+   * Returns the reason why this entity does not sync, if any: access is denied, the entity was
+   * erased, its latest state cannot be decoded, or the gateway does not support its type.
    */
   public Optional<SyncError> error() {
     return Optional.ofNullable(client.reads.error(name));
@@ -96,14 +101,16 @@ public class EdgeEntity {
   }
 
   /**
-   * Reads the entity at the given consistency level. The future fails with an {@link OfflineException} if the level cannot be met.
+   * Reads the entity at the given consistency level. The future fails with an {@link
+   * OfflineException} if the level cannot be met.
    */
   public CompletableFuture<View> read(ReadLevel level) {
     return client.reads.read(name, level);
   }
 
   /**
-   * Calls {@code watcher} on a client thread with the new view after each change. Changes in quick succession may be combined. Run the returned {@code Runnable} to stop watching.
+   * Calls {@code watcher} on a client thread with the new view after each change. Changes in quick
+   * succession may be combined. Run the returned {@code Runnable} to stop watching.
    */
   public Runnable watch(Consumer<View> watcher) {
     return client.listen(
@@ -115,7 +122,8 @@ public class EdgeEntity {
   }
 
   /**
-   * Returns the session token of the confirmed state. Pass it to {@link ReadLevel#causal} on another client.
+   * Returns the session token of the confirmed state. Pass it to {@link ReadLevel#causal} on
+   * another client.
    */
   public String token() {
     return client.reads.token(name);

@@ -18,7 +18,8 @@ public class EdgeException extends RuntimeException {
   }
 
   /**
-   * Returns the error code: a constant of {@link SyncError} or {@link RefusedException}, or a code sent by a gateway.
+   * Returns the error code: a constant of {@link SyncError} or {@link RefusedException}, or a code
+   * sent by a gateway.
    */
   public String code() {
     return code;

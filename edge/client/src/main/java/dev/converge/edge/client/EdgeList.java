@@ -20,7 +20,9 @@ public final class EdgeList extends EdgeEntity {
   }
 
   /**
-   * Replaces {@code delete} elements, starting at {@code index}, with {@code insert}. An edit that exceeds the write size limit is split into several writes, and the last one is returned. Throws {@link IllegalArgumentException} if the range extends beyond the end of the list.
+   * Replaces {@code delete} elements, starting at {@code index}, with {@code insert}. An edit that
+   * exceeds the write size limit is split into several writes, and the last one is returned. Throws
+   * {@link IllegalArgumentException} if the range extends beyond the end of the list.
    */
   public Written splice(int index, int delete, List<?> insert) {
     JsonNode elements = Commands.checked(Commands.tree(insert));

@@ -19,7 +19,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Inspects and manages a device's write queue. Writes that were refused, or whose outcome is unknown, remain in the queue until the application drops, edits or retries them.
+ * Inspects and manages a device's write queue. Writes that were refused, or whose outcome is
+ * unknown, remain in the queue until the application drops, edits or retries them.
  */
 public final class EdgeQueue {
   private final EdgeClient client;
@@ -50,14 +51,16 @@ public final class EdgeQueue {
   }
 
   /**
-   * Returns the failed writes, which the application must handle: those that were refused and those whose outcome is unknown.
+   * Returns the failed writes, which the application must handle: those that were refused and those
+   * whose outcome is unknown.
    */
   public List<QueuedWrite> refused() {
     return select(write -> write.status().isLeft());
   }
 
   /**
-   * Returns the writes that a majority of nodes has not acknowledged. Signing out can lose these writes.
+   * Returns the writes that a majority of nodes has not acknowledged. Signing out can lose these
+   * writes.
    */
   public List<QueuedWrite> unsent() {
     return select(write -> write.status() != Status.SAFE);
@@ -75,7 +78,9 @@ public final class EdgeQueue {
   }
 
   /**
-   * Retries a {@linkplain #refused failed} write. A write that was refused with the rule {@code stale-context} or {@code not-loaded} is resent as if it were based on the device's current state.
+   * Retries a {@linkplain #refused failed} write. A write that was refused with the rule {@code
+   * stale-context} or {@code not-loaded} is resent as if it were based on the device's current
+   * state.
    */
   public void again(long number) {
     client.writes.requireNotErased(left(number).entity());
@@ -91,9 +96,11 @@ public final class EdgeQueue {
   }
 
   /**
-   * Resolves the {@linkplain QueuedWrite#conflict conflict} of a write. The resolution is itself a write.
+   * Resolves the {@linkplain QueuedWrite#conflict conflict} of a write. The resolution is itself a
+   * write.
    *
-   * @param choice {@link Decision#AS_IT_IS} to keep the current state, or a command that replaces all conflicting writes
+   * @param choice {@link Decision#AS_IT_IS} to keep the current state, or a command that replaces
+   *     all conflicting writes
    */
   public Written decide(long number, JsonNode choice) {
     Queued write = loop.state().queue().get(number);
@@ -117,13 +124,16 @@ public final class EdgeQueue {
               + number
               + (write == null
                   ? " is not in the queue"
-                  : " is " + write.status().word() + "; only a failed write can be dropped, edited or retried"));
+                  : " is "
+                      + write.status().word()
+                      + "; only a failed write can be dropped, edited or retried"));
     }
     return write;
   }
 
   /**
-   * Exports the {@linkplain #unsent unsent} writes as JSON, so that they can be archived or delivered by other means.
+   * Exports the {@linkplain #unsent unsent} writes as JSON, so that they can be archived or
+   * delivered by other means.
    */
   public ArrayNode export() {
     ArrayNode all = JsonNodeFactory.instance.arrayNode();

@@ -9,7 +9,8 @@ import dev.converge.node.json.Json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The device's membership in an entity's presence room. It survives reconnects, but not a process restart.
+ * The device's membership in an entity's presence room. It survives reconnects, but not a process
+ * restart.
  */
 public final class EdgeRoom implements AutoCloseable {
   private final Loop loop;
@@ -23,7 +24,8 @@ public final class EdgeRoom implements AutoCloseable {
   }
 
   /**
-   * Publishes a new state, such as a cursor position, to the other members. Throws {@link IllegalArgumentException} if the state exceeds 1,024 bytes as JSON.
+   * Publishes a new state, such as a cursor position, to the other members. Throws {@link
+   * IllegalArgumentException} if the state exceeds 1,024 bytes as JSON.
    */
   public void update(Object state) {
     announce(checked(state));
@@ -34,7 +36,10 @@ public final class EdgeRoom implements AutoCloseable {
     int size = FrameCodec.bytes(json).length;
     if (size > Frame.Presence.MAX_STATE) {
       throw new IllegalArgumentException(
-          "a presence state must be at most " + Frame.Presence.MAX_STATE + " bytes, but was " + size);
+          "a presence state must be at most "
+              + Frame.Presence.MAX_STATE
+              + " bytes, but was "
+              + size);
     }
     if (depth(json) > Frame.Presence.MAX_DEPTH) {
       throw new IllegalArgumentException(

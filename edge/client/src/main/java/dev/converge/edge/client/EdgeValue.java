@@ -7,7 +7,8 @@ import dev.converge.edge.client.core.Handling;
 import java.util.Map;
 
 /**
- * A CRDT counter, set, register, flag or map that several devices can update concurrently, online or offline.
+ * A CRDT counter, set, register, flag or map that several devices can update concurrently, online
+ * or offline.
  */
 public final class EdgeValue extends EdgeEntity {
   private final String kind;
@@ -23,7 +24,8 @@ public final class EdgeValue extends EdgeEntity {
   }
 
   /**
-   * Applies an operation of the {@code /v1/data} API, for example {@code apply("add", Map.of("element", "ada"))}.
+   * Applies an operation of the {@code /v1/data} API, for example {@code apply("add",
+   * Map.of("element", "ada"))}.
    */
   public Written apply(String operation, Map<String, ?> arguments) {
     ObjectNode command = (ObjectNode) Commands.tree(arguments);

@@ -14,7 +14,8 @@ public interface Platform {
   SqlDatabase openDatabase(File file);
 
   /**
-   * Returns the time of a monotonic clock, in milliseconds. Writes are timestamped with this clock, so it should keep running while the device sleeps.
+   * Returns the time of a monotonic clock, in milliseconds. Writes are timestamped with this clock,
+   * so it should keep running while the device sleeps.
    */
   default long steadyMillis() {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());

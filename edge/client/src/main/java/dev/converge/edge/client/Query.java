@@ -18,7 +18,10 @@ import java.util.function.Predicate;
 /**
  * An immutable query over the entities stored on a device, including its pending writes.
  *
- * <p>Paths are dot-separated and relative to {@link View#value}, for example {@code fields.price}. Numbers are compared by value. Strings are compared by UTF-16 code units, unless a collator is given for sorting. A missing value, or a value of a different JSON type, matches no condition. Deleted documents and erased entities are never returned.
+ * <p>Paths are dot-separated and relative to {@link View#value}, for example {@code fields.price}.
+ * Numbers are compared by value. Strings are compared by UTF-16 code units, unless a collator is
+ * given for sorting. A missing value, or a value of a different JSON type, matches no condition.
+ * Deleted documents and erased entities are never returned.
  *
  * <pre>{@code
  * Query.of("order").prefix("north/").equal("fields.state", "open").orderBy("fields.due").limit(20)
@@ -50,7 +53,8 @@ public final class Query {
   }
 
   /**
-   * Restricts the query to entities whose ids start with {@code prefix}. Other entities are not read.
+   * Restricts the query to entities whose ids start with {@code prefix}. Other entities are not
+   * read.
    */
   public Query prefix(String prefix) {
     return new Query(new Area(area.type(), prefix), condition, order, limit);
@@ -97,14 +101,16 @@ public final class Query {
   }
 
   /**
-   * Sorts by the value at a path in ascending order. Sort keys that were added earlier take precedence. Missing values and nulls are sorted last in both directions.
+   * Sorts by the value at a path in ascending order. Sort keys that were added earlier take
+   * precedence. Missing values and nulls are sorted last in both directions.
    */
   public Query orderBy(String path) {
     return sorted(path, Query::compare);
   }
 
   /**
-   * Sorts like {@link #orderBy(String)}, but compares strings with the given comparator, such as a {@link java.text.Collator} or its reverse.
+   * Sorts like {@link #orderBy(String)}, but compares strings with the given comparator, such as a
+   * {@link java.text.Collator} or its reverse.
    */
   public Query orderBy(String path, Comparator<? super String> strings) {
     return sorted(

@@ -14,17 +14,20 @@ public record ReadLevel(Kind kind, @Nullable String after, @Nullable Duration ma
   /** The consistency levels, from strongest to weakest. */
   public enum Kind {
     /**
-     * Reads from a majority of nodes, for data such as account balances. Fails if no gateway responds.
+     * Reads from a majority of nodes, for data such as account balances. Fails if no gateway
+     * responds.
      */
     STRONG,
     /**
-     * Returns a state that includes everything covered by another client's session token. Fails if the local state does not include it and no gateway responds.
+     * Returns a state that includes everything covered by another client's session token. Fails if
+     * the local state does not include it and no gateway responds.
      */
     CAUSAL,
     /** Returns the local state, with read-your-writes and monotonic reads. Always available. */
     SESSION,
     /**
-     * Returns a state within the staleness bound if a gateway responds, and the local state otherwise.
+     * Returns a state within the staleness bound if a gateway responds, and the local state
+     * otherwise.
      */
     EVENTUAL
   }
@@ -45,7 +48,8 @@ public record ReadLevel(Kind kind, @Nullable String after, @Nullable Duration ma
   }
 
   /**
-   * Returns the level that reads a state no older than {@code maxStaleness}, and falls back to the local state if no gateway responds.
+   * Returns the level that reads a state no older than {@code maxStaleness}, and falls back to the
+   * local state if no gateway responds.
    */
   public static ReadLevel eventual(Duration maxStaleness) {
     return new ReadLevel(Kind.EVENTUAL, null, maxStaleness);

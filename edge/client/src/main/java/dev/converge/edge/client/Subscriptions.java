@@ -51,7 +51,9 @@ final class Subscriptions {
     loop.state().areas().forEach((other, isLacking) -> all.add(other));
     if (all.size() > MAX_AREAS) {
       throw new IllegalArgumentException(
-          "a device can subscribe to at most " + MAX_AREAS + " prefixes; use shorter prefixes, or remove some with leaveAll");
+          "a device can subscribe to at most "
+              + MAX_AREAS
+              + " prefixes; use shorter prefixes, or remove some with leaveAll");
     }
     if (all.stream()
             .flatMap(one -> one.filter().where().values().stream())

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param phase the current sync phase
  * @param error the cause of the last failed attempt; null after a successful sync
- * @param setAside the entities, prefixes and types that were excluded from syncing in the last session
+ * @param setAside the entities, prefixes and types that were excluded from syncing in the last
+ *     session
  * @param user the user who owns the device's data; null until a gateway has reported one
  */
 public record SyncStatus(

@@ -50,7 +50,8 @@ final class Writes {
       Queued needed = loop.state().queue().get(handling.needs());
       if (needed != null && needed.status() == Status.REFUSED) {
         throw new RefusedException(
-            RefusedException.NEEDS, "the write depends on write " + needed.seq() + ", which was refused");
+            RefusedException.NEEDS,
+            "the write depends on write " + needed.seq() + ", which was refused");
       }
       requireNotErased(name);
       JsonNode command = encrypted(name, given);
@@ -58,7 +59,8 @@ final class Writes {
       if (!Commands.fits(name, command, limit)) {
         throw new RefusedException(
             RefusedException.TOO_LARGE,
-            ("a write to " + name + " must be at most " + limit + " bytes; split it,") + " or increase converge.edge.max-write on the nodes");
+            ("a write to " + name + " must be at most " + limit + " bytes; split it,")
+                + " or increase converge.edge.max-write on the nodes");
       }
       long seq = shown.add(name, type, command, () -> store(name, handling, command));
       return new Written(
@@ -131,7 +133,8 @@ final class Writes {
     int room = Math.max(1, limit - MERGE_OVERHEAD);
     if (limit != 0 && !Commands.fits(name, element, room)) {
       throw new RefusedException(
-          RefusedException.TOO_LARGE, "an element of " + name + " must be at most " + room + " bytes");
+          RefusedException.TOO_LARGE,
+          "an element of " + name + " must be at most " + room + " bytes");
     }
   }
 

@@ -1,5 +1,6 @@
 /**
- * The offline-first Java client. It stores entities on a device, applies writes locally, and syncs with any reachable node. Start with {@link dev.converge.edge.client.EdgeClient}.
+ * The offline-first Java client. It stores entities on a device, applies writes locally, and syncs
+ * with any reachable node. Start with {@link dev.converge.edge.client.EdgeClient}.
  */
 @NullMarked
 package dev.converge.edge.client;

@@ -114,7 +114,8 @@ class EdgeClientTest {
               () -> phone.document("note", "n1").patch(Map.of("title", "x".repeat(1 << 21))))
           .isInstanceOf(RefusedException.class)
           .hasMessageContaining("is limited to");
-      assertThatThrownBy(() -> phone.entity("nope", "n1")).hasMessageContaining("registered types: [cart");
+      assertThatThrownBy(() -> phone.entity("nope", "n1"))
+          .hasMessageContaining("registered types: [cart");
       assertThat(phone.queue().all()).isEmpty();
     }
   }

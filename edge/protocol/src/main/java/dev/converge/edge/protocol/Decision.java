@@ -6,7 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
 /**
- * The command that resolves a conflict, accepted by entities of every type. A decision is a regular write: it can be made offline and is deduplicated.
+ * The command that resolves a conflict, accepted by entities of every type. A decision is a regular
+ * write: it can be made offline and is deduplicated.
  */
 public final class Decision {
   /** The choice, for {@link #of}, that keeps the current state. */
@@ -20,7 +21,8 @@ public final class Decision {
    * Builds a decision command.
    *
    * @param conflict the conflict id from {@link Verdict#conflict}
-   * @param choose {@link #AS_IT_IS}, the name of a side, or a command that replaces all conflicting writes
+   * @param choose {@link #AS_IT_IS}, the name of a side, or a command that replaces all conflicting
+   *     writes
    */
   public static ObjectNode of(String conflict, JsonNode choose) {
     ObjectNode command = JsonNodeFactory.instance.objectNode();

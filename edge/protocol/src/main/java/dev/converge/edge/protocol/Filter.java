@@ -52,7 +52,8 @@ public record Filter(
               || values.isEmpty()
               || !values.stream().allMatch(JsonNode::isValueNode)) {
             throw new IllegalArgumentException(
-                "a condition must have a path and a string, number, boolean or null value," + " or a non-empty list of such values");
+                "a condition must have a path and a string, number, boolean or null value,"
+                    + " or a non-empty list of such values");
           }
           conditions.put(path, List.copyOf(values));
         });

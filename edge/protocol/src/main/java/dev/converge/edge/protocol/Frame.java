@@ -448,7 +448,8 @@ public sealed interface Frame {
     }
 
     /**
-     * Returns whether the problem is permanent, so that retrying with the same application cannot succeed.
+     * Returns whether the problem is permanent, so that retrying with the same application cannot
+     * succeed.
      */
     public boolean isFinal() {
       return code.equals(UPGRADE_REQUIRED) || code.equals(REVOKED);

@@ -145,7 +145,9 @@ final class Part {
 
   FrameProblem tooLarge(String field, String most) {
     return new FrameProblem(
-        Frame.Problem.TOO_LARGE, "'" + field + "' of " + where + " exceeds the limit of " + most, field);
+        Frame.Problem.TOO_LARGE,
+        "'" + field + "' of " + where + " exceeds the limit of " + most,
+        field);
   }
 
   FrameProblem wrong(String field, String allowed) {

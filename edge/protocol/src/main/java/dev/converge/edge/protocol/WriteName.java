@@ -4,7 +4,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies a write within its device. A device generates a new run id each time it opens its local data, so names remain unique even if that data is restored from a copy.
+ * Identifies a write within its device. A device generates a new run id each time it opens its
+ * local data, so names remain unique even if that data is restored from a copy.
  *
  * @param run the random run id, 1 to 16 characters of {@code [0-9a-z]}
  * @param number the sequence number of the write within the run, starting at 1
@@ -63,20 +64,23 @@ public record WriteName(String run, long number) implements Comparable<WriteName
   public static WriteName parse(String text) {
     int dot = text.indexOf('.');
     if (dot < 0 || !NUMBER.matcher(text.substring(dot + 1)).matches()) {
-      throw new IllegalArgumentException("a write name must have the format run.number, but was '" + text + "'");
+      throw new IllegalArgumentException(
+          "a write name must have the format run.number, but was '" + text + "'");
     }
     return new WriteName(text.substring(0, dot), Long.parseLong(text.substring(dot + 1)));
   }
 
   /**
-   * Returns {@code ~device.run.number}, the idempotency key by which the cluster deduplicates the write.
+   * Returns {@code ~device.run.number}, the idempotency key by which the cluster deduplicates the
+   * write.
    */
   public String request(String device) {
     return MARK + checkDevice(device) + '.' + text();
   }
 
   /**
-   * Extracts the device name from a result of {@link #request}. Returns null if the idempotency key does not belong to a device.
+   * Extracts the device name from a result of {@link #request}. Returns null if the idempotency key
+   * does not belong to a device.
    */
   public static @Nullable String device(String request) {
     int dot = request.indexOf('.');

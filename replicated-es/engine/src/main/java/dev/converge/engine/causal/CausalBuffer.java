@@ -61,7 +61,8 @@ public class CausalBuffer<E> {
       HybridTimestamp latest,
       Function<Dot, @Nullable ReplicatedEvent<E>> delivered) {
     if (capacity < 0) {
-      throw new IllegalArgumentException("the buffer capacity must not be negative, but was " + capacity);
+      throw new IllegalArgumentException(
+          "the buffer capacity must not be negative, but was " + capacity);
     }
     this.capacity = capacity;
     this.vector = vector;

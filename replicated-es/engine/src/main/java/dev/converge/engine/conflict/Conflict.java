@@ -24,16 +24,16 @@ public interface Conflict<S, E> {
   ReplicatedEvent<E> event();
 
   /**
-   * Returns the revision of the entity type that wrote the event, or 1 if the type declared none
-   * at the time. Branch on it to keep the decisions on older events unchanged.
+   * Returns the revision of the entity type that wrote the event, or 1 if the type declared none at
+   * the time. Branch on it to keep the decisions on older events unchanged.
    */
   default int revision() {
     return event().fields().revision();
   }
 
   /**
-   * Returns a lazy view of the earlier, concurrent events that share a conflict key with this
-   * one. Never empty.
+   * Returns a lazy view of the earlier, concurrent events that share a conflict key with this one.
+   * Never empty.
    */
   Rivals<E> among();
 
@@ -45,25 +45,24 @@ public interface Conflict<S, E> {
   Rivals<E> among(Collection<String> keys);
 
   /**
-   * Returns all rivals in dot order: by replica, then by sequence number. The list is
-   * unmodifiable and never empty. Each call costs O(rivals), so prefer {@link #among} if there
-   * may be many.
+   * Returns all rivals in dot order: by replica, then by sequence number. The list is unmodifiable
+   * and never empty. Each call costs O(rivals), so prefer {@link #among} if there may be many.
    */
   default List<Rival<E>> rivals() {
     return among().list();
   }
 
   /**
-   * Returns the first rival in the total order. Costs O(keys · replicas · log n), regardless of
-   * the number of rivals.
+   * Returns the first rival in the total order. Costs O(keys · replicas · log n), regardless of the
+   * number of rivals.
    */
   default Rival<E> earliestRival() {
     return among().earliest().get();
   }
 
   /**
-   * Returns the last rival in the total order. Costs O(keys · replicas · log n), regardless of
-   * the number of rivals.
+   * Returns the last rival in the total order. Costs O(keys · replicas · log n), regardless of the
+   * number of rivals.
    */
   default Rival<E> latestRival() {
     return among().latest().get();

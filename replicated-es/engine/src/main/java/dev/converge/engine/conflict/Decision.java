@@ -6,9 +6,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcome of one event in the fold. Decisions are compared by value, because equal
- * decisions let a re-fold stop early; the payload of a {@link Replace} should therefore
- * implement {@code equals}.
+ * The outcome of one event in the fold. Decisions are compared by value, because equal decisions
+ * let a re-fold stop early; the payload of a {@link Replace} should therefore implement {@code
+ * equals}.
  *
  * @param <E> the event type
  */

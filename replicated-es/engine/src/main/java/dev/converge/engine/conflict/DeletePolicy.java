@@ -8,9 +8,9 @@ public enum DeletePolicy {
    */
   DELETE_WINS,
   /**
-   * The update wins. A deletion ordered after the update is discarded. An update ordered after
-   * the deletion applies to the deleted value, so the event handler must retain that value, for
-   * example in a {@code Deletable}, which only marks it as deleted.
+   * The update wins. A deletion ordered after the update is discarded. An update ordered after the
+   * deletion applies to the deleted value, so the event handler must retain that value, for example
+   * in a {@code Deletable}, which only marks it as deleted.
    */
   UPDATE_WINS
 }

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * replicas with the same events have the same escalations.
  *
  * <p>A {@linkplain Resolution manual resolution} settles the sides that it lists and that its
- * author had observed. All other sides are open, so a side that arrives later reopens the
- * conflict for that side only. Of two concurrent resolutions, the first in the total order
- * wins. The other is discarded, and sides that only it had observed stay open. A resolution is
- * also discarded if it settles nothing or its conflict does not exist.
+ * author had observed. All other sides are open, so a side that arrives later reopens the conflict
+ * for that side only. Of two concurrent resolutions, the first in the total order wins. The other
+ * is discarded, and sides that only it had observed stay open. A resolution is also discarded if it
+ * settles nothing or its conflict does not exist.
  *
  * @param id the dot of the escalated event
  * @param reason the reason for the escalation
@@ -91,8 +91,8 @@ public record Escalation(
    * Decides whether to apply or discard a manual resolution.
    *
    * @param resolution the resolution that the event contains
-   * @param conflict the status of its conflict after all earlier events in the total order, or
-   *     null if there is no such conflict
+   * @param conflict the status of its conflict after all earlier events in the total order, or null
+   *     if there is no such conflict
    */
   public static <E> Decision<E> judge(
       ReplicatedEvent<E> event, Resolution resolution, @Nullable Escalation conflict) {

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A builder that assigns a resolver to each event type. An event is resolved by the first
- * resolver whose type it matches. Events of different types are rivals if they share a conflict
- * key. If the same resolver instance is assigned to several types, it can select rivals by kind
- * across all of them.
+ * A builder that assigns a resolver to each event type. An event is resolved by the first resolver
+ * whose type it matches. Events of different types are rivals if they share a conflict key. If the
+ * same resolver instance is assigned to several types, it can select rivals by kind across all of
+ * them.
  *
  * <pre>{@code
  * Resolvers.<State, Event>perType()

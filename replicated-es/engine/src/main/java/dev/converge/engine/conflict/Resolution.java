@@ -9,8 +9,8 @@ import java.util.TreeSet;
  * A manual resolution of an escalated conflict.
  *
  * @param conflict the conflict's id, which is the dot of the escalated event
- * @param sides the sides that the user chose between; {@code conflict} is always added. Sides
- *     that the resolving event had not observed are ignored
+ * @param sides the sides that the user chose between; {@code conflict} is always added. Sides that
+ *     the resolving event had not observed are ignored
  */
 public record Resolution(Dot conflict, SortedSet<Dot> sides) {
   /** Copies the sides and adds the conflict's own event to them. */

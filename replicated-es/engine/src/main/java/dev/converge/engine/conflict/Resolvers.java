@@ -14,14 +14,13 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Built-in resolvers for common conflict policies. All are thread-safe and produce
- * human-readable reasons. Except for {@link #custom}, they read only the rivals, not the state.
- * Unless stated otherwise, a decision costs O(keys · replicas · log n), regardless of the
- * number of rivals.
+ * Built-in resolvers for common conflict policies. All are thread-safe and produce human-readable
+ * reasons. Except for {@link #custom}, they read only the rivals, not the state. Unless stated
+ * otherwise, a decision costs O(keys · replicas · log n), regardless of the number of rivals.
  *
  * <p>"Earlier" and "later" refer to the total order. A resolver decides on the later event and
- * cannot undo the earlier one, which has already been applied. For a later write to win, the
- * event handler must therefore overwrite the earlier value.
+ * cannot undo the earlier one, which has already been applied. For a later write to win, the event
+ * handler must therefore overwrite the earlier value.
  */
 public final class Resolvers {
   private Resolvers() {}
@@ -38,8 +37,8 @@ public final class Resolvers {
   }
 
   /**
-   * Returns a resolver in which the last of concurrent writes to a key wins. It applies all
-   * events in the total order, so the event handler must overwrite the previous value.
+   * Returns a resolver in which the last of concurrent writes to a key wins. It applies all events
+   * in the total order, so the event handler must overwrite the previous value.
    *
    * @param key returns the key that an event writes
    */
@@ -109,10 +108,10 @@ public final class Resolvers {
   }
 
   /**
-   * Returns a resolver that merges concurrent list edits. Entries are identified by id, so an
-   * entry that both sides added appears once. If one side changed an entry and the other removed
-   * it, the changed entry is kept. The event handler must use {@link ListEdit#apply}. An event
-   * with removals costs O(rivals that edit the same entries).
+   * Returns a resolver that merges concurrent list edits. Entries are identified by id, so an entry
+   * that both sides added appears once. If one side changed an entry and the other removed it, the
+   * changed entry is kept. The event handler must use {@link ListEdit#apply}. An event with
+   * removals costs O(rivals that edit the same entries).
    *
    * @param list the name of the list, which distinguishes it from other lists of the entity
    * @param edits returns an event's edits; empty if the event does not change the list
@@ -148,8 +147,8 @@ public final class Resolvers {
   }
 
   /**
-   * Returns a resolver for conflicts between a deletion and a concurrent update of the same key.
-   * It handles no other conflicts; use {@link #inTurn} to add a policy for concurrent updates.
+   * Returns a resolver for conflicts between a deletion and a concurrent update of the same key. It
+   * handles no other conflicts; use {@link #inTurn} to add a policy for concurrent updates.
    *
    * @param key returns the key that an event deletes or updates
    * @param deletes tests whether an event is a deletion; all other events are updates
@@ -160,8 +159,8 @@ public final class Resolvers {
   }
 
   /**
-   * Returns a resolver for concurrent creations of the same key. It handles no other conflicts;
-   * use {@link #inTurn} to add a policy for updates.
+   * Returns a resolver for concurrent creations of the same key. It handles no other conflicts; use
+   * {@link #inTurn} to add a policy for updates.
    *
    * @param key returns the key that an event creates or changes
    * @param creates tests whether an event is a creation
@@ -172,8 +171,8 @@ public final class Resolvers {
   }
 
   /**
-   * Returns a resolver that merges concurrent creations of the same key and replaces the later
-   * one with the result. It handles no other conflicts.
+   * Returns a resolver that merges concurrent creations of the same key and replaces the later one
+   * with the result. It handles no other conflicts.
    *
    * @param key returns the key that an event creates or changes
    * @param creates tests whether an event is a creation
@@ -187,8 +186,8 @@ public final class Resolvers {
 
   /**
    * Returns a resolver in which, of concurrent writes to a key, the one with the highest priority
-   * wins. Among equal priorities, the last in the total order wins. The cost is proportional to
-   * the number of distinct priorities.
+   * wins. Among equal priorities, the last in the total order wins. The cost is proportional to the
+   * number of distinct priorities.
    *
    * @param key returns the key that an event writes
    * @param priority returns an event's priority; use only a few distinct values
@@ -230,8 +229,8 @@ public final class Resolvers {
   }
 
   /**
-   * Returns a resolver that escalates every conflict for manual resolution. Use {@link
-   * #decidedBy} to declare which events are resolutions.
+   * Returns a resolver that escalates every conflict for manual resolution. Use {@link #decidedBy}
+   * to declare which events are resolutions.
    *
    * @param keys returns an event's conflict keys
    * @param applied whether the later event is applied while the conflict is unresolved

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * A conflicting event: one that is earlier than the event being resolved, is concurrent with
- * it, and shares a conflict key.
+ * A conflicting event: one that is earlier than the event being resolved, is concurrent with it,
+ * and shares a conflict key.
  *
  * @param event the rival as it was written
  * @param decision the decision on the rival

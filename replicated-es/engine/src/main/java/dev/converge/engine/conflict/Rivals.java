@@ -9,8 +9,8 @@ import java.util.SortedSet;
  * makes, regardless of the number of rivals. Valid only during the call to {@link
  * ConflictResolver#decide}; the values that its methods return may be retained.
  *
- * <p>In the stated costs, n is the number of events in memory. Discarded events are skipped 64
- * at a time.
+ * <p>In the stated costs, n is the number of events in memory. Discarded events are skipped 64 at a
+ * time.
  *
  * @param <E> the event type
  */

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * A SHA-256 hash of an event's metadata and payload. Two events with the same dot and different
  * hashes contradict each other; they are reported and never merged.
  *
- * <p>The hash input has the following layout, with all numbers in big-endian order. Version 1
- * is used for events without {@linkplain EventFields fields}.
+ * <p>The hash input has the following layout, with all numbers in big-endian order. Version 1 is
+ * used for events without {@linkplain EventFields fields}.
  *
  * <pre>
  * event    = version:u8 (1)  dot  time:i64  context  schemaVersion:i32  origin  length:i32  payload

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Optional fields of an event, keyed by number. Readers preserve unknown fields byte for byte,
- * and the event's hash covers them, so later versions can add fields.
+ * Optional fields of an event, keyed by number. Readers preserve unknown fields byte for byte, and
+ * the event's hash covers them, so later versions can add fields.
  *
  * <table>
  *   <caption>Field numbers</caption>
@@ -73,7 +73,8 @@ public final class EventFields {
    */
   public static EventFields of(int rules, @Nullable Long commandHash) {
     if (rules < 1 || rules > 255) {
-      throw new IllegalArgumentException("the rules version must be between 1 and 255, but was " + rules);
+      throw new IllegalArgumentException(
+          "the rules version must be between 1 and 255, but was " + rules);
     }
     if (commandHash == null && rules < RULES_ALONE.length) {
       return RULES_ALONE[rules];
@@ -165,7 +166,8 @@ public final class EventFields {
    */
   public EventFields withSettings(int code) {
     if (code < 0 || code > 255) {
-      throw new IllegalArgumentException("the settings code must be between 0 and 255, but was " + code);
+      throw new IllegalArgumentException(
+          "the settings code must be between 0 and 255, but was " + code);
     }
     return with(SETTINGS, new byte[] {(byte) code});
   }
@@ -185,7 +187,13 @@ public final class EventFields {
     int length = name.getBytes(StandardCharsets.UTF_8).length;
     if (length == 0 || length > MAX_AUTHOR) {
       throw new IllegalArgumentException(
-          "an author name must have 1 to " + MAX_AUTHOR + " bytes of UTF-8, but had " + length + ": '" + name + "'");
+          "an author name must have 1 to "
+              + MAX_AUTHOR
+              + " bytes of UTF-8, but had "
+              + length
+              + ": '"
+              + name
+              + "'");
     }
     return name;
   }

@@ -8,23 +8,23 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The id that a client assigned to a request: an idempotency key, or a client or device id with
- * a sequence number. It deduplicates requests, even if they are sent to different replicas: of
+ * The id that a client assigned to a request: an idempotency key, or a client or device id with a
+ * sequence number. It deduplicates requests, even if they are sent to different replicas: of
  * several events with the same id, only the first in the total order takes effect.
  *
  * <p>If a request produces several events, each carries the request id and a {@linkplain #part
  * suffix} that identifies its position and its <em>execution</em>. Two replicas may execute the
- * same request with different results, because they had observed different events. Executions
- * are never mixed: the one whose event is first in the total order takes effect completely, and
- * the others have no effect.
+ * same request with different results, because they had observed different events. Executions are
+ * never mixed: the one whose event is first in the total order takes effect completely, and the
+ * others have no effect.
  *
  * <p>An id of the form {@code ~author.number} is {@linkplain #author numbered}. Its author uses
  * each number for one request, so many ids can be stored compactly as a range.
  *
  * <p>Immutable and thread-safe.
  *
- * @param value the request id, 1 to 256 characters of well-formed Unicode without U+001F,
- *     followed by a suffix if the request produced several events
+ * @param value the request id, 1 to 256 characters of well-formed Unicode without U+001F, followed
+ *     by a suffix if the request produced several events
  */
 public record OriginId(String value) {
   /** The maximum length of a request id, in characters. */
@@ -56,7 +56,8 @@ public record OriginId(String value) {
     }
     if (mark >= 0 && !MARKS.matcher(value.substring(mark + 1)).matches()) {
       throw new IllegalArgumentException(
-          "an origin id must not contain U+001F, which is reserved for numbering a" + " request's events");
+          "an origin id must not contain U+001F, which is reserved for numbering a"
+              + " request's events");
     }
     try {
       StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(value));
@@ -78,8 +79,8 @@ public record OriginId(String value) {
   }
 
   /**
-   * Returns the id of one of this request's events: this id if there is only one event, otherwise
-   * a {@link #part}.
+   * Returns the id of one of this request's events: this id if there is only one event, otherwise a
+   * {@link #part}.
    *
    * @param number the position of the event, starting at 1
    * @param of the number of events

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param dot the event's unique id within the entity
  * @param time the hybrid timestamp of its creation, which is later than that of every event in
  *     {@code context} and every earlier event of its replica
- * @param context the events that its author had observed, excluding the event itself. It need
- *     not include all earlier events of the same replica
+ * @param context the events that its author had observed, excluding the event itself. It need not
+ *     include all earlier events of the same replica
  * @param schemaVersion the version of the payload's schema, starting at 1
  * @param originId the id of the request that produced the event, or null
  * @param fields optional metadata
@@ -36,9 +36,8 @@ public record ReplicatedEvent<E>(
     E payload) {
 
   /**
-   * The total order in which events are folded: by time, then replica id, then sequence number.
-   * It is consistent with causality, because an event is later than all events that it depends
-   * on.
+   * The total order in which events are folded: by time, then replica id, then sequence number. It
+   * is consistent with causality, because an event is later than all events that it depends on.
    */
   public static final Comparator<ReplicatedEvent<?>> TOTAL_ORDER =
       (a, b) -> {
@@ -49,8 +48,8 @@ public record ReplicatedEvent<E>(
   /**
    * Validates the properties that do not depend on other events.
    *
-   * @throws IllegalArgumentException if the schema version is less than 1, or the event depends
-   *     on itself or on a later event of its own replica
+   * @throws IllegalArgumentException if the schema version is less than 1, or the event depends on
+   *     itself or on a later event of its own replica
    */
   public ReplicatedEvent {
     Objects.requireNonNull(time, "time");
@@ -138,8 +137,8 @@ public record ReplicatedEvent<E>(
   }
 
   /**
-   * Returns whether the hash matches the event's parts. A receiver checks this before decoding
-   * the payload.
+   * Returns whether the hash matches the event's parts. A receiver checks this before decoding the
+   * payload.
    *
    * @param payloadBytes the serialized payload as received
    */

@@ -1,6 +1,6 @@
 /**
- * The unit of replication: an event with its metadata. A dot identifies the event, a timestamp
- * and a causal context order it, and a hash protects its integrity.
+ * The unit of replication: an event with its metadata. A dot identifies the event, a timestamp and
+ * a causal context order it, and a hash protects its integrity.
  */
 @NullMarked
 package dev.converge.engine.event;

@@ -86,7 +86,12 @@ final class Caller<S, E> {
       throw impure(
           event,
           "returned different states for the same input",
-          after + " and " + again + (looksAlike ? "; if these should be equal, implement equals by value for the state" : ""));
+          after
+              + " and "
+              + again
+              + (looksAlike
+                  ? "; if these should be equal, implement equals by value for the state"
+                  : ""));
     }
     return after;
   }
@@ -97,7 +102,8 @@ final class Caller<S, E> {
 
   private S applyOnce(S before, E effect, EventContext context) {
     try {
-      return Objects.requireNonNull(model.apply(before, effect, context), "the event handler returned null");
+      return Objects.requireNonNull(
+          model.apply(before, effect, context), "the event handler returned null");
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
       throw FoldException.threw(options, context.dot(), handlerName(), e);

@@ -14,9 +14,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metadata that an event handler may read about the event that it applies. It is identical
- * on all replicas that have the same events. Valid only during the call to {@link
- * EntityModel#apply}; the values that its methods return may be retained.
+ * The metadata that an event handler may read about the event that it applies. It is identical on
+ * all replicas that have the same events. Valid only during the call to {@link EntityModel#apply};
+ * the values that its methods return may be retained.
  */
 public final class EventContext {
   private final ReplicatedEvent<?> event;
@@ -73,8 +73,8 @@ public final class EventContext {
   }
 
   /**
-   * Returns the revision of the entity type that wrote the event, or 1 if the type declared none
-   * at the time. Branch on it to keep the effect of older events unchanged.
+   * Returns the revision of the entity type that wrote the event, or 1 if the type declared none at
+   * the time. Branch on it to keep the effect of older events unchanged.
    */
   public int revision() {
     return event.fields().revision();
@@ -91,10 +91,10 @@ public final class EventContext {
   }
 
   /**
-   * Maps a dot from the payload to the event that took effect. This is the dot itself, unless
-   * that event duplicates another execution of the same request, which the author had not
-   * observed. The state contains only the dots of events that took effect, so map a dot with this
-   * method before comparing it. O(log n).
+   * Maps a dot from the payload to the event that took effect. This is the dot itself, unless that
+   * event duplicates another execution of the same request, which the author had not observed. The
+   * state contains only the dots of events that took effect, so map a dot with this method before
+   * comparing it. O(log n).
    *
    * @param named an event that this event's author had observed
    * @throws IllegalStateException if called after {@link EntityModel#apply} has returned
@@ -120,7 +120,10 @@ public final class EventContext {
   private Supplier<List<Dot>> requireValid() {
     if (rivals == null) {
       throw new IllegalStateException(
-          "the EventContext of " + dot() + " is valid only while the event is applied; copy the values that you need" + " instead of keeping the context");
+          "the EventContext of "
+              + dot()
+              + " is valid only while the event is applied; copy the values that you need"
+              + " instead of keeping the context");
     }
     return rivals;
   }

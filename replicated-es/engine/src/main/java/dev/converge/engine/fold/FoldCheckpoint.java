@@ -9,12 +9,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entity snapshot: the result of folding a prefix of the events, with everything needed to
- * fold the rest. It is plain data, intended for storage. The covered events are a prefix of
- * both the total order and each replica's events.
+ * An entity snapshot: the result of folding a prefix of the events, with everything needed to fold
+ * the rest. It is plain data, intended for storage. The covered events are a prefix of both the
+ * total order and each replica's events.
  *
- * <p>A fold that starts from the snapshot can process any event that is later in the total
- * order and has observed the {@link #dropped} events. Immutable if states and payloads are.
+ * <p>A fold that starts from the snapshot can process any event that is later in the total order
+ * and has observed the {@link #dropped} events. Immutable if states and payloads are.
  *
  * @param state the state after the covered events
  * @param size the number of covered events
@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  *     future event may duplicate them, in the total order
  * @param conflicts the open conflicts, in the total order, and the settled conflicts whose
  *     resolution a future event may not have observed
- * @param repeated the covered events that duplicate another event, as long as a future event
- *     may have observed only the duplicate
+ * @param repeated the covered events that duplicate another event, as long as a future event may
+ *     have observed only the duplicate
  * @param numbered the numbers of the remaining requests, which no future event can duplicate
  * @param <S> the state type
  * @param <E> the event type
@@ -95,7 +95,10 @@ public record FoldCheckpoint<S, E>(
   public FoldCheckpoint {
     if (!vector.covers(dropped)) {
       throw new IllegalArgumentException(
-          "invalid snapshot: its vector " + vector + " does not cover the dropped events " + dropped);
+          "invalid snapshot: its vector "
+              + vector
+              + " does not cover the dropped events "
+              + dropped);
     }
     kept = List.copyOf(kept);
     requests = List.copyOf(requests);
@@ -118,8 +121,8 @@ public record FoldCheckpoint<S, E>(
   }
 
   /**
-   * Returns whether a fold that starts from this snapshot can determine the position and rivals
-   * of an event that the snapshot does not cover.
+   * Returns whether a fold that starts from this snapshot can determine the position and rivals of
+   * an event that the snapshot does not cover.
    *
    * @param floor the events that every future event is considered to have observed
    */

@@ -1,8 +1,7 @@
 package dev.converge.engine.fold;
 
 /**
- * Counters of the work that a fold has done since its creation, which show the cost of late
- * events.
+ * Counters of the work that a fold has done since its creation, which show the cost of late events.
  *
  * @param applied the number of event handler calls
  * @param judged the number of resolver calls

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when an entity's event handler or resolver fails or, in a checked fold, is not
- * deterministic. No events are lost, but the state cannot be read until corrected code has
- * folded them.
+ * deterministic. No events are lost, but the state cannot be read until corrected code has folded
+ * them.
  */
 public final class FoldException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -16,7 +16,13 @@ public final class FoldException extends RuntimeException {
   private FoldException(
       FoldOptions options, Dot dot, String what, String detail, @Nullable Throwable cause) {
     super(
-        what + " at event " + dot + (options.entity().isEmpty() ? "" : " of " + options.entity()) + ": " + detail + "; fix the code and replay the entity.",
+        what
+            + " at event "
+            + dot
+            + (options.entity().isEmpty() ? "" : " of " + options.entity())
+            + ": "
+            + detail
+            + "; fix the code and replay the entity.",
         cause);
     this.dot = dot;
   }
@@ -41,7 +47,9 @@ public final class FoldException extends RuntimeException {
         options,
         dot,
         who + " " + did,
-        evidence + ". Handlers and resolvers must be deterministic: they must not use clocks," + " randomness or external state, or modify their input",
+        evidence
+            + ". Handlers and resolvers must be deterministic: they must not use clocks,"
+            + " randomness or external state, or modify their input",
         null);
   }
 

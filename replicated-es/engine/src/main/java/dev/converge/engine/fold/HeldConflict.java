@@ -6,8 +6,8 @@ import dev.converge.engine.conflict.Escalation;
 import java.util.List;
 
 /**
- * An escalated conflict whose event has been released from memory. Its sides can no longer
- * change, and are retained until the conflict is resolved.
+ * An escalated conflict whose event has been released from memory. Its sides can no longer change,
+ * and are retained until the conflict is resolved.
  *
  * @param escalation the status of the conflict after all released events
  * @param sides the events of its sides, in dot order; empty if the conflict is settled

@@ -45,7 +45,8 @@ final class IndexedConflict<S, E> implements Conflict<S, E> {
   }
 
   static final String STATE_NOT_READ =
-      "the resolver read the state although readsState() returns false, so it would" + " not be called again when the state changes; return true from readsState()";
+      "the resolver read the state although readsState() returns false, so it would"
+          + " not be called again when the state changes; return true from readsState()";
 
   @Override
   public ReplicatedEvent<E> event() {

@@ -21,20 +21,20 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * An incremental fold of a growing set of events. It produces the same results as {@link
- * NaiveFold} without starting from the beginning each time. Mutable and not thread-safe.
+ * An incremental fold of a growing set of events. It produces the same results as {@link NaiveFold}
+ * without starting from the beginning each time. Mutable and not thread-safe.
  *
- * <p>An event that is later than all others costs one event handler call. A late event is
- * inserted at its position, and the fold is recomputed from the nearest preceding intermediate
- * state; a batch is inserted completely and then folded once. When a re-fold reaches an
- * intermediate state that is unchanged, it skips to the next event that may be affected: one
- * that is new, or that shares a conflict key with an event whose decision changed. With n
- * events in memory, of which d follow the late event, this costs at most 1.25 · d + 16 handler
- * calls and O(n) reference moves. A model that {@linkplain EntityModel#commutes commutes} needs
- * no re-fold, unless a different event now takes effect for an origin id.
+ * <p>An event that is later than all others costs one event handler call. A late event is inserted
+ * at its position, and the fold is recomputed from the nearest preceding intermediate state; a
+ * batch is inserted completely and then folded once. When a re-fold reaches an intermediate state
+ * that is unchanged, it skips to the next event that may be affected: one that is new, or that
+ * shares a conflict key with an event whose decision changed. With n events in memory, of which d
+ * follow the late event, this costs at most 1.25 · d + 16 handler calls and O(n) reference moves. A
+ * model that {@linkplain EntityModel#commutes commutes} needs no re-fold, unless a different event
+ * now takes effect for an origin id.
  *
- * <p>The fold keeps all events that have not been {@linkplain #release released}, O(log n)
- * states, and the contents of a {@link FoldCheckpoint} for the released events.
+ * <p>The fold keeps all events that have not been {@linkplain #release released}, O(log n) states,
+ * and the contents of a {@link FoldCheckpoint} for the released events.
  *
  * @param <S> the state type
  * @param <E> the event type
@@ -89,12 +89,12 @@ public final class IndexedFold<S, E> {
 
   /**
    * Inserts a batch and then folds once. Events that are already present or released are ignored.
-   * If the event handler or the resolver throws, the events are still inserted, and {@link
-   * #state} reports the failure.
+   * If the event handler or the resolver throws, the events are still inserted, and {@link #state}
+   * reports the failure.
    *
    * @param batch events in any order. Their dependencies must be in the batch or in the fold, and
-   *     each replica's events must have increasing times. No event may {@linkplain #needsTail
-   *     need} events that have left memory, unless those are permanently unavailable
+   *     each replica's events must have increasing times. No event may {@linkplain #needsTail need}
+   *     events that have left memory, unless those are permanently unavailable
    * @throws IllegalArgumentException if an event contradicts an existing one; the fold is then
    *     unchanged
    */
@@ -153,10 +153,10 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Returns whether a new event may depend for its outcome on events that have left memory,
-   * because it is ordered before a released event or has not observed a dropped one. If so,
-   * replace this fold with one {@linkplain #from from an older snapshot} before inserting it.
-   * Costs O(replicas + cloud) and one resolver call for the event's keys.
+   * Returns whether a new event may depend for its outcome on events that have left memory, because
+   * it is ordered before a released event or has not observed a dropped one. If so, replace this
+   * fold with one {@linkplain #from from an older snapshot} before inserting it. Costs O(replicas +
+   * cloud) and one resolver call for the event's keys.
    *
    * @param floor the events that every future event is considered to have observed
    */
@@ -181,23 +181,21 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Returns whether a local event with this context may conflict with events that have left
-   * memory.
+   * Returns whether a local event with this context may conflict with events that have left memory.
    */
   public boolean needsTail(CausalContext context, VersionVector floor) {
     return !model.commutes() && !released.isSeenBy(context, floor);
   }
 
   /**
-   * Releases from memory the final events that every replica has stored. Only their effect and
-   * the data in {@link FoldCheckpoint} remain. Results do not change, except that {@link
-   * #history} and {@link #find(Dot)} no longer return these events. Costs O(events in memory) and
-   * at most one event handler call per released event.
+   * Releases from memory the final events that every replica has stored. Only their effect and the
+   * data in {@link FoldCheckpoint} remain. Results do not change, except that {@link #history} and
+   * {@link #find(Dot)} no longer return these events. Costs O(events in memory) and at most one
+   * event handler call per released event.
    *
    * @param stable the events that every replica has stored
    * @param others the contexts of the events that are about to be inserted
-   * @throws FoldException if the event handler or the resolver has failed; nothing is released
-   *     then
+   * @throws FoldException if the event handler or the resolver has failed; nothing is released then
    */
   public void release(VersionVector stable, Collection<CausalContext> others) {
     release(stable, others, VersionVector.empty());
@@ -257,8 +255,8 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Compacts the released, numbered requests up to a time to their numbers, without waiting for
-   * the floor. If the time has changed, this costs O(numbered requests that are stored in full).
+   * Compacts the released, numbered requests up to a time to their numbers, without waiting for the
+   * floor. If the time has changed, this costs O(numbered requests that are stored in full).
    *
    * @param time a time such that no event missing from this fold duplicates a request that took
    *     effect at or before it
@@ -312,8 +310,8 @@ public final class IndexedFold<S, E> {
    * Returns a fold of the same events that starts from an older snapshot, so that more events are
    * in memory.
    *
-   * @param older a snapshot older than this fold's, which {@linkplain FoldCheckpoint#serves
-   *     serves} each of the events
+   * @param older a snapshot older than this fold's, which {@linkplain FoldCheckpoint#serves serves}
+   *     each of the events
    * @param events all events of this fold after that snapshot, in any order; events that the
    *     snapshot covers are ignored
    */
@@ -363,8 +361,8 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Works like {@link #stateSeenBy}, but returns a fold that accepts further events. Internal to
-   * a node.
+   * Works like {@link #stateSeenBy}, but returns a fold that accepts further events. Internal to a
+   * node.
    */
   public IndexedFold<S, E> seenBy(CausalContext seen) {
     IndexedFold<S, E> then = ofReleased();
@@ -413,8 +411,8 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Returns up to {@code limit} events with their outcomes, in the total order. Released events
-   * are not available, so the page may start after {@code from}; see {@link HistoryPage#from}.
+   * Returns up to {@code limit} events with their outcomes, in the total order. Released events are
+   * not available, so the page may start after {@code from}; see {@link HistoryPage#from}.
    *
    * @param from the zero-based position of the first event; beyond the end, the page is empty
    * @param limit the maximum number of events, at least 1
@@ -428,14 +426,17 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Works like {@link #history}, even if the event handler or the resolver has failed. Events
-   * that could not be folded then appear as escalated, not applied and not final, with the
-   * failure as the reason.
+   * Works like {@link #history}, even if the event handler or the resolver has failed. Events that
+   * could not be folded then appear as escalated, not applied and not final, with the failure as
+   * the reason.
    */
   public HistoryPage<E> historySoFar(int from, int limit) {
     if (from < 0 || limit < 1) {
       throw new IllegalArgumentException(
-          "a history page requires from >= 0 and limit >= 1, but got from " + from + ", limit " + limit);
+          "a history page requires from >= 0 and limit >= 1, but got from "
+              + from
+              + ", limit "
+              + limit);
     }
     int gone = Math.toIntExact(released.size());
     int start = Math.min(Math.max(from, gone), gone + tail.size());
@@ -464,8 +465,8 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Returns the events that await manual resolution, in the total order. Costs O(escalated
-   * events), plus the sides of conflicts that have resolutions.
+   * Returns the events that await manual resolution, in the total order. Costs O(escalated events),
+   * plus the sides of conflicts that have resolutions.
    *
    * @throws FoldException if the event handler or the resolver has failed
    */
@@ -475,8 +476,8 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Returns the conflicts that await manual resolution, with their sides, in the total order.
-   * Costs O(escalated · sides).
+   * Returns the conflicts that await manual resolution, with their sides, in the total order. Costs
+   * O(escalated · sides).
    *
    * @throws FoldException if the event handler or the resolver has failed
    */
@@ -486,8 +487,7 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Returns the status of an open or settled conflict; empty if it was settled and has left
-   * memory.
+   * Returns the status of an open or settled conflict; empty if it was settled and has left memory.
    *
    * @param id the dot of the escalated event
    * @throws FoldException if the event handler or the resolver has failed
@@ -551,10 +551,10 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Returns dots whose presence in a state implies that the request has taken effect. Usually
-   * this is the request's event, as returned by {@link #find(OriginId)}. For an old {@linkplain
-   * NumberedRequests numbered} request, it is the last events recorded for such requests. Empty
-   * if the request is unknown.
+   * Returns dots whose presence in a state implies that the request has taken effect. Usually this
+   * is the request's event, as returned by {@link #find(OriginId)}. For an old {@linkplain
+   * NumberedRequests numbered} request, it is the last events recorded for such requests. Empty if
+   * the request is unknown.
    */
   public List<Dot> standsFor(OriginId originId) {
     return origins.found(originId);
@@ -577,8 +577,8 @@ public final class IndexedFold<S, E> {
   }
 
   /**
-   * Returns the {@linkplain dev.converge.engine.event.EventFields#commandHash hash} of the
-   * command that took effect for a request, if its events have one. O(1).
+   * Returns the {@linkplain dev.converge.engine.event.EventFields#commandHash hash} of the command
+   * that took effect for a request, if its events have one. O(1).
    */
   public Optional<Long> commandHash(OriginId request) {
     return Optional.ofNullable(origins.commandHash(request));

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param event the event as it was written
  * @param decision the decision on the event
- * @param duplicateOf the event that took effect instead, if this one duplicates an earlier
- *     request; otherwise null
+ * @param duplicateOf the event that took effect instead, if this one duplicates an earlier request;
+ *     otherwise null
  * @param <E> the event type
  */
 public record Judged<E>(ReplicatedEvent<E> event, Decision<E> decision, @Nullable Dot duplicateOf) {

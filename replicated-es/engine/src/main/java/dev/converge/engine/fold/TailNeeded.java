@@ -6,9 +6,9 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 
 /**
- * Describes an event that cannot be resolved with the events in memory, because its author had
- * not observed a dropped event or it is ordered before a released one. The fold must restart
- * from an older snapshot and reload the following events (the <em>tail</em>) from the journal.
+ * Describes an event that cannot be resolved with the events in memory, because its author had not
+ * observed a dropped event or it is ordered before a released one. The fold must restart from an
+ * older snapshot and reload the following events (the <em>tail</em>) from the journal.
  *
  * @param dot the event's dot
  * @param time the event's time

@@ -1,6 +1,6 @@
 /**
- * The fold, which computes a state from a set of events. All replicas fold the same events in
- * the same total order, so they converge even if the event handler is not commutative.
+ * The fold, which computes a state from a set of events. All replicas fold the same events in the
+ * same total order, so they converge even if the event handler is not commutative.
  *
  * <p>{@link dev.converge.engine.fold.NaiveFold} is the specification. {@link
  * dev.converge.engine.fold.IndexedFold} computes the same results incrementally, and replaces

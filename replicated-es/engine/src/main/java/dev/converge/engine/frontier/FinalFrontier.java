@@ -9,14 +9,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the time up to which events are final on one node: the minimum of all members'
- * effective watermarks ({@link Promise}). Mutable and not thread-safe. Every call costs
- * O(members).
+ * Tracks the time up to which events are final on one node: the minimum of all members' effective
+ * watermarks ({@link Promise}). Mutable and not thread-safe. Every call costs O(members).
  *
- * <p>A watermark becomes effective once the member's log has been received and applied up to
- * its LSN, because no earlier event can then be in flight. Of each member's pending watermarks,
- * only the oldest and the newest are kept. This bounds memory usage and still guarantees
- * progress under continuous load.
+ * <p>A watermark becomes effective once the member's log has been received and applied up to its
+ * LSN, because no earlier event can then be in flight. Of each member's pending watermarks, only
+ * the oldest and the newest are kept. This bounds memory usage and still guarantees progress under
+ * continuous load.
  *
  * <table>
  *   <caption>Member state transitions</caption>
@@ -103,8 +102,8 @@ public final class FinalFrontier {
   /**
    * Adds a member; the local replica must also be added. Known members are ignored.
    *
-   * @param start a time before all of the member's events: zero for initial members, otherwise
-   *     the time of its join record
+   * @param start a time before all of the member's events: zero for initial members, otherwise the
+   *     time of its join record
    * @throws IllegalArgumentException if {@code start} is before the final time, which means that
    *     the member's sponsor violated its own watermark
    */
@@ -114,7 +113,12 @@ public final class FinalFrontier {
     }
     if (start.compareTo(time) < 0) {
       throw new IllegalArgumentException(
-          replica + " cannot join with events from " + start + ", because events up to " + time + " are already final");
+          replica
+              + " cannot join with events from "
+              + start
+              + ", because events up to "
+              + time
+              + " are already final");
     }
     members.put(replica, new Member(new Promise(0, start)));
     advance();
@@ -146,8 +150,8 @@ public final class FinalFrontier {
   }
 
   /**
-   * Retires a member whose log ends at {@code cutOff}. The member continues to limit finality
-   * until its log has been received up to that position.
+   * Retires a member whose log ends at {@code cutOff}. The member continues to limit finality until
+   * its log has been received up to that position.
    *
    * @throws IllegalArgumentException if the replica is unknown, or was retired with a different
    *     cut-off
@@ -156,7 +160,11 @@ public final class FinalFrontier {
     Member member = member(replica);
     if (member.cutOff != STAYS && member.cutOff != cutOff) {
       throw new IllegalArgumentException(
-          replica + " was retired at LSN " + member.cutOff + " and cannot be retired again at " + cutOff);
+          replica
+              + " was retired at LSN "
+              + member.cutOff
+              + " and cannot be retired again at "
+              + cutOff);
     }
     member.cutOff = cutOff;
     advance();

@@ -3,8 +3,8 @@ package dev.converge.engine.frontier;
 import dev.converge.crdt.clock.HybridTimestamp;
 
 /**
- * A replica's watermark: the guarantee that all its events after a log position are later than
- * a given time. It is stored durably before it is published.
+ * A replica's watermark: the guarantee that all its events after a log position are later than a
+ * given time. It is stored durably before it is published.
  *
  * @param lsn a position in the replica's log; 0 before its first event
  * @param time a time that every event after {@code lsn} exceeds
@@ -17,7 +17,8 @@ public record Promise(long lsn, HybridTimestamp time) {
    */
   public Promise {
     if (lsn < 0) {
-      throw new IllegalArgumentException("a log sequence number must not be negative, but was " + lsn);
+      throw new IllegalArgumentException(
+          "a log sequence number must not be negative, but was " + lsn);
     }
   }
 

@@ -9,12 +9,11 @@ import java.util.TreeMap;
  * Tracks the log positions that all members have reached: the pointwise minimum of one vector
  * {origin → LSN} per member. Mutable and not thread-safe. A call costs O(members · origins).
  *
- * <p>The class has two uses. Given the positions that members have stored and applied, it
- * computes what is <em>causally stable</em>, that is, present on every replica. Given the
- * floors that members have announced, it computes the events with which no future event can be
- * concurrent; see {@link Retention}. For causal stability as a minimum over observed vectors,
- * see Baquero, Almeida and Shoker, <em>Making Operation-based CRDTs Operation-based</em> (DAIS
- * 2014).
+ * <p>The class has two uses. Given the positions that members have stored and applied, it computes
+ * what is <em>causally stable</em>, that is, present on every replica. Given the floors that
+ * members have announced, it computes the events with which no future event can be concurrent; see
+ * {@link Retention}. For causal stability as a minimum over observed vectors, see Baquero, Almeida
+ * and Shoker, <em>Making Operation-based CRDTs Operation-based</em> (DAIS 2014).
  *
  * <table>
  *   <caption>Member state transitions</caption>
@@ -35,8 +34,8 @@ public final class StableFrontier {
   /**
    * Adds a member; the local replica must also be added. Known members are ignored.
    *
-   * @param holds the member's initial positions: empty for initial members, otherwise those of
-   *     its sponsor's snapshot
+   * @param holds the member's initial positions: empty for initial members, otherwise those of its
+   *     sponsor's snapshot
    * @throws IllegalArgumentException if {@code holds} does not cover the stable vector; other
    *     members may already have removed the missing events
    */
@@ -46,7 +45,11 @@ public final class StableFrontier {
     }
     if (!holds.covers(stable)) {
       throw new IllegalArgumentException(
-          replica + " cannot join with " + holds + ", which does not cover the stable vector " + stable);
+          replica
+              + " cannot join with "
+              + holds
+              + ", which does not cover the stable vector "
+              + stable);
     }
     rows.put(replica, holds);
     advance();

@@ -128,7 +128,8 @@ public final class Membership {
       retired = Sets.with(retired, List.of(ReplicaId.of(self.name())));
     }
     if (retired.contains(self)) {
-      throw new IllegalArgumentException(self + " appears in the backup and would reuse sequence numbers; use a new incarnation");
+      throw new IllegalArgumentException(
+          self + " appears in the backup and would reuse sequence numbers; use a new incarnation");
     }
     ReplicaSet first = ReplicaSet.first(Sets.with(retired, List.of(self)));
     EpochChange change = new EpochChange(1, null, retired, held);

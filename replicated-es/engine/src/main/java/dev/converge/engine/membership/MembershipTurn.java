@@ -117,7 +117,11 @@ final class MembershipTurn {
       return "the sponsor " + admission.sponsor() + " would not be a member after the change";
     }
     if (!change.force() && !before.quorum().isAmong(stay)) {
-      return "the remaining members " + stay + " are not a majority of " + set.members() + "; the change requires force, which is unsafe if any of the others is still running";
+      return "the remaining members "
+          + stay
+          + " are not a majority of "
+          + set.members()
+          + "; the change requires force, which is unsafe if any of the others is still running";
     }
     return null;
   }

@@ -11,8 +11,8 @@ import java.util.NavigableSet;
  *
  * <p>A member is <em>superseded</em> if a later incarnation with the same name, its
  * <em>successor</em>, is also a member. The successor inherits its database and its vote. The
- * superseded member remains until it is retired, so that rows of its log that only an
- * unreachable member has can still be accepted.
+ * superseded member remains until it is retired, so that rows of its log that only an unreachable
+ * member has can still be accepted.
  *
  * @param epoch 0 for the configured set, incremented by each change
  * @param members the members, sorted
@@ -27,7 +27,10 @@ public record ReplicaSet(long epoch, NavigableSet<ReplicaId> members) {
     members = Sets.of(members);
     if (members.isEmpty() || epoch < 0) {
       throw new IllegalArgumentException(
-          "a replica set requires at least one member and a non-negative epoch, but was " + members + " in epoch " + epoch);
+          "a replica set requires at least one member and a non-negative epoch, but was "
+              + members
+              + " in epoch "
+              + epoch);
     }
   }
 

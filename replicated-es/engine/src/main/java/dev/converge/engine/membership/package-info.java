@@ -1,20 +1,19 @@
 /**
- * Membership of the replica set and the handling of retired replicas. The replica set changes
- * in epochs. A majority decides each change, and the decision records the log positions that it
- * includes ({@link dev.converge.engine.membership.EpochChange#base}), so that all remaining
- * members keep every final event.
+ * Membership of the replica set and the handling of retired replicas. The replica set changes in
+ * epochs. A majority decides each change, and the decision records the log positions that it
+ * includes ({@link dev.converge.engine.membership.EpochChange#base}), so that all remaining members
+ * keep every final event.
  *
- * <p>The package contains per-node state machines of the form {@code step(state, input) →
- * (state, effects)}:
+ * <p>The package contains per-node state machines of the form {@code step(state, input) → (state,
+ * effects)}:
  *
  * <ul>
  *   <li>{@link dev.converge.engine.membership.Membership}: consensus on the next epoch.
- *   <li>{@link dev.converge.engine.membership.ReplicaLife}: whether this replica may accept
- *       writes.
+ *   <li>{@link dev.converge.engine.membership.ReplicaLife}: whether this replica may accept writes.
  *   <li>{@link dev.converge.engine.membership.MemberFrontiers}: finality and stability over the
  *       current members.
- *   <li>{@link dev.converge.engine.membership.CarryOver}: re-issuing, under a new incarnation,
- *       the writes that a retired replica acknowledged but never replicated.
+ *   <li>{@link dev.converge.engine.membership.CarryOver}: re-issuing, under a new incarnation, the
+ *       writes that a retired replica acknowledged but never replicated.
  * </ul>
  */
 @NullMarked

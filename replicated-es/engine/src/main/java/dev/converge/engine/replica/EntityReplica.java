@@ -29,22 +29,22 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of one entity on one replica. Mutable and not thread-safe. It performs no
- * I/O; the caller stores and sends events.
+ * The state machine of one entity on one replica. Mutable and not thread-safe. It performs no I/O;
+ * the caller stores and sends events.
  *
  * <p>The caller must follow this protocol:
  *
  * <ol>
  *   <li>On startup, {@link #load} all stored events in the order in which they were stored.
- *   <li>For a local event, advance the clock past {@link #latestTime}, call {@link #mint},
- *       store the event, and call {@link #applied}. Only then respond and replicate, so that
- *       the dot is durable before it becomes visible.
- *   <li>For a batch from a peer, call {@link #admit}, store {@link AdmitResult#toPersist} in
- *       order, and call {@link #applied}. Only then acknowledge the batch.
- *   <li>Store and confirm events in the order in which {@link #mint} and {@link #admit}
- *       returned them.
- *   <li>On {@link AdmitResult#tailNeeded} or a {@link TailNeededException}, {@link #restore}
- *       from the journal and retry.
+ *   <li>For a local event, advance the clock past {@link #latestTime}, call {@link #mint}, store
+ *       the event, and call {@link #applied}. Only then respond and replicate, so that the dot is
+ *       durable before it becomes visible.
+ *   <li>For a batch from a peer, call {@link #admit}, store {@link AdmitResult#toPersist} in order,
+ *       and call {@link #applied}. Only then acknowledge the batch.
+ *   <li>Store and confirm events in the order in which {@link #mint} and {@link #admit} returned
+ *       them.
+ *   <li>On {@link AdmitResult#tailNeeded} or a {@link TailNeededException}, {@link #restore} from
+ *       the journal and retry.
  *   <li>If storing fails, discard this object and load a new one from storage. Events that were
  *       created but not stored were never visible, so their dots can be reused.
  * </ol>
@@ -150,15 +150,15 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * Loads stored events and folds once. It can be called repeatedly, page by page, before any
-   * other method. Events that the snapshot covers are ignored.
+   * Loads stored events and folds once. It can be called repeatedly, page by page, before any other
+   * method. Events that the snapshot covers are ignored.
    *
    * @param stored the events in the order in which they were stored
    * @throws IllegalStateException if the events are not a valid log: there is a gap, a missing
    *     dependency, or a dot with two different contents
-   * @throws TailNeededException if the snapshot is too recent for one of the events, which
-   *     happens after a crash between a {@link #restore} and the next snapshot. Start from an
-   *     older snapshot
+   * @throws TailNeededException if the snapshot is too recent for one of the events, which happens
+   *     after a crash between a {@link #restore} and the next snapshot. Start from an older
+   *     snapshot
    */
   public void load(Collection<ReplicatedEvent<E>> stored) {
     intake.load(stored);
@@ -219,10 +219,9 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * Returns whether a local event with this context may conflict with events that have left
-   * memory. If so, call {@link #restore} before creating it. This is never true for {@link
-   * #context}, nor for a context raised to the floor if all released events are below the floor.
-   * O(replicas).
+   * Returns whether a local event with this context may conflict with events that have left memory.
+   * If so, call {@link #restore} before creating it. This is never true for {@link #context}, nor
+   * for a context raised to the floor if all released events are below the floor. O(replicas).
    */
   public boolean needsTail(CausalContext context) {
     return minting.needsTail(context);
@@ -259,11 +258,10 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * Applies created or admitted events after they are stored, in one fold. Events that were
-   * already applied are ignored.
+   * Applies created or admitted events after they are stored, in one fold. Events that were already
+   * applied are ignored.
    *
-   * @throws IllegalArgumentException if an event was not returned by {@code mint} or {@code
-   *     admit}
+   * @throws IllegalArgumentException if an event was not returned by {@code mint} or {@code admit}
    */
   public void applied(List<ReplicatedEvent<E>> stored) {
     intake.applied(stored);
@@ -281,12 +279,12 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * Records the progress of all replicas. Events become final, and those that are final and
-   * stable are released from memory. Costs O(events in memory) and at most one event handler call
-   * per released event. A frontier that is behind an earlier one has no effect.
+   * Records the progress of all replicas. Events become final, and those that are final and stable
+   * are released from memory. Costs O(events in memory) and at most one event handler call per
+   * released event. A frontier that is behind an earlier one has no effect.
    *
-   * @return the newly final events with their outcomes, in the total order. After a restart,
-   *     events that follow the snapshot are returned again, so process them idempotently by dot
+   * @return the newly final events with their outcomes, in the total order. After a restart, events
+   *     that follow the snapshot are returned again, so process them idempotently by dot
    * @throws FoldException if the event handler or the resolver has failed
    */
   public List<Folded<E>> advance(EntityFrontier frontier) {
@@ -302,8 +300,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
    * Releases the first {@code count} events, even if they are not final; see {@link
    * IndexedFold#eviction}. Internal to a node.
    *
-   * @throws FoldException if the event handler or the resolver has failed; nothing is released
-   *     then
+   * @throws FoldException if the event handler or the resolver has failed; nothing is released then
    */
   public void evict(int count) {
     held.fold().eviction().evict(count);
@@ -333,8 +330,8 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   /**
    * Reloads events into memory, starting from an older snapshot. States and decisions do not
    * change, and final events are not reported again. Store a new {@link #checkpoint} soon
-   * afterwards, because the previous one is too recent for the events admitted next. Costs as
-   * much as a startup.
+   * afterwards, because the previous one is too recent for the events admitted next. Costs as much
+   * as a startup.
    *
    * @param older a snapshot that satisfies {@link TailNeeded#isMetBy}, or {@link
    *     FoldCheckpoint#empty} if the journal is complete
@@ -349,8 +346,8 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * Returns the events that were admitted although some of their rivals may have been removed;
-   * see {@link #admitWithoutTail}.
+   * Returns the events that were admitted although some of their rivals may have been removed; see
+   * {@link #admitWithoutTail}.
    */
   public List<Dot> ignorant() {
     return held.ignorant();
@@ -405,18 +402,17 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
   }
 
   /**
-   * Returns {@link #state} with the local events that are still being stored applied on top. Use
-   * it to handle the next command, but never expose it, because those events are not yet
-   * committed.
+   * Returns {@link #state} with the local events that are still being stored applied on top. Use it
+   * to handle the next command, but never expose it, because those events are not yet committed.
    */
   public S runningState() {
     return minting.runningState();
   }
 
   /**
-   * Returns the events in memory that are concurrent with {@code dot}, whether or not they share
-   * a conflict key. The result is for display, not for conflict resolution. It is in dot order,
-   * and empty if the event is not in memory. Costs O(n).
+   * Returns the events in memory that are concurrent with {@code dot}, whether or not they share a
+   * conflict key. The result is for display, not for conflict resolution. It is in dot order, and
+   * empty if the event is not in memory. Costs O(n).
    *
    * @param limit the maximum number of events
    */

@@ -12,9 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A read-only view of an entity on one replica. If the event handler or the resolver has
- * failed, all queries except {@link #find(OriginId)} and {@link #held} throw a {@link
- * FoldException}.
+ * A read-only view of an entity on one replica. If the event handler or the resolver has failed,
+ * all queries except {@link #find(OriginId)} and {@link #held} throw a {@link FoldException}.
  *
  * @param <S> the state type
  * @param <E> the event type
@@ -44,16 +43,15 @@ public interface EntityView<S, E> {
   }
 
   /**
-   * Returns the conflicts that await manual resolution, with their sides, in the total order.
-   * Costs O(escalated · sides).
+   * Returns the conflicts that await manual resolution, with their sides, in the total order. Costs
+   * O(escalated · sides).
    */
   default List<Escalation> openConflicts() {
     return fold().openConflicts();
   }
 
   /**
-   * Returns the status of an open or settled conflict; empty if it was settled and has left
-   * memory.
+   * Returns the status of an open or settled conflict; empty if it was settled and has left memory.
    *
    * @param id the dot of the escalated event
    */
@@ -62,8 +60,8 @@ public interface EntityView<S, E> {
   }
 
   /**
-   * Returns the events of a conflict's sides with their outcomes, in dot order. While the
-   * conflict is open, they are available even after being released. Costs O(sides).
+   * Returns the events of a conflict's sides with their outcomes, in dot order. While the conflict
+   * is open, they are available even after being released. Costs O(sides).
    *
    * @param id the dot of the escalated event
    */
@@ -73,8 +71,8 @@ public interface EntityView<S, E> {
 
   /**
    * Returns the event that took effect for a request, if the request is still remembered. For
-   * {@linkplain OriginId#isPart one of several events}, returns that event or, if another
-   * execution took effect, the first event of that execution.
+   * {@linkplain OriginId#isPart one of several events}, returns that event or, if another execution
+   * took effect, the first event of that execution.
    */
   default Optional<Dot> find(OriginId originId) {
     return fold().find(originId);

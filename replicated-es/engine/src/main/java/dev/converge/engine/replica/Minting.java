@@ -54,7 +54,11 @@ final class Minting<S, E> {
       CausalContext context) {
     if (time.compareTo(latestTime()) <= 0) {
       throw new IllegalArgumentException(
-          "a local event at " + time + " must be later than the latest event, at " + latestTime() + "; have the clock observe latestTime() before it ticks");
+          "a local event at "
+              + time
+              + " must be later than the latest event, at "
+              + latestTime()
+              + "; have the clock observe latestTime() before it ticks");
     }
     if (!context().covers(context)) {
       throw new IllegalArgumentException(

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * One side of an anti-entropy session with a peer, for one entity. Mutable and not thread-safe.
- * It uses no clock or I/O: the caller sends messages, stores events, and calls {@link #start}
+ * One side of an anti-entropy session with a peer, for one entity. Mutable and not thread-safe. It
+ * uses no clock or I/O: the caller sends messages, stores events, and calls {@link #start}
  * periodically to recover from lost messages.
  *
  * <p>Only one batch is in flight at a time, which provides backpressure. Replicas that have the
@@ -40,8 +40,7 @@ import java.util.function.Predicate;
  *
  * @param <S> the state type
  * @param <E> the event type
- * @deprecated Nodes replicate logs, and devices use {@code EdgeClient}; neither uses this
- *     protocol.
+ * @deprecated Nodes replicate logs, and devices use {@code EdgeClient}; neither uses this protocol.
  */
 @Deprecated
 public final class SyncSession<S, E> {

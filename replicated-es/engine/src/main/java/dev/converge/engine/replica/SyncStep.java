@@ -14,13 +14,12 @@ import org.jspecify.annotations.Nullable;
  * @param send the messages to send to the peer, in order
  * @param toPersist the events to store, in order, before calling {@link SyncSession#stored}
  * @param refused the peer's events that were rejected, with the reasons
- * @param fromJournal the events that the peer is missing and that are not in memory. Read them
- *     from the journal and send them as {@link SyncMessage.Events}, in the total order
- * @param tailNeeded non-null if the message was not processed because an event needs history
- *     that has left memory. Call {@link EntityReplica#restore}, then pass the message again
+ * @param fromJournal the events that the peer is missing and that are not in memory. Read them from
+ *     the journal and send them as {@link SyncMessage.Events}, in the total order
+ * @param tailNeeded non-null if the message was not processed because an event needs history that
+ *     has left memory. Call {@link EntityReplica#restore}, then pass the message again
  * @param <E> the event type
- * @deprecated Nodes replicate logs, and devices use {@code EdgeClient}; neither uses this
- *     protocol.
+ * @deprecated Nodes replicate logs, and devices use {@code EdgeClient}; neither uses this protocol.
  */
 @Deprecated
 public record SyncStep<E>(

@@ -3,9 +3,8 @@ package dev.converge.engine.replica;
 import dev.converge.engine.fold.TailNeeded;
 
 /**
- * Thrown when an event needs history that has left memory. Call {@link EntityReplica#restore}
- * and retry. For a client-supplied context, {@link EntityReplica#needsTail} checks this in
- * advance.
+ * Thrown when an event needs history that has left memory. Call {@link EntityReplica#restore} and
+ * retry. For a client-supplied context, {@link EntityReplica#needsTail} checks this in advance.
  */
 public final class TailNeededException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
@@ -14,7 +13,12 @@ public final class TailNeededException extends IllegalStateException {
 
   TailNeededException(TailNeeded needed) {
     super(
-        "event " + needed.dot() + " with context " + needed.context() + " may conflict with events that have left memory; restore the entity from an" + " older snapshot and the journal first");
+        "event "
+            + needed.dot()
+            + " with context "
+            + needed.context()
+            + " may conflict with events that have left memory; restore the entity from an"
+            + " older snapshot and the journal first");
     this.needed = needed;
   }
 

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The classification of a received batch's events.
  *
- * @param toPersist the new, deliverable events and the buffered events that they unblock, in
- *     causal order. Store them in this order, then confirm them
+ * @param toPersist the new, deliverable events and the buffered events that they unblock, in causal
+ *     order. Store them in this order, then confirm them
  * @param waiting the events added to the causal buffer
  * @param duplicates the events that were already known
  * @param refused the rejected events
- * @param tailNeeded non-null if an event needs history that has left memory. Nothing was
- *     admitted then; restore from the journal and admit the batch again
+ * @param tailNeeded non-null if an event needs history that has left memory. Nothing was admitted
+ *     then; restore from the journal and admit the batch again
  * @param <E> the event type
  */
 public record AdmitResult<E>(

@@ -64,7 +64,8 @@ public final class BatchApplier<E> {
       } else if (offered instanceof Offered.Impossible<E> one) {
         refused.add(malformed(one));
       } else if (offered instanceof Offered.Full<E> full) {
-        String detail = "the dependencies " + full.missing() + " are missing and the causal buffer is full";
+        String detail =
+            "the dependencies " + full.missing() + " are missing and the causal buffer is full";
         refused.add(new Refusal<>(event, Refusal.Reason.GAP, detail, null));
       }
     }
@@ -82,7 +83,15 @@ public final class BatchApplier<E> {
     }
     if (batch.size() > limits.maxEvents() || (batch.size() > 1 && bytes > limits.maxBytes())) {
       String detail =
-          "a batch of " + batch.size() + " events and " + bytes + " bytes exceeds the limit of " + limits.maxEvents() + " events and " + limits.maxBytes() + " bytes";
+          "a batch of "
+              + batch.size()
+              + " events and "
+              + bytes
+              + " bytes exceeds the limit of "
+              + limits.maxEvents()
+              + " events and "
+              + limits.maxBytes()
+              + " bytes";
       batch.forEach(
           event -> refused.add(new Refusal<>(event, Refusal.Reason.OVER_LIMITS, detail, null)));
       return refused;
@@ -90,7 +99,10 @@ public final class BatchApplier<E> {
     for (int i = 1; i < batch.size(); i++) {
       if (ReplicatedEvent.TOTAL_ORDER.compare(batch.get(i - 1), batch.get(i)) >= 0) {
         String detail =
-            batch.get(i).dot() + " follows " + batch.get(i - 1).dot() + " in the batch, but not in the total order";
+            batch.get(i).dot()
+                + " follows "
+                + batch.get(i - 1).dot()
+                + " in the batch, but not in the total order";
         batch.forEach(
             event -> refused.add(new Refusal<>(event, Refusal.Reason.UNSORTED, detail, null)));
         return refused;
@@ -101,13 +113,23 @@ public final class BatchApplier<E> {
 
   private static <E> Refusal<E> malformed(Offered.Impossible<E> one) {
     String detail =
-        one.event().dot() + " at " + one.event().time() + " is not later than its predecessor " + one.cause().dot() + " at " + one.cause().time();
+        one.event().dot()
+            + " at "
+            + one.event().time()
+            + " is not later than its predecessor "
+            + one.cause().dot()
+            + " at "
+            + one.cause().time();
     return new Refusal<>(one.event(), Refusal.Reason.MALFORMED, detail, one.cause());
   }
 
   private static <E> Refusal<E> contradiction(Offered.Contradiction<E> two) {
     String detail =
-        two.offered().dot() + " is stored with content hash " + two.held().hash() + ", but was received with " + two.offered().hash();
+        two.offered().dot()
+            + " is stored with content hash "
+            + two.held().hash()
+            + ", but was received with "
+            + two.offered().hash();
     return new Refusal<>(two.offered(), Refusal.Reason.CONTRADICTION, detail, two.held());
   }
 }

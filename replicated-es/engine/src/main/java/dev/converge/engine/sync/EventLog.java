@@ -61,7 +61,10 @@ public final class EventLog<E> {
         byReplica.computeIfAbsent(event.replica(), replica -> new ArrayList<>());
     if (event.dot().sequence() != vector.get(event.replica()) + 1) {
       throw new IllegalArgumentException(
-          "event " + event.dot() + " is not the next event of its replica; the log contains " + vector);
+          "event "
+              + event.dot()
+              + " is not the next event of its replica; the log contains "
+              + vector);
     }
     if (!events.isEmpty() && events.get(events.size() - 1).time().compareTo(event.time()) >= 0) {
       throw new IllegalArgumentException(
@@ -112,7 +115,11 @@ public final class EventLog<E> {
         .forEach(longer::add);
     if (!longer.vector().equals(vector)) {
       throw new IllegalArgumentException(
-          "the snapshot and the journal produce " + longer.vector() + ", but " + vector + " was expected");
+          "the snapshot and the journal produce "
+              + longer.vector()
+              + ", but "
+              + vector
+              + " was expected");
     }
     return longer;
   }

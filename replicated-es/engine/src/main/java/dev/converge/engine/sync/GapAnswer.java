@@ -9,8 +9,7 @@ import java.util.List;
  *
  * @param events the events in the total order
  * @param complete whether these are all the requested events that are in memory
- * @param fromJournal the requested events that have left memory and must be read from the
- *     journal
+ * @param fromJournal the requested events that have left memory and must be read from the journal
  * @param <E> the event type
  */
 public record GapAnswer<E>(

@@ -11,8 +11,8 @@ import java.util.List;
  * @param events the events in the total order, so that each follows its dependencies
  * @param upTo the peer's vector after applying the batch, from which to resume
  * @param complete whether the peer is missing nothing else
- * @param fromJournal the missing events that have left memory. Read them from the journal, or
- *     start the peer from a snapshot. If this is not empty, {@code events} is empty
+ * @param fromJournal the missing events that have left memory. Read them from the journal, or start
+ *     the peer from a snapshot. If this is not empty, {@code events} is empty
  * @param <E> the event type
  */
 public record SyncBatch<E>(

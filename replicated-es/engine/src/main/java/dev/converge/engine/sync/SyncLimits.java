@@ -4,8 +4,8 @@ import dev.converge.engine.event.ReplicatedEvent;
 import java.util.function.ToLongFunction;
 
 /**
- * The size limits of a batch. A single event is always allowed, regardless of its size, because
- * an acknowledged event must be able to replicate.
+ * The size limits of a batch. A single event is always allowed, regardless of its size, because an
+ * acknowledged event must be able to replicate.
  *
  * @param maxEvents the maximum number of events, at least 1
  * @param maxBytes the maximum total size in bytes, at least 1
@@ -22,7 +22,11 @@ public record SyncLimits<E>(
   public SyncLimits {
     if (maxEvents < 1 || maxBytes < 1) {
       throw new IllegalArgumentException(
-          "batch limits must be at least 1, but were " + maxEvents + " events and " + maxBytes + " bytes");
+          "batch limits must be at least 1, but were "
+              + maxEvents
+              + " events and "
+              + maxBytes
+              + " bytes");
     }
   }
 

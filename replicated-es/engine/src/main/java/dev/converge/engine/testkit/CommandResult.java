@@ -58,8 +58,7 @@ public record CommandResult<S, E, C>(
    * @throws AssertionError if there is no reply, or it has a different type
    */
   public <R> R reply(Class<R> type) {
-    Object answer =
-        reply.orElseThrow(() -> new AssertionError(command + " produced no reply"));
+    Object answer = reply.orElseThrow(() -> new AssertionError(command + " produced no reply"));
     if (!type.isInstance(answer)) {
       throw new AssertionError(command + " replied with " + answer + ", which is not a " + type);
     }
@@ -74,7 +73,11 @@ public record CommandResult<S, E, C>(
   private ReplicatedEvent<E> one() {
     if (persisted.size() != 1) {
       throw new AssertionError(
-          command + " persisted " + events() + ", but exactly one event was expected" + refusal.map(reason -> "; it was rejected: " + reason).orElse(""));
+          command
+              + " persisted "
+              + events()
+              + ", but exactly one event was expected"
+              + refusal.map(reason -> "; it was rejected: " + reason).orElse(""));
     }
     return persisted.get(0);
   }

@@ -27,11 +27,10 @@ import org.jspecify.annotations.Nullable;
  *     .check();
  * }</pre>
  *
- * <p>A failure reports the violated law and the seed, which {@link #seed} replays. It also
- * shows the two shortest diverging histories found, with their results, or the shortest history
- * on which the model throws. The test cannot detect the use of a clock that is too coarse to
- * advance during the run, or behaviour that the generated events never trigger. Not
- * thread-safe.
+ * <p>A failure reports the violated law and the seed, which {@link #seed} replays. It also shows
+ * the two shortest diverging histories found, with their results, or the shortest history on which
+ * the model throws. The test cannot detect the use of a clock that is too coarse to advance during
+ * the run, or behaviour that the generated events never trigger. Not thread-safe.
  *
  * @param <S> the state type
  * @param <E> the event type

@@ -3,8 +3,8 @@ package dev.converge.engine.testkit;
 import java.util.Random;
 
 /**
- * Generates random events. Using few distinct keys and values causes more conflicts, and
- * therefore finds more bugs.
+ * Generates random events. Using few distinct keys and values causes more conflicts, and therefore
+ * finds more bugs.
  *
  * @param <S> the state type
  * @param <E> the event type

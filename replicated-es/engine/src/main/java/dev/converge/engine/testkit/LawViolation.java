@@ -1,8 +1,8 @@
 package dev.converge.engine.testkit;
 
 /**
- * Thrown when a model violates a law. The message contains the smallest failing history found
- * and instructions for replaying it.
+ * Thrown when a model violates a law. The message contains the smallest failing history found and
+ * instructions for replaying it.
  */
 public final class LawViolation extends AssertionError {
   private static final long serialVersionUID = 1L;

@@ -24,15 +24,15 @@ import java.util.Random;
 
 /**
  * Generates random histories in which a few authors observe some of each other's events. The
- * histories include explicit contexts, some with gaps, as well as clock skew and duplicate
- * origin ids.
+ * histories include explicit contexts, some with gaps, as well as clock skew and duplicate origin
+ * ids.
  */
 public final class RandomHistories {
   private RandomHistories() {}
 
   /**
-   * Generates {@code size} events in write order, which is consistent with causality. Each
-   * event's hash is computed from the string form of its payload.
+   * Generates {@code size} events in write order, which is consistent with causality. Each event's
+   * hash is computed from the string form of its payload.
    */
   public static <S, E> List<ReplicatedEvent<E>> of(
       EntityModel<S, E> model, EventGenerator<S, E> generator, Random random, int size) {

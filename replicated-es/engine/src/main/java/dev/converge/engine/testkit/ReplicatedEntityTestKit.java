@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Simulates one entity on several replicas. A test can run commands on any replica, deliver
- * events in any order, create and heal network partitions, and skew clocks. Nothing happens
- * automatically or randomly, so tests are deterministic.
+ * Simulates one entity on several replicas. A test can run commands on any replica, deliver events
+ * in any order, create and heal network partitions, and skew clocks. Nothing happens automatically
+ * or randomly, so tests are deterministic.
  *
  * <pre>{@code
  * var kit = ReplicatedEntityTestKit.create(cart.model(), CartTest::decide, "a", "b", "c");
@@ -70,7 +70,8 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   public static <S, E, C> ReplicatedEntityTestKit<S, E, C> create(
       EntityModel<S, E> model, CommandHandler<S, E, C> commands, String... replicas) {
     if (replicas.length == 0) {
-      throw new IllegalArgumentException("at least one replica name is required, as in create(model, commands, \"a\")");
+      throw new IllegalArgumentException(
+          "at least one replica name is required, as in create(model, commands, \"a\")");
     }
     return new ReplicatedEntityTestKit<>(model, commands, List.of(replicas));
   }
@@ -202,7 +203,9 @@ public final class ReplicatedEntityTestKit<S, E, C> {
     for (TestReplica<S, E, C> replica : replicas.values()) {
       if (!replica.vector().equals(first)) {
         throw new IllegalStateException(
-            "events cannot become final while replicas are missing events: " + all() + "; call deliverAll() first");
+            "events cannot become final while replicas are missing events: "
+                + all()
+                + "; call deliverAll() first");
       }
       latest = latest.max(replica.latestTime());
     }
@@ -213,9 +216,9 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   }
 
   /**
-   * Asserts that all replicas have the same events, state, decisions and conflicts, that no
-   * events are waiting for dependencies, and that the results match the reference implementation
-   * of the fold.
+   * Asserts that all replicas have the same events, state, decisions and conflicts, that no events
+   * are waiting for dependencies, and that the results match the reference implementation of the
+   * fold.
    *
    * @throws AssertionError if a check fails; the message describes the difference
    */

@@ -30,8 +30,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entity on one replica of a {@link ReplicatedEntityTestKit}: a real {@link EntityReplica}
- * with an in-memory journal.
+ * The entity on one replica of a {@link ReplicatedEntityTestKit}: a real {@link EntityReplica} with
+ * an in-memory journal.
  *
  * @param <S> the state type
  * @param <E> the event type
@@ -101,8 +101,7 @@ public final class TestReplica<S, E, C> {
    *
    * @param seen the events that the client had observed: the {@link #context} of any replica at
    *     some time
-   * @throws IllegalArgumentException if the context includes events that this replica does not
-   *     have
+   * @throws IllegalArgumentException if the context includes events that this replica does not have
    */
   public CommandResult<S, E, C> run(C command, CausalContext seen) {
     return run(command, null, seen);

@@ -11,10 +11,10 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A deletable value within an entity state. Deleting it only marks it as deleted and retains
- * the value, because a concurrent update may follow in the total order. Under {@code
- * update-wins}, that update applies to the retained value. An update that has observed the
- * deletion starts from an empty value.
+ * A deletable value within an entity state. Deleting it only marks it as deleted and retains the
+ * value, because a concurrent update may follow in the total order. Under {@code update-wins}, that
+ * update applies to the retained value. An update that has observed the deletion starts from an
+ * empty value.
  *
  * <table>
  *   <caption>State transitions</caption>

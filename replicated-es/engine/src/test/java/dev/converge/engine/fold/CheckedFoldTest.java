@@ -42,7 +42,8 @@ class CheckedFoldTest {
     assertThatThrownBy(fold::state)
         .isInstanceOf(FoldException.class)
         .hasMessageContaining("the conflict resolver (decide of custom)")
-        .hasMessageContaining("returned different results for the same input at event node-2:1 of note/n-17")
+        .hasMessageContaining(
+            "returned different results for the same input at event node-2:1 of note/n-17")
         .hasMessageContaining("asked 1 times")
         .hasMessageContaining("asked 2 times");
   }
@@ -78,7 +79,8 @@ class CheckedFoldTest {
             Resolvers.none(),
             false);
     assertThatThrownBy(() -> conflict(counting, CHECKED).state())
-        .hasMessageContaining("returned different states for the same input at event node-1:1 of note/n-17");
+        .hasMessageContaining(
+            "returned different states for the same input at event node-1:1 of note/n-17");
   }
 
   @Test

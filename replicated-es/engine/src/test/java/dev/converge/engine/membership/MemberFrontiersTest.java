@@ -95,7 +95,8 @@ class MemberFrontiersTest {
     allPromise(0, 50);
     node.promised(R3_AGAIN, new Promise(9, at(90)));
     node.confirmed(R3_AGAIN, 1, vector(9, 9, 9));
-    assertThatThrownBy(() -> node.received(R3_AGAIN, 1)).hasMessageContaining("arrived before its join record");
+    assertThatThrownBy(() -> node.received(R3_AGAIN, 1))
+        .hasMessageContaining("arrived before its join record");
     assertThat(node.isKnown(R3_AGAIN)).isFalse();
     EpochChange change = replaced(0, vector(0, 0, 0));
     node.began(THREE.after(change), change);

@@ -87,6 +87,7 @@ class EventLogTest {
 
   @Test
   void limitsHaveRoomForAnEvent() {
-    assertThatThrownBy(() -> SyncLimits.events(0)).hasMessageContaining("limits must be at least 1");
+    assertThatThrownBy(() -> SyncLimits.events(0))
+        .hasMessageContaining("limits must be at least 1");
   }
 }

@@ -101,8 +101,10 @@ class ReplicatedEntityTestKitTest {
     assertThat(kit.at("a").run(new Book(9, "Bob")).refusal()).contains("Ada has it");
     var impossible = kit.at("a").run(new Book(24, "Bob"));
     assertThat(impossible.refusal()).contains("a day has the hours 0 to 23, not 24");
-    assertThatThrownBy(impossible::event).hasMessageContaining("exactly one event was expected; it was rejected");
-    assertThatThrownBy(() -> impossible.reply(String.class)).hasMessageContaining("produced no reply");
+    assertThatThrownBy(impossible::event)
+        .hasMessageContaining("exactly one event was expected; it was rejected");
+    assertThatThrownBy(() -> impossible.reply(String.class))
+        .hasMessageContaining("produced no reply");
   }
 
   @Test
@@ -231,7 +233,8 @@ class ReplicatedEntityTestKitTest {
 
   @Test
   void badUseIsRefused() {
-    assertThatThrownBy(() -> kit.at("d")).hasMessageContaining("replica d not found; the replicas are [a, b, c]");
+    assertThatThrownBy(() -> kit.at("d"))
+        .hasMessageContaining("replica d not found; the replicas are [a, b, c]");
     assertThatThrownBy(() -> kit.cut("a", "b").deliver("b", "a"))
         .hasMessageContaining("the link between b and a is cut; call heal first");
     assertThatThrownBy(() -> kit.passTime(-1)).hasMessageContaining("must not be negative");

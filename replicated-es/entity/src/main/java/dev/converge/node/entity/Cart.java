@@ -170,9 +170,8 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
 
   private static void requireRoom(State state, String item) {
     if (state.items().size() >= MAX_ITEMS && !state.items().containsKey(item)) {
-      throw new IllegalArgumentException("a cart can hold at most "
-          + MAX_ITEMS
-          + " distinct items");
+      throw new IllegalArgumentException(
+          "a cart can hold at most " + MAX_ITEMS + " distinct items");
     }
   }
 

@@ -98,7 +98,7 @@ final class DerivedCommands<C> {
         throw new IllegalArgumentException(
             type.toCanonical()
                 + " has a component named 'command', which is reserved for the command name"
-                    + " in HTTP requests: rename it with @JsonProperty");
+                + " in HTTP requests: rename it with @JsonProperty");
       }
       if (property.hasConstructorParameter()) {
         fields.add(

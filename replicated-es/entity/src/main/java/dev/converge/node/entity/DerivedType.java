@@ -17,10 +17,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A {@link HostedType} whose JSON representation is derived from the entity's classes.
- * Commands must be a record, or a sealed interface of records: {@code record SetTitle(String
- * title)} is represented as {@code {"command": "setTitle", "title": "..."}}. Every component is
- * required and non-null unless it is an {@code Optional}. Jackson annotations are supported.
+ * A {@link HostedType} whose JSON representation is derived from the entity's classes. Commands
+ * must be a record, or a sealed interface of records: {@code record SetTitle(String title)} is
+ * represented as {@code {"command": "setTitle", "title": "..."}}. Every component is required and
+ * non-null unless it is an {@code Optional}. Jackson annotations are supported.
  *
  * <p>Applications call {@link HostedType#of}. A plug-in subclasses this class and adds a
  * no-argument constructor. Thread-safe.
@@ -103,7 +103,7 @@ public class DerivedType<C, E, S> implements HostedType<C, E, S> {
       throw new IllegalStateException(
           declared.toCanonical()
               + " cannot be serialized to JSON: make it a record, or annotate its fields"
-                  + " with @JsonProperty",
+              + " with @JsonProperty",
           e);
     }
   }

@@ -129,7 +129,8 @@ public sealed interface DocumentEvent {
     /** Checks the kind of the change. */
     public Dated {
       if (!(change instanceof Update || change instanceof Deleted)) {
-        throw new IllegalArgumentException("only an update or a deletion can have its own timestamp");
+        throw new IllegalArgumentException(
+            "only an update or a deletion can have its own timestamp");
       }
     }
   }
@@ -154,7 +155,8 @@ public sealed interface DocumentEvent {
       sides = List.copyOf(sides);
       Decisions.resolution(conflict, sides);
       if (outcome instanceof Decided) {
-        throw new IllegalArgumentException("the outcome of a decision must not be another decision");
+        throw new IllegalArgumentException(
+            "the outcome of a decision must not be another decision");
       }
     }
   }

@@ -9,10 +9,10 @@ import dev.converge.pekko.EntityType;
 import java.util.List;
 
 /**
- * An entity type that a node serves over HTTP, with the JSON representations of its
- * commands, states and events. Implementations must be stateless. A custom implementation needs
- * a no-argument constructor, and must be listed in {@code META-INF/services} of a jar in the
- * node's {@code plugins} directory or on its class path.
+ * An entity type that a node serves over HTTP, with the JSON representations of its commands,
+ * states and events. Implementations must be stateless. A custom implementation needs a no-argument
+ * constructor, and must be listed in {@code META-INF/services} of a jar in the node's {@code
+ * plugins} directory or on its class path.
  *
  * @param <C> the command type
  * @param <E> the event type
@@ -20,8 +20,7 @@ import java.util.List;
  */
 public interface HostedType<C, E, S> {
   /**
-   * Returns a hosted type whose JSON is derived from the entity's classes; see {@link
-   * DerivedType}.
+   * Returns a hosted type whose JSON is derived from the entity's classes; see {@link DerivedType}.
    *
    * @throws IllegalArgumentException if its commands cannot be deserialized; the message explains
    *     what to change
@@ -37,15 +36,14 @@ public interface HostedType<C, E, S> {
    * Parses a command.
    *
    * @param name the command's name
-   * @param fields the other fields of the request body; any field that is not read causes an
-   *     error
+   * @param fields the other fields of the request body; any field that is not read causes an error
    * @throws BadInputException if the input is not a valid command of this type
    */
   C command(String name, Fields fields);
 
   /**
-   * Returns the command with the time at which a device's user issued it, for types whose
-   * rules depend on that time.
+   * Returns the command with the time at which a device's user issued it, for types whose rules
+   * depend on that time.
    *
    * @param millis milliseconds since 1970, by the device's corrected clock
    */
@@ -54,8 +52,8 @@ public interface HostedType<C, E, S> {
   }
 
   /**
-   * Returns the names of the type's commands for the API description; empty by default. The
-   * fields of each command are inferred from those that {@link #command} reads.
+   * Returns the names of the type's commands for the API description; empty by default. The fields
+   * of each command are inferred from those that {@link #command} reads.
    */
   default List<String> commands() {
     return List.of();
@@ -73,8 +71,8 @@ public interface HostedType<C, E, S> {
   JsonNode event(E event);
 
   /**
-   * Parses an event of an external history, in the format that {@link #event} returns.
-   * Supporting this is optional.
+   * Parses an event of an external history, in the format that {@link #event} returns. Supporting
+   * this is optional.
    *
    * @throws BadInputException if the input is not a valid event of this type
    */
@@ -89,6 +87,7 @@ public interface HostedType<C, E, S> {
   /** Returns the exception for an unknown command. */
   static BadInputException unknownCommand(String type, String name, String known) {
     return new BadInputException(
-        "entity type '" + type + "' has no command '" + name + "'; supported commands: " + known, "command");
+        "entity type '" + type + "' has no command '" + name + "'; supported commands: " + known,
+        "command");
   }
 }

@@ -72,7 +72,8 @@ abstract class JsonStates<S> implements StateCodec<S> {
       S state = state(form);
       // Also finds fields that nobody asked for.
       if (!form(state).equals(form)) {
-        throw new IllegalArgumentException("the JSON has unknown fields or is not in canonical form");
+        throw new IllegalArgumentException(
+            "the JSON has unknown fields or is not in canonical form");
       }
       return state;
     } catch (IOException | IllegalArgumentException e) {

@@ -60,8 +60,8 @@ public record PathEdit(Op op, List<String> path, JsonNode value) {
   }
 
   /**
-   * Parses an edit such as {@code {"op":"set","path":"a.b","value":1}}. If a field name is
-   * empty or contains a dot, the path must be given as an array of names.
+   * Parses an edit such as {@code {"op":"set","path":"a.b","value":1}}. If a field name is empty or
+   * contains a dot, the path must be given as an array of names.
    *
    * @throws BadInputException if the JSON is not a valid edit
    */
@@ -78,8 +78,9 @@ public record PathEdit(Op op, List<String> path, JsonNode value) {
     List<String> path =
         isDotted ? List.of(fields.text("path").split("\\.", -1)) : fields.texts("path");
     if (isDotted && path.contains("")) {
-      throw new BadInputException("a path must not have an empty field name between dots; use a path such as"
-          + " a.b.c", "path");
+      throw new BadInputException(
+          "a path must not have an empty field name between dots; use a path such as" + " a.b.c",
+          "path");
     }
     JsonNode value = op == Op.UNSET ? NullNode.instance : fields.any("value");
     fields.end();

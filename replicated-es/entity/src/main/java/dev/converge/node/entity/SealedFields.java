@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Set;
 
 /**
- * The fields of a document type that devices encrypt end to end. Nodes store and merge each
- * value as an opaque unit.
+ * The fields of a document type that devices encrypt end to end. Nodes store and merge each value
+ * as an opaque unit.
  *
  * @param names the names of top-level fields; {@code *} for all
  */

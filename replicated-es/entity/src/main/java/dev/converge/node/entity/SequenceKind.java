@@ -123,7 +123,8 @@ abstract class SequenceKind<S extends Crdt<S>, C> {
     if (id.replica().incarnation() != 0 || id.sequence() > MAX_NUMBER) {
       throw new BadInputException(
           "an id must be an author name of [A-Za-z0-9._-], a colon and a number up"
-              + " to 2^52, but was " + id);
+              + " to 2^52, but was "
+              + id);
     }
     return id;
   }

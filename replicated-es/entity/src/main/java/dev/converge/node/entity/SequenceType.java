@@ -104,7 +104,8 @@ public abstract class SequenceType<S extends Crdt<S>, C>
 
   private static String author(String name) {
     if (!ReplicaId.isValidName(name)) {
-      throw new BadInputException("an author name must be 1 to 64 characters of [A-Za-z0-9._-]", "author");
+      throw new BadInputException(
+          "an author name must be 1 to 64 characters of [A-Za-z0-9._-]", "author");
     }
     return name;
   }
@@ -113,7 +114,8 @@ public abstract class SequenceType<S extends Crdt<S>, C>
     SequenceDelta delta = new SequenceDelta(object(fields, "runs"), object(fields, "deletions"));
     // A deleted run of any length takes a few bytes, and so would evade the limit of size.
     if (delta.runs().valueStream().anyMatch(run -> run.has("deleted"))) {
-      throw new BadInputException("a new run must have '" + kind.field + "' instead of 'deleted'", "runs");
+      throw new BadInputException(
+          "a new run must have '" + kind.field + "' instead of 'deleted'", "runs");
     }
     try {
       kind.merge(entity.emptyState(), delta);

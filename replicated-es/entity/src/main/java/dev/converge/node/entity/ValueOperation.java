@@ -64,10 +64,12 @@ public record ValueOperation(
   private static void check(String type, String op) {
     List<String> known = OPERATIONS.get(type);
     if (known == null) {
-      throw new BadInputException("the type of a value must be one of " + OPERATIONS.keySet(), "type");
+      throw new BadInputException(
+          "the type of a value must be one of " + OPERATIONS.keySet(), "type");
     }
     if (!known.contains(op)) {
-      throw new BadInputException("the operation for type " + type + " must be one of " + known, "op");
+      throw new BadInputException(
+          "the operation for type " + type + " must be one of " + known, "op");
     }
   }
 

@@ -1,7 +1,7 @@
 /**
- * The built-in entity types, such as the counter, the cart, and documents with a conflict
- * policy. Each consists of plain event and state classes and their JSON representations. Custom
- * types have the same structure; see {@link dev.converge.node.entity.HostedType}.
+ * The built-in entity types, such as the counter, the cart, and documents with a conflict policy.
+ * Each consists of plain event and state classes and their JSON representations. Custom types have
+ * the same structure; see {@link dev.converge.node.entity.HostedType}.
  */
 @NullMarked
 package dev.converge.node.entity;

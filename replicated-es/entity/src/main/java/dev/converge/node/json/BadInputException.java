@@ -23,8 +23,7 @@ public final class BadInputException extends RuntimeException {
   }
 
   /**
-   * Returns the invalid, missing or unknown field; null if the error is not about a single
-   * field.
+   * Returns the invalid, missing or unknown field; null if the error is not about a single field.
    */
   public @Nullable String field() {
     return field;

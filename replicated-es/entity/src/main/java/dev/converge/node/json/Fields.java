@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A strict reader for the fields of a JSON object. Read each field, then call {@link #end}
- * to reject unknown fields. On invalid input, every method throws a {@link BadInputException}
- * that names the field, the value found and the values allowed. Not thread-safe.
+ * A strict reader for the fields of a JSON object. Read each field, then call {@link #end} to
+ * reject unknown fields. On invalid input, every method throws a {@link BadInputException} that
+ * names the field, the value found and the values allowed. Not thread-safe.
  */
 public final class Fields {
   private static final JsonNode ONE = BigIntegerNode.valueOf(BigInteger.ONE);

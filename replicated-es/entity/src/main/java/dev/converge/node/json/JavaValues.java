@@ -114,7 +114,7 @@ final class JavaValues {
         cause instanceof InvalidDefinitionException unknown && unknown.getType() != null
             ? unknown.getType().getRawClass().getName()
                 + " cannot be converted to JSON; use a map, list, record, string, number or"
-                    + " boolean"
+                + " boolean"
             : cause.getOriginalMessage();
     return refusal(path.toString(), why, cause);
   }
@@ -150,8 +150,9 @@ final class JavaValues {
 
   private static void check(String text, StringBuilder path) {
     if (!Json.isWellFormed(text)) {
-      String why = "a string contains an unpaired surrogate; split strings only at code point"
-          + " boundaries";
+      String why =
+          "a string contains an unpaired surrogate; split strings only at code point"
+              + " boundaries";
       throw refusal(path.toString(), why, null);
     }
   }

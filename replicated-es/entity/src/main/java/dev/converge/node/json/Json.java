@@ -25,8 +25,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * JSON parsing and serialization with shared settings: numbers are exact, duplicate fields
- * and trailing content are rejected, and nesting is limited to 64 levels. Thread-safe.
+ * JSON parsing and serialization with shared settings: numbers are exact, duplicate fields and
+ * trailing content are rejected, and nesting is limited to 64 levels. Thread-safe.
  */
 public final class Json {
   private static final JsonFactory FACTORY =
@@ -106,8 +106,8 @@ public final class Json {
   }
 
   /**
-   * Returns whether a string has no unpaired surrogates, so that it can be encoded in UTF-8.
-   * Runs in linear time.
+   * Returns whether a string has no unpaired surrogates, so that it can be encoded in UTF-8. Runs
+   * in linear time.
    */
   public static boolean isWellFormed(String text) {
     for (int i = 0; i < text.length(); i++) {
@@ -134,8 +134,7 @@ public final class Json {
   }
 
   /**
-   * Returns {@code value} as a JSON tree. The classes of {@code java.time} become ISO 8601
-   * strings.
+   * Returns {@code value} as a JSON tree. The classes of {@code java.time} become ISO 8601 strings.
    *
    * @throws IllegalArgumentException if a part of the value cannot be converted to JSON; the
    *     message gives its path
@@ -194,8 +193,8 @@ public final class Json {
   }
 
   /**
-   * Returns a canonical encoding that does not depend on field order, escapes or number
-   * notation (1 equals 1.0). The encoding is compared across releases, so it never changes.
+   * Returns a canonical encoding that does not depend on field order, escapes or number notation (1
+   * equals 1.0). The encoding is compared across releases, so it never changes.
    */
   public static byte[] canonical(JsonNode node) {
     return write(sorted(node));

@@ -6,8 +6,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Builders for the subset of JSON Schema that OpenAPI 3.0 supports. Each call returns a new
- * node.
+ * Builders for the subset of JSON Schema that OpenAPI 3.0 supports. Each call returns a new node.
  */
 public final class Schemas {
   private Schemas() {}
@@ -32,10 +31,7 @@ public final class Schemas {
     return Json.object().put("type", "boolean");
   }
 
-  /**
-   * Returns the schema of an integer. Values may exceed the 64 bits that generated clients
-   * use.
-   */
+  /** Returns the schema of an integer. Values may exceed the 64 bits that generated clients use. */
   public static ObjectNode integer() {
     return Json.object().put("type", "integer").put("format", "int64");
   }
@@ -58,8 +54,8 @@ public final class Schemas {
   }
 
   /**
-   * Returns the schema of an object with these fields. Additional fields are allowed, because
-   * later releases may add them.
+   * Returns the schema of an object with these fields. Additional fields are allowed, because later
+   * releases may add them.
    */
   public static ObjectNode object(Map<String, ObjectNode> fields) {
     ObjectNode schema = Json.object().put("type", "object");

@@ -163,7 +163,8 @@ final class Handshake {
     byte[] id =
         Arrays.copyOfRange(challenge, Math.min(NUMBER_BYTES, challenge.length), challenge.length);
     if (process.length > 0 && !Arrays.equals(process, id)) {
-      throw new WireException("the previous port of " + peer() + " is now used by another process", null);
+      throw new WireException(
+          "the previous port of " + peer() + " is now used by another process", null);
     }
     process = id;
   }
@@ -178,7 +179,8 @@ final class Handshake {
                 + version
                 + "; "
                 + self
-                + " supports version 1", null);
+                + " supports version 1",
+            null);
       }
       String caller = in.readString();
       String called = in.readString();
@@ -187,9 +189,8 @@ final class Handshake {
         throw new WireException("invalid handshake", null);
       }
       if (!called.equals(self)) {
-        throw new WireException("the connection reached "
-            + self
-            + " instead of the requested node", null);
+        throw new WireException(
+            "the connection reached " + self + " instead of the requested node", null);
       }
       Sockets.check(from);
       peer = caller;

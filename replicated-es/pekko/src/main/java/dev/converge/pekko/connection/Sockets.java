@@ -121,9 +121,8 @@ record Sockets(
    */
   static InetSocketAddress check(String address) {
     if (!ADDRESS.matcher(address).matches()) {
-      throw new IllegalArgumentException("expected an address as host:port, but was '"
-          + address
-          + "'");
+      throw new IllegalArgumentException(
+          "expected an address as host:port, but was '" + address + "'");
     }
     int colon = address.lastIndexOf(':');
     return InetSocketAddress.createUnresolved(

@@ -66,7 +66,9 @@ final class ConflictWatch {
                     .forEach(key -> conflicted.add(key));
                 stored.notLoaded().stream().filter(this::escalates).forEach(toLook::add);
               } catch (WireException e) {
-                LOG.warn("cannot read the progress of the conflict scan; scanning from the beginning: {}", e.getMessage());
+                LOG.warn(
+                    "cannot read the progress of the conflict scan; scanning from the beginning: {}",
+                    e.getMessage());
               }
             });
   }
@@ -212,7 +214,10 @@ final class ConflictWatch {
           }
         }
       } catch (JournalException e) {
-        LOG.info("the conflict scan of the log of {} failed and will be retried: {}", end.getKey(), e.getMessage());
+        LOG.info(
+            "the conflict scan of the log of {} failed and will be retried: {}",
+            end.getKey(),
+            e.getMessage());
       }
     }
   }

@@ -129,7 +129,9 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
         UserCode.failure("its factory, emptyState, a codec or an upcaster", thrown);
     String message =
         EntityRuntime.shown(key)
-            + " cannot be loaded: " + failure.getMessage() + "; fix the code of its entity type";
+            + " cannot be loaded: "
+            + failure.getMessage()
+            + "; fix the code of its entity type";
     if (host.failing(key, message)) {
       LOG.error("{}", message, thrown);
     }
@@ -278,8 +280,10 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   private boolean reloadIfInexact(LiveEntity<C, E, S> present) {
     TailWanted missed = present.memory().missed();
     if (missed != null) {
-      LOG.info("reloading {} because a decision needs concurrent events that were evicted"
-          + " from memory", key);
+      LOG.info(
+          "reloading {} because a decision needs concurrent events that were evicted"
+              + " from memory",
+          key);
       discard(List.of(missed));
     }
     return missed != null;

@@ -123,7 +123,8 @@ public final class EntityMaintenance {
       return baseOf(type, key).prepare(checkpoint);
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
-      LOG.warn("skipping compaction of {} because preparing its snapshot threw {}", key, e.toString());
+      LOG.warn(
+          "skipping compaction of {} because preparing its snapshot threw {}", key, e.toString());
       return false;
     }
   }

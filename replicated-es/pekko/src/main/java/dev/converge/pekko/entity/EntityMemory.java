@@ -214,7 +214,8 @@ final class EntityMemory<S, E> {
                       held.event(),
                       read.row().where()));
     } catch (FoldException e) {
-      LOG.debug("skipping the comparison of duplicate events because {} cannot be folded", entity, e);
+      LOG.debug(
+          "skipping the comparison of duplicate events because {} cannot be folded", entity, e);
     }
   }
 

@@ -309,7 +309,8 @@ public final class EntityRuntime implements EntityHost {
               "the entity type of '"
                   + key
                   + "' is not hosted on this node; deploy it, or delete the former"
-                  + " incarnation's database (attic)", null));
+                  + " incarnation's database (attic)",
+              null));
     }
     if (Erased.isRecord(former)) {
       return erase(key, Erasure.of(former).reason()).thenApply(EventRecord::dot);

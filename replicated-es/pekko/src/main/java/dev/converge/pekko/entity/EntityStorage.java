@@ -206,10 +206,7 @@ final class EntityStorage<S, E> {
       return kind.form().decode(stored.bytes());
     } catch (WireException e) {
       LOG.debug(
-          "skipping a snapshot of {} at position {}: {}",
-          key,
-          stored.position(),
-          e.getMessage());
+          "skipping a snapshot of {} at position {}: {}", key, stored.position(), e.getMessage());
       return null;
     }
   }

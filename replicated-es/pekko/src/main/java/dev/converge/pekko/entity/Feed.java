@@ -76,7 +76,8 @@ public final class Feed<S> implements Flow.Subscription {
   public void request(long n) {
     if (n < 1) {
       ended.completeExceptionally(
-          new IllegalArgumentException("a subscriber must request at least 1 item, but requested " + n));
+          new IllegalArgumentException(
+              "a subscriber must request at least 1 item, but requested " + n));
       return;
     }
     requested.accumulateAndGet(

@@ -54,7 +54,8 @@ final class HookCalls {
   CompletionStage<?> call(HookQueue.Entry entry) {
     EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(entry.key()));
     return type == null
-        ? failedFuture(new EntityUnavailableException("this node does not host the entity's type", null))
+        ? failedFuture(
+            new EntityUnavailableException("this node does not host the entity's type", null))
         : call(type, entry);
   }
 

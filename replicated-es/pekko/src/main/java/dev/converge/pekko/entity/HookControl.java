@@ -63,9 +63,7 @@ public final class HookControl {
       long skipped = log.with(queue -> skip.applyAsLong(queue.failing()));
       if (skipped > 0) {
         LOG.warn(
-            "skipped the hook for {} events of {} as requested",
-            skipped,
-            EntityRuntime.shown(key));
+            "skipped the hook for {} events of {} as requested", skipped, EntityRuntime.shown(key));
         total = total.thenCombine(log.save(), (sum, saved) -> sum + skipped);
         log.turn();
       }

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored progress of hooks, in named values of the journal; see docs/storage-formats.md. Reads block on
- * the database.
+ * The stored progress of hooks, in named values of the journal; see docs/storage-formats.md. Reads
+ * block on the database.
  */
 public final class HookMarks {
   private static final String OWN_MARK = "final-hooks";

@@ -174,8 +174,8 @@ final class JournalFold<S, E> {
     if (memory.trimmer().bytes() + ofAuthors > limits.maxBytes()) {
       throw new TooLargeException(
           ("%s cannot be folded within %d MB: it has too many concurrent events for a"
-              + " resolver that lists all conflicting events or has many conflict keys, or"
-              + " its handler fails. Increase the node's heap")
+                  + " resolver that lists all conflicting events or has many conflict keys, or"
+                  + " its handler fails. Increase the node's heap")
               .formatted(EntityRuntime.shown(key), limits.maxBytes() >> 20));
     }
   }

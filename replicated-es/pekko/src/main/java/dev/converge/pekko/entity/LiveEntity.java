@@ -185,11 +185,14 @@ final class LiveEntity<C, E, S> {
                   .filter(one -> one.escalation().id().equals(conflict))
                   .findFirst()
                   .orElseThrow(
-                      () -> new CommandRefusedException("open conflict " + conflict + " not found"));
+                      () ->
+                          new CommandRefusedException("open conflict " + conflict + " not found"));
           if (choice instanceof Choice.Side<C> side
               && !open.escalation().sides().contains(side.side())) {
             throw new CommandRefusedException(
-                side.side() + " is not a side of the conflict; the sides are " + open.escalation().sides());
+                side.side()
+                    + " is not a side of the conflict; the sides are "
+                    + open.escalation().sides());
           }
           return entity.onDecision(state, open, choice);
         });
@@ -235,7 +238,8 @@ final class LiveEntity<C, E, S> {
     if (memory.parked().hasOf(replica().self())) {
       throw new EntityUnavailableException(
           "this node wrote events of the entity with newer code than it now runs;"
-              + " upgrade this node", null);
+              + " upgrade this node",
+          null);
     }
     clock.observe(replica().latestTime());
     Dot next = replica().vector().next(replica().self());

@@ -153,7 +153,8 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
       throw new EntityUnavailableException(
           "the write is stored on this node, but the node has stopped accepting writes ("
               + why
-              + "); check later whether the write took effect", null);
+              + "); check later whether the write took effect",
+          null);
     }
     return answer;
   }
@@ -229,7 +230,8 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
         deadline,
         (reason, error) ->
             new EntityUnavailableException(
-                "the entity is erased on this node and the erasure will be replicated; " + reason, error));
+                "the entity is erased on this node and the erasure will be replicated; " + reason,
+                error));
   }
 
   private CompletionStage<EntityAnswer<S>> spread(
@@ -266,7 +268,9 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
             (held, error) -> {
               if (error != null) {
                 throw failure.apply(
-                    "within " + deadline.limit.toMillis() + " ms it was not acknowledged by "
+                    "within "
+                        + deadline.limit.toMillis()
+                        + " ms it was not acknowledged by "
                         + (count == 0 ? "a majority of the replicas" : count + " replicas"),
                     error);
               }
@@ -293,8 +297,8 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
               throw new EntityUnavailableException(
                   what
                       + " was not replicated to this node within "
-                          + deadline.limit.toMillis()
-                          + " ms; retry, or use a node that has it",
+                      + deadline.limit.toMillis()
+                      + " ms; retry, or use a node that has it",
                   error);
             });
   }

@@ -35,7 +35,8 @@ final class Publishing<S> {
       await
           .answer()
           .completeExceptionally(
-              new EntityUnavailableException("too many requests are waiting for this entity; retry later", null));
+              new EntityUnavailableException(
+                  "too many requests are waiting for this entity; retry later", null));
     } else {
       slot.waiters.add(await);
     }
@@ -50,8 +51,8 @@ final class Publishing<S> {
               new EntityUnavailableException(
                   EntityRuntime.shown(slot.key)
                       + " cannot be subscribed to: large entities with subscribers have used up"
-                          + " their share of converge.memory.budget; read it instead, use another"
-                          + " node, or increase the heap",
+                      + " their share of converge.memory.budget; read it instead, use another"
+                      + " node, or increase the heap",
                   null));
       return;
     }

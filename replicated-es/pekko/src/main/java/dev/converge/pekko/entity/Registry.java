@@ -215,9 +215,11 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       }
       slot = residents.admit(key);
       if (slot == null) {
-        refuse(work, "the limit of "
-            + maxLive
-            + " entities in memory is reached and all are busy; retry later");
+        refuse(
+            work,
+            "the limit of "
+                + maxLive
+                + " entities in memory is reached and all are busy; retry later");
         return;
       }
     }
@@ -317,7 +319,8 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       if (work instanceof EntityMsg.Write write
           && slot.fenced
           && !write.fenced().compareAndSet(false, true)) {
-        refuse(work, "the journal rejected the write twice as too old; the node may have been paused");
+        refuse(
+            work, "the journal rejected the write twice as too old; the node may have been paused");
       } else {
         again.add(work);
       }

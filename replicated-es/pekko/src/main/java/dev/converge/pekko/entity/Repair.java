@@ -116,7 +116,12 @@ final class Repair {
           return new Copy(row, peer);
         }
       } catch (CompletionException | WireException e) {
-        LOG.info("cannot get a copy from {} of row {} of {}: {}", peer, damage.lsn(), origin, e.toString());
+        LOG.info(
+            "cannot get a copy from {} of row {} of {}: {}",
+            peer,
+            damage.lsn(),
+            origin,
+            e.toString());
       }
     }
     return null;

@@ -80,7 +80,8 @@ final class StateRepair {
     if (!refolding.add(key)) {
       return CompletableFuture.failedFuture(
           new EntityUnavailableException(
-              "a repair of " + EntityRuntime.shown(key) + " is already in progress; retry later", null));
+              "a repair of " + EntityRuntime.shown(key) + " is already in progress; retry later",
+              null));
     }
     // The first eviction ends a checkpoint write in progress. The second ends an actor that loaded
     // the old checkpoints in between, and which writes none while the key is in the set.
@@ -130,10 +131,10 @@ final class StateRepair {
       throw new EntityUnavailableException(
           EntityRuntime.shown(key)
               + " is unchanged because "
-                  + peer
-                  + " did not provide a snapshot that this node can use: "
-                  + Failures.cause(e).getMessage()
-                  + ". Both nodes must be up and run the same code",
+              + peer
+              + " did not provide a snapshot that this node can use: "
+              + Failures.cause(e).getMessage()
+              + ". Both nodes must be up and run the same code",
           null);
     }
   }

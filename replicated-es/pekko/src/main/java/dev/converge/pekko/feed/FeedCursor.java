@@ -10,13 +10,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reader's position in the feed. It is valid on every node of the cluster and across
- * restarts. Immutable.
+ * A reader's position in the feed. It is valid on every node of the cluster and across restarts.
+ * Immutable.
  *
  * @param last the position of the last event that was read; null before the first
- * @param whole for each origin replica, the log sequence number (LSN) up to which its log was
- *     read completely, and from which reading resumes. Additional entries are opaque and must
- *     be preserved
+ * @param whole for each origin replica, the log sequence number (LSN) up to which its log was read
+ *     completely, and from which reading resumes. Additional entries are opaque and must be
+ *     preserved
  */
 public record FeedCursor(@Nullable FeedPlace last, VersionVector whole) {
   /** The position before the first event. */
@@ -37,8 +37,8 @@ public record FeedCursor(@Nullable FeedPlace last, VersionVector whole) {
   }
 
   /**
-   * Returns an opaque string that needs no escaping in a URL or header. Its length is linear
-   * in the number of origin replicas.
+   * Returns an opaque string that needs no escaping in a URL or header. Its length is linear in the
+   * number of origin replicas.
    */
   public String text() {
     if (last == null) {

@@ -4,8 +4,8 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 
 /**
- * An event's position in the total order of all events of all entities: by timestamp, then
- * by replica, then by log sequence number. Within one entity, this is the fold order.
+ * An event's position in the total order of all events of all entities: by timestamp, then by
+ * replica, then by log sequence number. Within one entity, this is the fold order.
  *
  * @param time the event's timestamp
  * @param origin the replica whose log contains the event

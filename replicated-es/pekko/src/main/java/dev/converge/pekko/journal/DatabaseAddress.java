@@ -13,12 +13,11 @@ import java.time.Duration;
  * @param url the JDBC URL, including the settings that the durability guarantees depend on
  * @param user the database user
  * @param password the user's password; may be empty
- * @param patience the lock timeout of a statement. PostgreSQL ends a transaction that is idle
- *     for four fifths of this time, so that a writer that was paused in a transaction does not
- *     block its successor
- * @param flushed whether a commit is flushed to disk before it returns, so that it survives a
- *     power failure. PostgreSQL uses its own settings instead ({@code fsync}, {@code
- *     synchronous_commit})
+ * @param patience the lock timeout of a statement. PostgreSQL ends a transaction that is idle for
+ *     four fifths of this time, so that a writer that was paused in a transaction does not block
+ *     its successor
+ * @param flushed whether a commit is flushed to disk before it returns, so that it survives a power
+ *     failure. PostgreSQL uses its own settings instead ({@code fsync}, {@code synchronous_commit})
  */
 public record DatabaseAddress(
     Dialect dialect, String url, String user, String password, Duration patience, boolean flushed) {
@@ -58,11 +57,11 @@ public record DatabaseAddress(
   private static final int IN_ROW = 1 << 30;
 
   /**
-   * Returns the address of the H2 database in {@code file}. Omit the file extension, which H2
-   * adds. Committed data survives a process crash at any moment, provided that all writes go
-   * through {@link WriteLock}, which also determines when space in the file is reused. The file
-   * is not compacted on close, because a crash at that moment would revert it to its state when
-   * it was opened.
+   * Returns the address of the H2 database in {@code file}. Omit the file extension, which H2 adds.
+   * Committed data survives a process crash at any moment, provided that all writes go through
+   * {@link WriteLock}, which also determines when space in the file is reused. The file is not
+   * compacted on close, because a crash at that moment would revert it to its state when it was
+   * opened.
    */
   public static DatabaseAddress h2(Path file) {
     return new DatabaseAddress(
@@ -80,17 +79,17 @@ public record DatabaseAddress(
 
   /**
    * Returns the address of the SQLite database {@code file}. Committed data survives a process
-   * crash at any moment. It may be in the write-ahead log ({@code -wal}) next to the file, which
-   * is part of the database. Do not use a network file system. The space of deleted rows is
-   * reclaimed gradually.
+   * crash at any moment. It may be in the write-ahead log ({@code -wal}) next to the file, which is
+   * part of the database. Do not use a network file system. The space of deleted rows is reclaimed
+   * gradually.
    */
   public static DatabaseAddress sqlite(Path file) {
     return new DatabaseAddress(Dialect.SQLITE, SQLITE + file.toAbsolutePath(), "", "", PATIENCE);
   }
 
   /**
-   * Returns the address of a PostgreSQL database. The server must run with {@code fsync} and
-   * {@code synchronous_commit} on, which is the default.
+   * Returns the address of a PostgreSQL database. The server must run with {@code fsync} and {@code
+   * synchronous_commit} on, which is the default.
    *
    * @param url {@code jdbc:postgresql://host:port/name}; with several hosts, as in {@code
    *     jdbc:postgresql://a,b/name}, the primary is used

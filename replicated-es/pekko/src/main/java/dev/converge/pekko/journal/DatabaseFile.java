@@ -55,7 +55,8 @@ public record DatabaseFile(Dialect dialect, Path folder, String name) {
         throw new JournalException(
             "the data is in the SQLite file "
                 + other
-                + "; remove the setting converge.database.kind = h2", null);
+                + "; remove the setting converge.database.kind = h2",
+            null);
       }
       return DatabaseAddress.h2(folder.resolve(name)).flushing(isFlushed);
     }

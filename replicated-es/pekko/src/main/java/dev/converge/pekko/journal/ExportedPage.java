@@ -81,7 +81,8 @@ public record ExportedPage(
      */
     public void checkEvent() {
       if (!EventHead.of(row.payload()).time().equals(row.time())) {
-        throw new IllegalArgumentException("the timestamp of an event differs from that of its row");
+        throw new IllegalArgumentException(
+            "the timestamp of an event differs from that of its row");
       }
     }
 

@@ -150,7 +150,8 @@ sealed interface Importing extends Job {
   private static void requireNew(LogHead head) {
     if (head.nextLsn() > 1 || !head.others().isEmpty()) {
       throw new IllegalStateException(
-          "only an empty replica can import another replica's rows, but this one holds " + head.held());
+          "only an empty replica can import another replica's rows, but this one holds "
+              + head.held());
     }
   }
 }

@@ -259,9 +259,10 @@ public final class JournalArchive implements AutoCloseable {
       BinaryReader in = new BinaryReader(packed.readAllBytes(), DecodingLimits.INPUT_SIZE);
       int form = in.readByte();
       if (form != FORM) {
-        throw new IOException("a block has the unsupported format version "
-            + form
-            + "; read it with a newer release");
+        throw new IOException(
+            "a block has the unsupported format version "
+                + form
+                + "; read it with a newer release");
       }
       for (int left = in.readFixed32(); left > 0; left--) {
         consumer.accept(row(in));

@@ -38,7 +38,8 @@ public final class JournalBinding implements Extension {
    */
   public void bind(JournalDatabase database) {
     if (!this.database.complete(database) && this.database.join() != database) {
-      throw new IllegalStateException("the journal of this actor system is already bound to a database");
+      throw new IllegalStateException(
+          "the journal of this actor system is already bound to a database");
     }
   }
 

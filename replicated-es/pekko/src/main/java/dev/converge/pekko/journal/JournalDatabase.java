@@ -357,8 +357,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     return isErased(persistenceId) || !keys.mayHaveSnapshot(persistenceId)
         ? List.of()
         : read(
-            "the snapshots of " + persistenceId,
-            () -> snapshots.withDamaged(persistenceId, limit));
+            "the snapshots of " + persistenceId, () -> snapshots.withDamaged(persistenceId, limit));
   }
 
   /**
@@ -507,7 +506,8 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
 
   /** Returns the LSN from which a log has no holes from compaction; 1 if it has none at all. */
   public long firstFullLsn(ReplicaId origin) {
-    return read("the uncompacted part of the log of " + origin, () -> compactor.firstFullLsn(origin));
+    return read(
+        "the uncompacted part of the log of " + origin, () -> compactor.firstFullLsn(origin));
   }
 
   /**

@@ -3,8 +3,8 @@ package dev.converge.pekko.journal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when the replica's database cannot be opened, read or written. The message gives
- * the cause and the remedy.
+ * Thrown when the replica's database cannot be opened, read or written. The message gives the cause
+ * and the remedy.
  */
 public class JournalException extends RuntimeException {
   private static final long serialVersionUID = 1L;

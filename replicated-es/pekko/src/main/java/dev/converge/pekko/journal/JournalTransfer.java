@@ -50,8 +50,7 @@ final class JournalTransfer {
               + " restart the transfer");
     }
     exportedAt = System.nanoTime() | 1;
-    return connections.read(
-        "the stored data", () -> export.page(cursor, commits.head(), maxBytes));
+    return connections.read("the stored data", () -> export.page(cursor, commits.head(), maxBytes));
   }
 
   /** Returns whether a replica is reading an export, so that nothing may be deleted. */

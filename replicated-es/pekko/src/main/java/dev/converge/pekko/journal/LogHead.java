@@ -83,7 +83,8 @@ record LogHead(
         throw new IllegalArgumentException(
             "an event of "
                 + event.dot().replica()
-                + " must be replicated through its log, and cannot be written by " + key);
+                + " must be replicated through its log, and cannot be written by "
+                + key);
       } else if (event.time().compareTo(promise) <= 0) {
         throw new FencedException(
             "an event of " + key + " is older than this replica's watermark; retry the command");
@@ -175,7 +176,8 @@ record LogHead(
   Step append(BiFunction<Promise, VersionVector, LogEntry> make) {
     LogEntry entry = make.apply(asPromise(), held());
     if (entry instanceof LogEntry.Event) {
-      throw new IllegalArgumentException("an event must be written by its entity and cannot be appended directly");
+      throw new IllegalArgumentException(
+          "an event must be written by its entity and cannot be appended directly");
     }
     LogRow row = new LogRow(self, nextLsn, others, entry, nextPosition);
     return new Step(

@@ -214,8 +214,7 @@ final class LogReader {
         }
       }
     } catch (DamagedRunException e) {
-      LOG.error(
-          "{}; scanning the whole journal for its rows, which is slow", e.getMessage());
+      LOG.error("{}; scanning the whole journal for its rows, which is slow", e.getMessage());
       runs = scan(connection, key, from, to);
     }
     long[] all = EntityIndex.merged(runs, EntityRuns.within(newest, from, to));

@@ -92,7 +92,8 @@ final class RowRepair {
     EntryForm form = EntryForm.of(copy.entry());
     if (!form.key().equals(old.key()) || form.kind().code() != old.kind()) {
       throw refused(
-          copy, "the local row belongs to '"
+          copy,
+          "the local row belongs to '"
               + old.key()
               + "', but the copy belongs to '"
               + form.key()

@@ -169,7 +169,12 @@ final class SnapshotSql {
         int check = row.getInt(6);
         if (!row.wasNull() && check != RowCheck.of(payload)) {
           throw new DamagedRowException(
-              persistenceId, row.getLong(1), null, 0, "the checksum of its snapshot does not match", null);
+              persistenceId,
+              row.getLong(1),
+              null,
+              0,
+              "the checksum of its snapshot does not match",
+              null);
         }
         return new Snapshot(
             persistenceId,

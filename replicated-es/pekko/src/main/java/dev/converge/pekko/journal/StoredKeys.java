@@ -72,8 +72,10 @@ final class StoredKeys implements AutoCloseable {
       isComplete = true;
     } catch (SQLException e) {
       if (!isClosed) {
-        LOG.warn("cannot load the stored entity ids, so creating entities is slower until"
-            + " the next start: {}", e.getMessage());
+        LOG.warn(
+            "cannot load the stored entity ids, so creating entities is slower until"
+                + " the next start: {}",
+            e.getMessage());
       }
     }
     return true;

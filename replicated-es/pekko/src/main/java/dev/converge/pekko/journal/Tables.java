@@ -20,10 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tables for node data other than the journal, with the same durability guarantees: on H2,
- * only one transaction writes at a time, and committed data survives a process crash at any
- * moment. An H2 file must not be shared with a journal or with another instance, because their
- * writes would not be serialized.
+ * Tables for node data other than the journal, with the same durability guarantees: on H2, only one
+ * transaction writes at a time, and committed data survives a process crash at any moment. An H2
+ * file must not be shared with a journal or with another instance, because their writes would not
+ * be serialized.
  *
  * <p>Thread-safe. Every method blocks on the database.
  */
@@ -31,9 +31,9 @@ public final class Tables implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Tables.class);
 
   /**
-   * A suffix for a table definition that clusters rows by primary key, so that rows with
-   * adjacent keys are written, read and deleted together. By default, SQLite keeps rows in
-   * insertion order with a separate key index.
+   * A suffix for a table definition that clusters rows by primary key, so that rows with adjacent
+   * keys are written, read and deleted together. By default, SQLite keeps rows in insertion order
+   * with a separate key index.
    */
   public static final String BY_KEY = " /* by key */";
 
@@ -142,9 +142,9 @@ public final class Tables implements AutoCloseable {
   }
 
   /**
-   * Returns whether the database was found to have lost acknowledged commits since the last
-   * call, for example after a failover to a lagging standby. Such data is lost unless it is still
-   * in memory.
+   * Returns whether the database was found to have lost acknowledged commits since the last call,
+   * for example after a failover to a lagging standby. Such data is lost unless it is still in
+   * memory.
    *
    * @param isAsked whether to query the server now; otherwise, the result reflects what recent
    *     writes detected
@@ -182,8 +182,7 @@ public final class Tables implements AutoCloseable {
   }
 
   /**
-   * Runs a long read, such as a full scan, during which the server may not respond for a long
-   * time.
+   * Runs a long read, such as a full scan, during which the server may not respond for a long time.
    */
   public <T> T readAll(Work<T> work) throws SQLException {
     return read(

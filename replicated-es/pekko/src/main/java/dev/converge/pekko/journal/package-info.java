@@ -1,7 +1,7 @@
 /**
- * A replica's database: its schema, its identity and its log. A single thread writes the
- * events of all entities to one table, numbered in commit order. The Pekko journal plugin is an
- * adapter for this log.
+ * A replica's database: its schema, its identity and its log. A single thread writes the events of
+ * all entities to one table, numbered in commit order. The Pekko journal plugin is an adapter for
+ * this log.
  *
  * <p>The replica id is created together with the database, so an empty database is always a new
  * writer.

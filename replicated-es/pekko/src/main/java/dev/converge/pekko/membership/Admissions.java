@@ -74,7 +74,8 @@ final class Admissions {
     }
     proposals.join(joiner);
     String refusal = proposals.lastRefusal();
-    return waits("the join has been proposed" + (refusal.isEmpty() ? "" : "; last rejection: " + refusal));
+    return waits(
+        "the join has been proposed" + (refusal.isEmpty() ? "" : "; last rejection: " + refusal));
   }
 
   private Answer waits(String reason) {

@@ -59,7 +59,9 @@ final class Answers {
     if (shell.isOver() || now == null || !now.takesPart()) {
       Answer wait =
           new Answer.Wait(
-              "this node cannot admit new members now", VersionVector.empty(), VersionVector.empty());
+              "this node cannot admit new members now",
+              VersionVector.empty(),
+              VersionVector.empty());
       return CompletableFuture.completedFuture(Answer.encode(wait));
     }
     try {

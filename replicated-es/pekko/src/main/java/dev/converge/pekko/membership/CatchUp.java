@@ -34,12 +34,13 @@ final class CatchUp {
         shell.then(
             shell.link.ask(name, MajorityReads.TOPIC, new byte[0], limit),
             bytes -> waiting.answered(name, bytes),
-            error -> waiting.fail(name + " did not report its log positions: " + error.getMessage()));
+            error ->
+                waiting.fail(name + " did not report its log positions: " + error.getMessage()));
       }
     }
-    shell.later(limit, () -> waiting.fail("catching up did not complete within "
-        + limit.toSeconds()
-        + " s"));
+    shell.later(
+        limit,
+        () -> waiting.fail("catching up did not complete within " + limit.toSeconds() + " s"));
     waiting.look();
   }
 

@@ -65,7 +65,8 @@ final class Confirmations {
     CompletableFuture<Void> done = new CompletableFuture<>();
     if (replicas < 0) {
       done.completeExceptionally(
-          new IllegalArgumentException("the number of replicas must not be negative, but was " + replicas));
+          new IllegalArgumentException(
+              "the number of replicas must not be negative, but was " + replicas));
       return done;
     }
     shell.runOrFail(
@@ -137,7 +138,9 @@ final class Confirmations {
                     wait.replicas() == 0
                         ? "a majority did not acknowledge in time"
                         : count(wait.rows(), wait.replicas())
-                            + " of " + wait.replicas() + " replicas acknowledged in time"));
+                            + " of "
+                            + wait.replicas()
+                            + " replicas acknowledged in time"));
       }
     }
   }

@@ -118,7 +118,8 @@ final class Floors {
     shell.then(
         shell.log.putState(STATE, history.encode()),
         stored -> {},
-        error -> LOG.debug("cannot store the stable history; retrying with the next sample", error));
+        error ->
+            LOG.debug("cannot store the stable history; retrying with the next sample", error));
   }
 
   private void announce(VersionVector next) {

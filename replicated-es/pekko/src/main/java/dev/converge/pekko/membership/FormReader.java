@@ -42,11 +42,13 @@ final class FormReader {
       long found = in.number();
       if (found != form) {
         throw new WireException(
-            what + " has format version "
+            what
+                + " has format version "
                 + found
                 + ", but this node reads version "
                 + form
-                + "; upgrade this node", null);
+                + "; upgrade this node",
+            null);
       }
       T value = body.apply(in);
       in.expect(JsonToken.END_ARRAY, "the end of " + what);

@@ -241,10 +241,10 @@ record Formation(
       if (!peer.greeting().configured().equals(configured)) {
         return name
             + " is configured with the nodes "
-                + peer.greeting().configured()
-                + ", but this node with "
-                + configured
-                + "; configure the same list on all nodes";
+            + peer.greeting().configured()
+            + ", but this node with "
+            + configured
+            + "; configure the same list on all nodes";
       }
     }
     ReplicaId pledged = durable.pledged();

@@ -106,8 +106,7 @@ final class FormationDriver {
   }
 
   private void failed(Throwable error) {
-    LOG.warn(
-        "cannot store the initial replica set; retrying: {}", error.toString());
+    LOG.warn("cannot store the initial replica set; retrying: {}", error.toString());
     shell.later(AFTER_ERROR, this::done);
   }
 

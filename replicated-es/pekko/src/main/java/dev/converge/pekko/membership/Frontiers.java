@@ -54,7 +54,8 @@ final class Frontiers {
       // No floor passes the sponsor's before the record is known, and the joiner starts from that.
       floors.join(record.joiner(), floors.vector());
     } catch (IllegalArgumentException e) {
-      LOG.error("{} joined too late, so final events may change: {}", record.joiner(), e.toString());
+      LOG.error(
+          "{} joined too late, so final events may change: {}", record.joiner(), e.toString());
     }
   }
 

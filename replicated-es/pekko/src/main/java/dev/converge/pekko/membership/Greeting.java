@@ -50,7 +50,8 @@ record Greeting(
     configured = Collections.unmodifiableNavigableSet(new TreeSet<>(configured));
     addresses = Collections.unmodifiableMap(new TreeMap<>(addresses));
     if ((state == State.FORMED) == first.isEmpty()) {
-      throw new IllegalArgumentException(state + " is inconsistent with the initial replica set " + first);
+      throw new IllegalArgumentException(
+          state + " is inconsistent with the initial replica set " + first);
     }
   }
 

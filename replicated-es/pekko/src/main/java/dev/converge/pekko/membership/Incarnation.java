@@ -278,8 +278,9 @@ final class Incarnation {
 
   /** Ends this incarnation; the next start continues the database as the successor. */
   private void handOver(ReplicaId successor) {
-    end("this node is restarting as a new incarnation because a member is"
-        + " unreachable after a crash");
+    end(
+        "this node is restarting as a new incarnation because a member is"
+            + " unreachable after a crash");
     shell.then(
         shell.log.putState(Succession.STATE, new Succession.Choice(successor, true).encode()),
         stored -> {

@@ -108,10 +108,7 @@ final class JoinForms {
 
   static ExportPage readPage(byte[] bytes) {
     return FormReader.read(
-        "a snapshot page",
-        FORM,
-        bytes,
-        in -> new ExportPage(in.bytes(), in.bytes(), in.vector()));
+        "a snapshot page", FORM, bytes, in -> new ExportPage(in.bytes(), in.bytes(), in.vector()));
   }
 
   /** Encodes rows of a former incarnation's database, without their positions. */

@@ -141,7 +141,11 @@ final class Joining {
                     shell.then(
                         shell.link.ask(peer, JoinForms.FORMER, JoinForms.rows(rows), LIMIT),
                         taken -> LOG.info("{} accepted the rows of a former incarnation", peer),
-                        error -> LOG.info("{} did not accept the rows of a former incarnation: {}", peer, error.toString())));
+                        error ->
+                            LOG.info(
+                                "{} did not accept the rows of a former incarnation: {}",
+                                peer,
+                                error.toString())));
           }
         });
   }
@@ -209,7 +213,8 @@ final class Joining {
       return;
     }
     if (!held.covers(from.record().holds())) {
-      failed(new MembershipException(from.peer() + " sent less data than the join record requires"));
+      failed(
+          new MembershipException(from.peer() + " sent less data than the join record requires"));
       return;
     }
     Membership.Durable membership =

@@ -92,10 +92,10 @@ final class LevelKeeper {
                 notes.add(
                     replica.name()
                         + " is rejected: it supports peer protocol versions "
-                            + forms
-                            + ", and this node "
-                            + own
-                            + "; upgrade the older node");
+                        + forms
+                        + ", and this node "
+                        + own
+                        + "; upgrade the older node");
               }
             });
     return notes;

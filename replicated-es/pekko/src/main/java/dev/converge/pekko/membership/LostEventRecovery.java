@@ -106,8 +106,7 @@ final class LostEventRecovery {
 
   private void again(Throwable error, Runnable task) {
     LOG.warn(
-        "cannot recover the acknowledged writes of a former incarnation yet: {}",
-        error.toString());
+        "cannot recover the acknowledged writes of a former incarnation yet: {}", error.toString());
     shell.later(AFTER_ERROR, task);
   }
 
@@ -139,8 +138,7 @@ final class LostEventRecovery {
       try {
         bring(event.key(), event.record(), goOn);
       } catch (WireException e) {
-        LOG.error(
-            "row {} of {} is damaged and cannot be recovered", row.lsn(), attic.self(), e);
+        LOG.error("row {} of {} is damaged and cannot be recovered", row.lsn(), attic.self(), e);
         goOn.run();
       }
     } else {

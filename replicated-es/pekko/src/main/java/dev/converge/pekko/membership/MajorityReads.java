@@ -151,6 +151,7 @@ final class MajorityReads {
   }
 
   private static Held decode(byte[] bytes) {
-    return FormReader.read("the log positions of a replica", FORM, bytes, in -> new Held(in.replica(), in.vector()));
+    return FormReader.read(
+        "the log positions of a replica", FORM, bytes, in -> new Held(in.replica(), in.vector()));
   }
 }

@@ -183,7 +183,8 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
       stop();
       listener.handOver(successor);
     } else if (succession.isOldCopy()) {
-      LOG.warn("{} was continued on another database; this database is an outdated copy", shell.self());
+      LOG.warn(
+          "{} was continued on another database; this database is an outdated copy", shell.self());
       over(LostEventRecovery.AS_RETIRED);
     } else {
       if (!isUnsure || !shell.maySucceed) {
@@ -535,8 +536,9 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
   @Nullable String refusesWrites() {
     String waits = lifetime.waitsFor();
     if (isUnsure && !lifetime.awaited().isEmpty() && !succession.isSupported()) {
-      waits += "; it cannot continue without them until all members are upgraded and"
-          + " write format version 2";
+      waits +=
+          "; it cannot continue without them until all members are upgraded and"
+              + " write format version 2";
     }
     return accepts ? null : waits.isEmpty() ? "this replica is starting" : waits;
   }

@@ -65,7 +65,9 @@ final class MembershipRecords {
         shell.log.putState(Incarnation.MARKS, marks.encode()),
         stored -> {},
         error ->
-            LOG.debug("cannot store the join and floor records; they are read again at the next"
-                + " start: {}", error.toString()));
+            LOG.debug(
+                "cannot store the join and floor records; they are read again at the next"
+                    + " start: {}",
+                error.toString()));
   }
 }

@@ -85,7 +85,10 @@ final class Operators {
           && met.id().equals(replica)
           && met.greeting().state() == Greeting.State.FORMED
           && !peers.isOfSameSet(replica)) {
-        all.add(replica + " belongs to another replica set, which was formed by " + met.greeting().first());
+        all.add(
+            replica
+                + " belongs to another replica set, which was formed by "
+                + met.greeting().first());
       }
     }
     member.set().superseded().stream()

@@ -120,7 +120,9 @@ final class Peers {
         shell.log.putState(STATE, bytes),
         stored -> {},
         error ->
-            LOG.warn("cannot store peer addresses: {}; they will be discovered again", error.toString()));
+            LOG.warn(
+                "cannot store peer addresses: {}; they will be discovered again",
+                error.toString()));
   }
 
   /** Returns the replica that last answered to a name, with its greeting. */

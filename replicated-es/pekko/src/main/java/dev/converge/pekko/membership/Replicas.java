@@ -388,7 +388,8 @@ public final class Replicas implements ReplicaState {
 
   private static MembershipException alone(ReplicaId self) {
     return new MembershipException(
-        self + " is the only replica, so there is no peer to recover from; it continues"
+        self
+            + " is the only replica, so there is no peer to recover from; it continues"
             + " with the data of the backup");
   }
 

@@ -226,7 +226,10 @@ final class Succession {
       shell.then(
           shell.log.putState(STATE, new Choice(shell.self(), false).encode()),
           stored -> {},
-          error -> LOG.debug("cannot discard the successor; it is discarded at the next start: {}", error.toString()));
+          error ->
+              LOG.debug(
+                  "cannot discard the successor; it is discarded at the next start: {}",
+                  error.toString()));
     }
   }
 

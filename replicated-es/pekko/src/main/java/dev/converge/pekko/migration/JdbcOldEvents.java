@@ -12,10 +12,10 @@ import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 
 /**
- * Reads the default journal table of {@code pekko-persistence-jdbc} ({@code event_journal}).
- * It works with any database that supports double-quoted identifiers and {@code LIMIT}, such as
- * H2 and PostgreSQL, and never writes. Event adapters are not applied: the mapping receives the
- * events as they were stored.
+ * Reads the default journal table of {@code pekko-persistence-jdbc} ({@code event_journal}). It
+ * works with any database that supports double-quoted identifiers and {@code LIMIT}, such as H2 and
+ * PostgreSQL, and never writes. Event adapters are not applied: the mapping receives the events as
+ * they were stored.
  */
 public final class JdbcOldEvents implements OldEvents {
   private static final String IDS =
@@ -71,8 +71,8 @@ public final class JdbcOldEvents implements OldEvents {
   }
 
   /**
-   * Returns a payload reader that uses an actor system's serializers. Configure them as in the
-   * old application.
+   * Returns a payload reader that uses an actor system's serializers. Configure them as in the old
+   * application.
    */
   public static PayloadReader serializersOf(ActorSystem system) {
     Serialization serialization = SerializationExtension.get(system);

@@ -27,11 +27,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes migrated events as local events into the database of a stopped node. A target
- * entity must have no history, or only events from an earlier run of the same migration, so
- * that migrated events never follow other writes. Each event is first applied to the preceding
- * state, so that nothing is stored that the entity cannot fold. Single-threaded; blocks on the
- * database.
+ * Writes migrated events as local events into the database of a stopped node. A target entity must
+ * have no history, or only events from an earlier run of the same migration, so that migrated
+ * events never follow other writes. Each event is first applied to the preceding state, so that
+ * nothing is stored that the entity cannot fold. Single-threaded; blocks on the database.
  *
  * @param <E> the event type
  * @param <S> the state type

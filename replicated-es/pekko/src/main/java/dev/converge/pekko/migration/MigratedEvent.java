@@ -8,8 +8,7 @@ import java.nio.charset.StandardCharsets;
 /**
  * A converted event that is ready to be written as a local event.
  *
- * @param request the request id; an event whose id was already applied must not be written
- *     again
+ * @param request the request id; an event whose id was already applied must not be written again
  * @param writtenMillis when the old event was written, in milliseconds since the epoch; 0 if
  *     unknown
  * @param event the converted event
@@ -20,16 +19,16 @@ public record MigratedEvent<E>(OriginId request, long writtenMillis, E event) {
   static final String NAMED = "migrated:";
 
   /**
-   * Returns the timestamp for the event: the original write time if that is after {@code
-   * floor}, and otherwise the current time.
+   * Returns the timestamp for the event: the original write time if that is after {@code floor},
+   * and otherwise the current time.
    *
    * <p>Keeping the original time keeps the history readable, and orders the event before all new
    * writes. However, a replica cannot write an event that is older than its watermark. In that
    * case, the migrated events keep their order but get the time of the migration. To preserve the
    * original times, migrate before the replica's first start.
    *
-   * @param floor the latest of the replica's watermark, the timestamps of the entity's events,
-   *     and the timestamps assigned to earlier migrated events
+   * @param floor the latest of the replica's watermark, the timestamps of the entity's events, and
+   *     the timestamps assigned to earlier migrated events
    * @param now a fresh reading of the replica's clock, later than {@code floor}
    */
   public HybridTimestamp time(HybridTimestamp floor, HybridTimestamp now) {

@@ -9,16 +9,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Migrates the events of ordinary persistent entities into replicated entities, one entity
- * and one page at a time. The old journal is only read. Stop the old application first, or run
- * the migration again after stopping it.
+ * Migrates the events of ordinary persistent entities into replicated entities, one entity and one
+ * page at a time. The old journal is only read. Stop the old application first, or run the
+ * migration again after stopping it.
  *
  * <p>Each event gets a request id derived from its persistence id and sequence number. The
  * migration is therefore idempotent: it can be repeated from the beginning or resumed where it
- * stopped. It also tolerates being run on two nodes, by mistake or after the first node failed.
- * The earlier copy of each event is kept, and the original order is preserved because each node
- * assigns increasing timestamps. However, copies from two nodes are concurrent events, which an
- * entity's resolver may treat as conflicts, so migrate on one node only.
+ * stopped. It also tolerates being run on two nodes, by mistake or after the first node failed. The
+ * earlier copy of each event is kept, and the original order is preserved because each node assigns
+ * increasing timestamps. However, copies from two nodes are concurrent events, which an entity's
+ * resolver may treat as conflicts, so migrate on one node only.
  *
  * <p>Single-threaded.
  *
@@ -49,8 +49,8 @@ public final class Migration<E> {
     Optional<E> event(OldEvent old);
 
     /**
-     * Extracts the id after the type and the {@code |} separator, in the format of Pekko's
-     * {@code PersistenceId}.
+     * Extracts the id after the type and the {@code |} separator, in the format of Pekko's {@code
+     * PersistenceId}.
      *
      * @param type the part before the separator
      */
@@ -94,8 +94,8 @@ public final class Migration<E> {
   }
 
   /**
-   * Migrates all entities whose persistence ids start with {@code prefix}, resuming from
-   * {@code progress}.
+   * Migrates all entities whose persistence ids start with {@code prefix}, resuming from {@code
+   * progress}.
    *
    * @throws MigrationException if the migration fails; run it again
    * @throws InterruptedException if the thread is interrupted; run the migration again
@@ -162,7 +162,12 @@ public final class Migration<E> {
       return mapping.event(old);
     } catch (RuntimeException e) {
       throw new MigrationException(
-          "the mapping failed for event " + old.sequence() + " of " + old.persistenceId() + ": " + e,
+          "the mapping failed for event "
+              + old.sequence()
+              + " of "
+              + old.persistenceId()
+              + ": "
+              + e,
           e);
     }
   }

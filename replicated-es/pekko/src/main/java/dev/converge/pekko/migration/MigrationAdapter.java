@@ -5,8 +5,8 @@ import java.util.ServiceLoader;
 
 /**
  * Converts an old application's events for {@code ./converge migrate}. Implementations are
- * discovered on the class path with {@link ServiceLoader}, are selected by entity type name,
- * and must have a no-argument constructor.
+ * discovered on the class path with {@link ServiceLoader}, are selected by entity type name, and
+ * must have a no-argument constructor.
  *
  * @param <E> the replicated entity's event type
  */
@@ -15,12 +15,12 @@ public interface MigrationAdapter<E> {
   String type();
 
   /**
-   * Converts an old event; empty skips it. Must be deterministic, because an interrupted
-   * migration is repeated.
+   * Converts an old event; empty skips it. Must be deterministic, because an interrupted migration
+   * is repeated.
    *
    * @param old the old event, whose {@link OldEvent#event} is an {@link OldPayload}
-   * @throws RuntimeException if the event cannot be read; the migration then stops and reports
-   *     the cause
+   * @throws RuntimeException if the event cannot be read; the migration then stops and reports the
+   *     cause
    */
   Optional<E> event(OldEvent old);
 

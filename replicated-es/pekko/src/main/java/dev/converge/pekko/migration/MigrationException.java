@@ -3,8 +3,8 @@ package dev.converge.pekko.migration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a migration cannot continue. The message says where it stopped and what to do.
- * It is safe to run the migration again.
+ * Thrown when a migration cannot continue. The message says where it stopped and what to do. It is
+ * safe to run the migration again.
  */
 public final class MigrationException extends RuntimeException {
   private static final long serialVersionUID = 1L;

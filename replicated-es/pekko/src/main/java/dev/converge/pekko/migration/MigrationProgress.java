@@ -1,8 +1,8 @@
 package dev.converge.pekko.migration;
 
 /**
- * The saved position from which a stopped migration resumes. If it is lost, all events are
- * read again and deduplicated.
+ * The saved position from which a stopped migration resumes. If it is lost, all events are read
+ * again and deduplicated.
  */
 public interface MigrationProgress {
   /** Returns the persistence id up to which all entities are done; empty at the beginning. */

@@ -1,8 +1,8 @@
 package dev.converge.pekko.migration;
 
 /**
- * An undecoded event from an old journal, for an adapter that reads the old format without
- * the old application's serializers. The array must not be modified.
+ * An undecoded event from an old journal, for an adapter that reads the old format without the old
+ * application's serializers. The array must not be modified.
  *
  * @param serializer the id of the serializer that wrote the payload
  * @param manifest the serializer's manifest

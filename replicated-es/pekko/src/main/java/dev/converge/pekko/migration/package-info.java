@@ -1,7 +1,7 @@
 /**
- * Migration from the journal of ordinary Pekko persistent entities to replicated entities.
- * Each old event becomes a local event of the migrating node, with a request id derived from
- * its position in the old journal, so repeated migrations on any node are deduplicated.
+ * Migration from the journal of ordinary Pekko persistent entities to replicated entities. Each old
+ * event becomes a local event of the migrating node, with a request id derived from its position in
+ * the old journal, so repeated migrations on any node are deduplicated.
  *
  * <p>Start with {@link dev.converge.pekko.migration.Migration}.
  */

@@ -168,14 +168,14 @@ final class GreetingDriver {
               other,
               peer.name
                   + " and this node have different versions of row "
-                      + other
-                      + " of this node's log; the logs match up to row "
-                      + same
-                      + ". The peer's row "
-                      + yours.at()
-                      + " has the hash "
-                      + HexFormat.of().formatHex(yours.hash())
-                      + ". This node's log has forked, for example because a backup was restored"));
+                  + other
+                  + " of this node's log; the logs match up to row "
+                  + same
+                  + ". The peer's row "
+                  + yours.at()
+                  + " has the hash "
+                  + HexFormat.of().formatHex(yours.hash())
+                  + ". This node's log has forked, for example because a backup was restored"));
       link.met(peer, hello, yours.lsn(), same, false);
       return;
     }

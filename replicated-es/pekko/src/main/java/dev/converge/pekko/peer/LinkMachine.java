@@ -266,10 +266,10 @@ final class LinkMachine {
             0,
             peer.name
                 + " supports peer protocol versions "
-                    + envelope.forms()
-                    + ", and this node "
-                    + membership.forms()
-                    + "; they cannot replicate until the older node is upgraded"));
+                + envelope.forms()
+                + ", and this node "
+                + membership.forms()
+                + "; they cannot replicate until the older node is upgraded"));
   }
 
   /**
@@ -489,7 +489,11 @@ final class LinkMachine {
     peer.met = replica;
     elsewhere = Math.max(elsewhere, ownLsn);
     about(peer, Level.INFO)
-        .log("completed the handshake with {} as {}, which has this node's log up to row {}", peer.name, replica, ownLsn);
+        .log(
+            "completed the handshake with {} as {}, which has this node's log up to row {}",
+            peer.name,
+            replica,
+            ownLsn);
     if (isSame) {
       peer.sender.start(ownLsn);
     }

@@ -112,11 +112,11 @@ final class LogServer {
             after + 1,
             peer
                 + " needs row "
-                    + (after + 1)
-                    + " of "
-                    + origin
-                    + ", which this node has compacted; it must rejoin, or get the row from"
-                    + " another peer"));
+                + (after + 1)
+                + " of "
+                + origin
+                + ", which this node has compacted; it must rejoin, or get the row from"
+                + " another peer"));
   }
 
   /**

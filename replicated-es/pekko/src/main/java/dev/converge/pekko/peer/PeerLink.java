@@ -301,7 +301,11 @@ public final class PeerLink implements LinkSide, AutoCloseable {
         }
         reports.add(report);
       }
-      LOG.error("replication problem with peer {}: {}: {}", report.peer(), report.kind(), report.detail());
+      LOG.error(
+          "replication problem with peer {}: {}: {}",
+          report.peer(),
+          report.kind(),
+          report.detail());
     }
 
     @Override

@@ -32,7 +32,8 @@ final class PendingRequests {
       String peer, String topic, byte[] body, long until, CompletableFuture<byte[]> answer) {
     if (waiting.values().stream().filter(w -> w.peer().equals(peer)).count() >= maxEach) {
       answer.completeExceptionally(
-          new PeerException(maxEach + " requests to " + peer + " are already pending; retry later"));
+          new PeerException(
+              maxEach + " requests to " + peer + " are already pending; retry later"));
       return null;
     }
     waiting.put(++lastId, new Waiting(peer, answer, until, topic));

@@ -39,10 +39,10 @@ final class RowCheck {
       if (!MessageDigest.isEqual(hash, record.hash())) {
         return name(row)
             + " does not match its hash: the stored hash is "
-                + HexFormat.of().formatHex(record.hash())
-                + ", but the content hashes to "
-                + HexFormat.of().formatHex(hash)
-                + "; it was damaged in storage";
+            + HexFormat.of().formatHex(record.hash())
+            + ", but the content hashes to "
+            + HexFormat.of().formatHex(hash)
+            + "; it was damaged in storage";
       }
       return null;
     } catch (WireException | IllegalArgumentException e) {
@@ -65,12 +65,12 @@ final class RowCheck {
     }
     return name(here)
         + " has the hash "
-            + HexFormat.of().formatHex(mine)
-            + " on this node and "
-            + HexFormat.of().formatHex(theirs)
-            + " on the peer. The log has forked, for example because a backup was"
-            + " restored. The rows are not merged; determine which of the two databases"
-            + " is correct";
+        + HexFormat.of().formatHex(mine)
+        + " on this node and "
+        + HexFormat.of().formatHex(theirs)
+        + " on the peer. The log has forked, for example because a backup was"
+        + " restored. The rows are not merged; determine which of the two databases"
+        + " is correct";
   }
 
   /**

@@ -27,8 +27,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes histories as JSON lines in UTF-8. The first line is the header. The last
- * line holds the number of events, so that truncation is detected:
+ * Reads and writes histories as JSON lines in UTF-8. The first line is the header. The last line
+ * holds the number of events, so that truncation is detected:
  *
  * <pre>{@code
  * {"format":"converge-history","version":1,"type":"cart","id":"17"}
@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
  * {"events":1}
  * }</pre>
  *
- * <p>{@code time} consists of the milliseconds and the counter of the hybrid clock. {@code
- * request} and {@code fields} are omitted if the event has none. {@code fields} maps field
- * numbers to base64 values, such as {@code {"1":"AQ=="}}. The hash covers everything in a row
- * except its log position. Unknown properties are ignored.
+ * <p>{@code time} consists of the milliseconds and the counter of the hybrid clock. {@code request}
+ * and {@code fields} are omitted if the event has none. {@code fields} maps field numbers to base64
+ * values, such as {@code {"1":"AQ=="}}. The hash covers everything in a row except its log
+ * position. Unknown properties are ignored.
  */
 public final class HistoryFile {
   private static final String FORMAT = "converge-history";
@@ -50,8 +50,7 @@ public final class HistoryFile {
   private HistoryFile() {}
 
   /**
-   * Writes a history row by row, so that it need not fit in memory. Does not close {@code
-   * out}.
+   * Writes a history row by row, so that it need not fit in memory. Does not close {@code out}.
    *
    * @throws IOException if writing to {@code out} fails
    */
@@ -145,7 +144,8 @@ public final class HistoryFile {
     try {
       return JSON.readTree(line);
     } catch (JsonProcessingException e) {
-      throw new HistoryException("line " + number + " is not valid JSON: " + e.getOriginalMessage(), e);
+      throw new HistoryException(
+          "line " + number + " is not valid JSON: " + e.getOriginalMessage(), e);
     }
   }
 
@@ -218,7 +218,8 @@ public final class HistoryFile {
 
   private static String text(JsonNode node, String name, int number) {
     if (!node.path(name).isTextual()) {
-      throw new HistoryException("line " + number + ": string field '" + name + "' is missing", null);
+      throw new HistoryException(
+          "line " + number + ": string field '" + name + "' is missing", null);
     }
     return node.path(name).asText();
   }

@@ -18,7 +18,8 @@ public record HistoryRow(ReplicaId origin, long lsn, EventRecord event) {
    */
   public HistoryRow {
     if (lsn < 0) {
-      throw new IllegalArgumentException("a log sequence number must be at least 1, or 0 if unknown, but was " + lsn);
+      throw new IllegalArgumentException(
+          "a log sequence number must be at least 1, or 0 if unknown, but was " + lsn);
     }
   }
 }

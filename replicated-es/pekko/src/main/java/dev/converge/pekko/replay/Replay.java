@@ -24,9 +24,9 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Replays an exported history in two ways: with the incremental fold that nodes use, with
- * most events delivered late, and with the specification, which sorts the events first. Both
- * must produce the same state and the same decisions.
+ * Replays an exported history in two ways: with the incremental fold that nodes use, with most
+ * events delivered late, and with the specification, which sorts the events first. Both must
+ * produce the same state and the same decisions.
  *
  * @param <S> the state type
  * @param <E> the event type
@@ -62,9 +62,9 @@ public final class Replay<S, E> {
    * @param folded the events in fold order, each with its conflict decision
    * @param compared whether the specification was also run
    * @param difference the first difference between the two folds, if any
-   * @param missing up to 100 events that other events depend on but that are not in the history.
-   *     If there are any, the history starts late or has gaps, and the state may differ from that
-   *     of the replicas
+   * @param missing up to 100 events that other events depend on but that are not in the history. If
+   *     there are any, the history starts late or has gaps, and the state may differ from that of
+   *     the replicas
    */
   public record Outcome<S, E>(
       int events,
@@ -205,13 +205,17 @@ public final class Replay<S, E> {
     }
     if (specified.size() != indexed.size()) {
       return Optional.of(
-          "the specification folds " + specified.size() + " events, but the fold has " + indexed.size());
+          "the specification folds "
+              + specified.size()
+              + " events, but the fold has "
+              + indexed.size());
     }
     String hash = Sha256.hex(stateBytes.apply(naive.state()));
     return hash.equals(Sha256.hex(stateBytes.apply(state)))
         ? Optional.empty()
-        : Optional.of("the decisions are equal but the states differ; check that the event"
-            + " handler is pure");
+        : Optional.of(
+            "the decisions are equal but the states differ; check that the event"
+                + " handler is pure");
   }
 
   private static <E> List<Dot> missing(List<ReplicatedEvent<E>> events) {

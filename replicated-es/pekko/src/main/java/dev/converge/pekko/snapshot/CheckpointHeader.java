@@ -125,7 +125,10 @@ public record CheckpointHeader(
       int form = Parts.integer(body, 0);
       if (form < PLAIN || form > WITH_OMISSIONS) {
         throw new WireException(
-            "the snapshot has format version " + form + ", but this node reads versions up to " + WITH_OMISSIONS,
+            "the snapshot has format version "
+                + form
+                + ", but this node reads versions up to "
+                + WITH_OMISSIONS,
             null);
       }
       return body;

@@ -49,7 +49,8 @@ public final class Frames {
    */
   public Frames(int maxFrame, long first) {
     if (maxFrame < 1_024) {
-      throw new IllegalArgumentException("the frame size must be at least 1024 bytes, but was " + maxFrame);
+      throw new IllegalArgumentException(
+          "the frame size must be at least 1024 bytes, but was " + maxFrame);
     }
     this.maxFrame = maxFrame;
     this.number = first >>> 2;
@@ -113,9 +114,9 @@ public final class Frames {
     byte[] @Nullable [] parts = of.messages.computeIfAbsent(id, i -> new byte[count][]);
     if (parts.length != count) {
       drop(of, id);
-      throw new WireException("the parts of a message disagree on their count: "
-          + parts.length
-          + " and " + count, null);
+      throw new WireException(
+          "the parts of a message disagree on their count: " + parts.length + " and " + count,
+          null);
     }
     if (parts[index] == null) {
       parts[index] = part;

@@ -24,7 +24,10 @@ public record LogRow(
   public LogRow {
     if (lsn < 0 || position < 0) {
       throw new IllegalArgumentException(
-          "a row's log sequence number and position must not be negative: " + lsn + ", " + position);
+          "a row's log sequence number and position must not be negative: "
+              + lsn
+              + ", "
+              + position);
     }
   }
 

@@ -110,9 +110,8 @@ public sealed interface PeerMessage {
      */
     public Range {
       if (after < 0 || upTo <= after) {
-        throw new IllegalArgumentException("empty or invalid row range: after "
-            + after
-            + " up to " + upTo);
+        throw new IllegalArgumentException(
+            "empty or invalid row range: after " + after + " up to " + upTo);
       }
     }
   }

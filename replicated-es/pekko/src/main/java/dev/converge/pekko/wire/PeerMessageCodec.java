@@ -83,14 +83,12 @@ public final class PeerMessageCodec {
       }
       out.writeBytes(answer.body());
     } else {
-      throw new WireException("a "
-          + message.getClass().getSimpleName()
-          + " message cannot be sent", null);
+      throw new WireException(
+          "a " + message.getClass().getSimpleName() + " message cannot be sent", null);
     }
     if (out.size() > MAX_BYTES) {
       throw new WireException(
-          "a message of " + out.size() + " bytes exceeds the limit of " + MAX_BYTES,
-          null);
+          "a message of " + out.size() + " bytes exceeds the limit of " + MAX_BYTES, null);
     }
     return out.toByteArray();
   }

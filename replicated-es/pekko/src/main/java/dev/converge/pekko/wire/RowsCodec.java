@@ -159,7 +159,8 @@ final class RowsCodec {
         origin = number();
         lsn = in.readNatural();
       } else if (origin < 0 || lsn == Long.MAX_VALUE) {
-        throw in.malformed("a row continues a previous row that does not exist or has no successor");
+        throw in.malformed(
+            "a row continues a previous row that does not exist or has no successor");
       } else {
         lsn++;
       }

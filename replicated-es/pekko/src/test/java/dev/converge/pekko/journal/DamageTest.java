@@ -172,10 +172,12 @@ class DamageTest {
     LogRow otherKey = row(TWO, 4, "odd");
     assertThatThrownBy(() -> database.repair(otherKey))
         .isInstanceOf(JournalException.class)
-        .hasMessageContaining("row 4 of node-2~1 cannot be repaired: the local row belongs to 'even'");
+        .hasMessageContaining(
+            "row 4 of node-2~1 cannot be repaired: the local row belongs to 'even'");
     LogRow otherTime =
         new LogRow(TWO, 4, Samples.NOTHING, Samples.entry("even", event(TWO, 4, 3)), 0);
-    assertThatThrownBy(() -> database.repair(otherTime)).hasMessageContaining("the timestamps differ");
+    assertThatThrownBy(() -> database.repair(otherTime))
+        .hasMessageContaining("the timestamps differ");
     LogRow otherDot =
         new LogRow(TWO, 4, Samples.NOTHING, Samples.entry("even", event(TWO, 5, 1_004)), 0);
     assertThatThrownBy(() -> database.repair(otherDot))

@@ -107,7 +107,8 @@ class LogHeadTest {
     assertThatThrownBy(() -> HEAD.store(List.of(needsMore)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("row 1 of node-3~1")
-        .hasMessageContaining("it depends on {node-2~1=5}, but this node holds {node-1~1=6, node-2~1=4}");
+        .hasMessageContaining(
+            "it depends on {node-2~1=5}, but this node holds {node-1~1=6, node-2~1=4}");
     assertThat(lsns(HEAD.store(List.of(row(TWO, 5, "a"), needsMore)))).containsExactly(5L, 1L);
     LogRow needsOwn = row(THREE, 1, VersionVector.of(Map.of(SELF, 7L)), "a");
     assertThatThrownBy(() -> HEAD.store(List.of(needsOwn)))
@@ -139,7 +140,8 @@ class LogHeadTest {
   void an_event_of_another_replica_is_not_written_by_an_entity() {
     assertThatThrownBy(() -> HEAD.write(write("a", message(1, event(TWO, 5, 10)))))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("an event of node-2~1 must be replicated through its log, and cannot be written by a");
+        .hasMessage(
+            "an event of node-2~1 must be replicated through its log, and cannot be written by a");
   }
 
   @Test

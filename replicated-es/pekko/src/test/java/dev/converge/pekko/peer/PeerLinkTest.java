@@ -331,7 +331,8 @@ class PeerLinkTest {
         .satisfies(
             report -> {
               assertThat(report.kind()).isEqualTo(LinkReport.Kind.INCOMPATIBLE);
-              assertThat(report.detail()).contains("b supports peer protocol versions 7 to 9", "this node 1 to 2");
+              assertThat(report.detail())
+                  .contains("b supports peer protocol versions 7 to 9", "this node 1 to 2");
             });
   }
 
@@ -347,10 +348,14 @@ class PeerLinkTest {
     await().atMost(LIMIT).until(() -> nodes.stream().noneMatch(n -> n.link.reports().isEmpty()));
     assertThat(a.link.reports().get(0).detail())
         .contains(
-            "b supports peer protocol versions 1 to 1", "this node 2 to 2", "until the older node is upgraded");
+            "b supports peer protocol versions 1 to 1",
+            "this node 2 to 2",
+            "until the older node is upgraded");
     assertThat(b.link.reports().get(0).detail())
         .contains(
-            "a supports peer protocol versions 2 to 2", "this node 1 to 1", "until the older node is upgraded");
+            "a supports peer protocol versions 2 to 2",
+            "this node 1 to 1",
+            "until the older node is upgraded");
     assertThat(a.isUp("b") || b.isUp("a")).isFalse();
     assertThat(a.log.held().isEmpty()).isTrue();
     b.membership.forms = new Forms(1, 2);

@@ -103,7 +103,10 @@ final class Asks {
     turn.asks.forEach(
         (number, open) -> {
           if (open.deadline() <= turn.now.steady()) {
-            fail(turn, number, new SyncError(SyncError.TIMEOUT, "no usable response within the read timeout"));
+            fail(
+                turn,
+                number,
+                new SyncError(SyncError.TIMEOUT, "no usable response within the read timeout"));
           }
         });
   }

@@ -40,7 +40,9 @@ final class Divergence {
     turn.health = turn.health.reloading();
     if (isRepeated) {
       DeviceSync.fail(
-          turn, new SyncError(SyncError.RESET, "the gateways report different cluster histories"), 0);
+          turn,
+          new SyncError(SyncError.RESET, "the gateways report different cluster histories"),
+          0);
     } else {
       DeviceSync.begin(turn);
     }

@@ -102,7 +102,9 @@ record Health(
     if (isUnknown(type)) {
       return new SyncError(
           SyncError.UNKNOWN_TYPE,
-          "entity type '" + type + "' not found on the gateway; check the name, or add it to the nodes");
+          "entity type '"
+              + type
+              + "' not found on the gateway; check the name, or add it to the nodes");
     }
     Frame.Versions read = welcome == null ? null : welcome.types().get(type);
     int own = self.types().getOrDefault(type, 1);

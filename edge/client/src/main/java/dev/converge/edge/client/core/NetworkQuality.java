@@ -1,7 +1,8 @@
 package dev.converge.edge.client.core;
 
 /**
- * The network quality reported by the platform. It caps the batch size, which the client otherwise adapts to measured response times.
+ * The network quality reported by the platform. It caps the batch size, which the client otherwise
+ * adapts to measured response times.
  */
 public enum NetworkQuality {
   /** Wi-Fi, 4G or better: no additional limit. */

@@ -14,7 +14,8 @@ public sealed interface News {
   record Moved(Queued write) implements News {}
 
   /**
-   * A write has a conflict that the application can resolve. The response is {@link Input.Resolved}.
+   * A write has a conflict that the application can resolve. The response is {@link
+   * Input.Resolved}.
    */
   record Conflict(Queued write) implements News {}
 
@@ -28,7 +29,8 @@ public sealed interface News {
    * @param downloaded the number of states received
    * @param conflicts the number of writes that caused a conflict that needs to be resolved
    * @param refused the number of writes that were refused
-   * @param error the cause of the failure, formatted as {@code code: message}; null if the sync succeeded
+   * @param error the cause of the failure, formatted as {@code code: message}; null if the sync
+   *     succeeded
    */
   record Synced(int uploaded, int downloaded, int conflicts, int refused, @Nullable String error)
       implements News {

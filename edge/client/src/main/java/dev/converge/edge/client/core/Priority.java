@@ -1,7 +1,8 @@
 package dev.converge.edge.client.core;
 
 /**
- * The upload priority of a write. Earlier writes that a write depends on are sent with it, regardless of their priority.
+ * The upload priority of a write. Earlier writes that a write depends on are sent with it,
+ * regardless of their priority.
  */
 public enum Priority {
   /** Sent first, without waiting for other writes or for downloads. */

@@ -18,8 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param status the delivery status
  * @param isIn whether the confirmed state includes the write
  * @param place the log position of the write's event, or null if it has none yet
- * @param tried the latest cluster time until which a gateway that has not responded may still accept the write, or 0 if there is no such gateway
- * @param lastTry the time of the last attempt to send the write, according to the device's wall clock
+ * @param tried the latest cluster time until which a gateway that has not responded may still
+ *     accept the write, or 0 if there is no such gateway
+ * @param lastTry the time of the last attempt to send the write, according to the device's wall
+ *     clock
  * @param tries the number of failed attempts that were attributed to this write
  * @param notBefore the earliest time for a retry, according to the monotonic clock; not persisted
  * @param rule the rule by which the write was refused or overridden, or null

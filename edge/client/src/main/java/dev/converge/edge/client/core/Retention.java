@@ -27,7 +27,8 @@ final class Retention {
             return;
           }
           if (write.place() == null || session.lacking().contains(seq)) {
-            turn.put(write.left(Status.ASKED, "forgotten", "sent too long ago to be retried safely"));
+            turn.put(
+                write.left(Status.ASKED, "forgotten", "sent too long ago to be retried safely"));
           } else {
             Applier.safe(turn, write); // or lost long ago, with all who had it
           }

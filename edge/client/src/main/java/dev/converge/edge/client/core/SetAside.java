@@ -1,7 +1,8 @@
 package dev.converge.edge.client.core;
 
 /**
- * Entities that are currently excluded from syncing because of an error. Other entities continue to sync.
+ * Entities that are currently excluded from syncing because of an error. Other entities continue to
+ * sync.
  *
  * @param type the entity type
  * @param id an entity id or an id prefix

@@ -11,15 +11,18 @@ public enum Status {
   /** A gateway has committed the write. The client resends it if that gateway may have lost it. */
   APPLIED,
   /**
-   * A majority of nodes has the write, or it had no effect. It is eventually removed from the queue.
+   * A majority of nodes has the write, or it had no effect. It is eventually removed from the
+   * queue.
    */
   SAFE,
   /**
-   * The write was refused by a rule, and no gateway has accepted it. The application must handle it.
+   * The write was refused by a rule, and no gateway has accepted it. The application must handle
+   * it.
    */
   REFUSED,
   /**
-   * The outcome of the write is unknown: it was sent so long ago that the cluster may no longer deduplicate it, or it has failed too often. The application must handle it.
+   * The outcome of the write is unknown: it was sent so long ago that the cluster may no longer
+   * deduplicate it, or it has failed too often. The application must handle it.
    */
   ASKED;
 

@@ -1,5 +1,7 @@
 /**
- * The sync state machine, which manages a device's writes, states and connection. It is deterministic and uses no clock, thread, socket or random source of its own. See {@link dev.converge.edge.client.core.DeviceSync#step}.
+ * The sync state machine, which manages a device's writes, states and connection. It is
+ * deterministic and uses no clock, thread, socket or random source of its own. See {@link
+ * dev.converge.edge.client.core.DeviceSync#step}.
  */
 @NullMarked
 package dev.converge.edge.client.core;

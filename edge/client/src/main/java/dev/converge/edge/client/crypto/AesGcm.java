@@ -14,7 +14,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * AES-GCM encryption with a random nonce. An encrypted message consists of the nonce, the ciphertext and the authentication tag. Thread-safe.
+ * AES-GCM encryption with a random nonce. An encrypted message consists of the nonce, the
+ * ciphertext and the authentication tag. Thread-safe.
  */
 public final class AesGcm {
   private static final int KEY_BYTES = 32;
@@ -35,17 +36,20 @@ public final class AesGcm {
   }
 
   /**
-   * Creates a key from 32 random bytes. Do not pass a password; derive a key from it with a function such as PBKDF2.
+   * Creates a key from 32 random bytes. Do not pass a password; derive a key from it with a
+   * function such as PBKDF2.
    */
   public static SecretKey key(byte[] bytes) {
     if (bytes.length != KEY_BYTES) {
-      throw new IllegalArgumentException("a key must be " + KEY_BYTES + " bytes, but was " + bytes.length);
+      throw new IllegalArgumentException(
+          "a key must be " + KEY_BYTES + " bytes, but was " + bytes.length);
     }
     return new SecretKeySpec(bytes, "AES");
   }
 
   /**
-   * Encrypts bytes. The context is authenticated as associated data, so decryption requires the same context.
+   * Encrypts bytes. The context is authenticated as associated data, so decryption requires the
+   * same context.
    */
   public static byte[] encrypt(SecretKey key, byte[] plain, List<String> context) {
     try {
@@ -68,7 +72,8 @@ public final class AesGcm {
   }
 
   /**
-   * Decrypts a message. Returns an empty value if the key or the context is wrong, or if the message has been modified.
+   * Decrypts a message. Returns an empty value if the key or the context is wrong, or if the
+   * message has been modified.
    */
   public static Optional<byte[]> decrypt(SecretKey key, byte[] message, List<String> context) {
     if (message.length < OVERHEAD) {

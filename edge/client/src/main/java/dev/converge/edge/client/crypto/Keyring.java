@@ -8,7 +8,8 @@ import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys for end-to-end encrypted fields, by key id. One key encrypts, and all keys decrypt. Immutable.
+ * The keys for end-to-end encrypted fields, by key id. One key encrypts, and all keys decrypt.
+ * Immutable.
  */
 public final class Keyring {
   /** An empty keyring, for a device that uses only the unencrypted fields. */
@@ -25,14 +26,16 @@ public final class Keyring {
   /**
    * Returns a keyring that encrypts with the given AES key.
    *
-   * @param id the key id: 1 to 64 characters of {@code [A-Za-z0-9._-]}, identical on all devices. It is visible to nodes
+   * @param id the key id: 1 to 64 characters of {@code [A-Za-z0-9._-]}, identical on all devices.
+   *     It is visible to nodes
    */
   public static Keyring of(String id, SecretKey key) {
     return new Keyring(id, Map.of()).reading(id, key);
   }
 
   /**
-   * Returns a copy with an additional key that is used only for decryption, such as the previous or next key during a key rotation.
+   * Returns a copy with an additional key that is used only for decryption, such as the previous or
+   * next key during a key rotation.
    */
   public Keyring reading(String id, SecretKey key) {
     if (!id.matches(SealedValue.KEY_ID) || keys.containsKey(id)) {

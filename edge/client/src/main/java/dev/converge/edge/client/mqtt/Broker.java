@@ -44,7 +44,8 @@ public record Broker(
   private static final List<String> OPTIONS =
       List.of("max-packet", "key-store", "key-store-password");
   private static final String FORM =
-      "a broker address must have the format mqtts://user:password@host:8883/prefix," + " with special characters percent-encoded";
+      "a broker address must have the format mqtts://user:password@host:8883/prefix,"
+          + " with special characters percent-encoded";
 
   /** Tells a broker's address from a node's. */
   public static boolean isAddress(String address) {

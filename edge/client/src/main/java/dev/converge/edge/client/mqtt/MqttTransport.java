@@ -59,7 +59,8 @@ public final class MqttTransport implements Transport {
       Class.forName("com.hivemq.client.mqtt.MqttClient");
     } catch (ClassNotFoundException e) {
       throw new IllegalArgumentException(
-          "to sync over MQTT, add com.hivemq:hivemq-mqtt-client to the application's dependencies", e);
+          "to sync over MQTT, add com.hivemq:hivemq-mqtt-client to the application's dependencies",
+          e);
     }
     for (String address : brokers) {
       Broker broker = Broker.parse(address);
@@ -214,7 +215,10 @@ public final class MqttTransport implements Transport {
 
     @Override
     public void unheard(Packet packet) {
-      lost("no gateway is subscribed to " + packet.topic() + "; check converge.edge.mqtt on the nodes");
+      lost(
+          "no gateway is subscribed to "
+              + packet.topic()
+              + "; check converge.edge.mqtt on the nodes");
     }
 
     @Override

@@ -40,7 +40,8 @@ public final class Reassembly {
     }
     Matcher fragment = FRAGMENT.matcher(packet.fragment());
     if (!fragment.matches()) {
-      throw new FrameProblem(Frame.Problem.BAD_FRAME, "the fragment property must be 'NUMBER OFFSET SIZE'", null);
+      throw new FrameProblem(
+          Frame.Problem.BAD_FRAME, "the fragment property must be 'NUMBER OFFSET SIZE'", null);
     }
     long of = Long.parseLong(fragment.group(1));
     int at = Integer.parseInt(fragment.group(2));
@@ -50,7 +51,8 @@ public final class Reassembly {
           Frame.Problem.TOO_LARGE, "a message must be at most " + limit + " bytes", null);
     }
     if (at + payload.length > size) {
-      throw new FrameProblem(Frame.Problem.BAD_FRAME, "a fragment extends beyond the end of its message", null);
+      throw new FrameProblem(
+          Frame.Problem.BAD_FRAME, "a fragment extends beyond the end of its message", null);
     }
     if (of > number) {
       number = of;

@@ -50,7 +50,8 @@ public final class Authorities {
       trust.init(store);
       return trust;
     } catch (IOException | GeneralSecurityException e) {
-      throw new IllegalArgumentException("cannot read the CA certificates in " + file + ": " + e, e);
+      throw new IllegalArgumentException(
+          "cannot read the CA certificates in " + file + ": " + e, e);
     }
   }
 }

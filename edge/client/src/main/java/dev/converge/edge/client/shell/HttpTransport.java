@@ -92,7 +92,8 @@ public final class HttpTransport implements Transport {
       this.gateways.add(gateway.replaceAll("/+$", ""));
     }
     if (gateways.isEmpty()) {
-      throw new IllegalArgumentException("no gateway is configured; specify one, such as http://127.0.0.1:8551");
+      throw new IllegalArgumentException(
+          "no gateway is configured; specify one, such as http://127.0.0.1:8551");
     }
     this.token = token;
     this.tls = authorities == null ? null : Authorities.trusting(authorities);

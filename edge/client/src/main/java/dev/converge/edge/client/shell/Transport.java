@@ -4,7 +4,8 @@ import dev.converge.edge.protocol.Frame;
 import java.util.List;
 
 /**
- * Exchanges messages with gateways. Implementations may lose, duplicate or delay messages. They must be thread-safe and must not block.
+ * Exchanges messages with gateways. Implementations may lose, duplicate or delay messages. They
+ * must be thread-safe and must not block.
  */
 public interface Transport extends AutoCloseable {
   /** Receives transport events. Its methods may be called from any thread. */
@@ -50,7 +51,8 @@ public interface Transport extends AutoCloseable {
   void send(long link, List<Frame> message);
 
   /**
-   * Returns whether a connection delivers its messages to a single gateway, in order and without duplicates.
+   * Returns whether a connection delivers its messages to a single gateway, in order and without
+   * duplicates.
    */
   default boolean keepsOrder(long link) {
     return false;

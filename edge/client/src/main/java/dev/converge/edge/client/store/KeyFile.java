@@ -65,7 +65,9 @@ final class KeyFile {
           "cannot read " + file + ", which is required to decrypt the device's data", e);
     }
     throw new StoreException(
-        file + " is corrupt or was written by a newer version;" + " restore it, or delete its directory to start over",
+        file
+            + " is corrupt or was written by a newer version;"
+            + " restore it, or delete its directory to start over",
         null);
   }
 

@@ -4,7 +4,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to a database file of SQLite 3.18 or later, used by one thread at a time. Parameters are strings, integers or null. Implementations report errors with the exceptions that {@link SqlFailure} creates.
+ * A connection to a database file of SQLite 3.18 or later, used by one thread at a time. Parameters
+ * are strings, integers or null. Implementations report errors with the exceptions that {@link
+ * SqlFailure} creates.
  */
 public interface SqlDatabase extends AutoCloseable {
   /** A result row. Columns are numbered from 1. */

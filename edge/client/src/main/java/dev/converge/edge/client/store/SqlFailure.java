@@ -17,11 +17,11 @@ public enum SqlFailure {
   public StoreException at(File file, Exception cause) {
     return switch (this) {
       case FULL ->
-          new StorageFullException("not enough disk space for " + file + "; free some space", cause);
+          new StorageFullException(
+              "not enough disk space for " + file + "; free some space", cause);
       case LOCKED ->
           new StoreException(
-              file + " is in use by another process; only one client can open it at a time",
-              cause);
+              file + " is in use by another process; only one client can open it at a time", cause);
       case DAMAGED -> new DamagedStoreException(file + " is corrupt: " + cause.getMessage(), cause);
       case OTHER -> new StoreException("cannot use " + file + ": " + cause.getMessage(), cause);
     };

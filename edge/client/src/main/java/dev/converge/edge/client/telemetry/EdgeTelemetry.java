@@ -40,7 +40,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records telemetry readings on a device. Readings are appended to a log on disk and uploaded in segments, and the cluster deduplicates them. Thread-safe.
+ * Records telemetry readings on a device. Readings are appended to a log on disk and uploaded in
+ * segments, and the cluster deduplicates them. Thread-safe.
  *
  * <pre>{@code
  * try (EdgeTelemetry sensor = EdgeTelemetry.open(config, TelemetryOptions.DEFAULT)) {
@@ -79,7 +80,8 @@ public final class EdgeTelemetry implements AutoCloseable {
   }
 
   /**
-   * Opens a client and its telemetry log, and starts uploading. Use this instead of {@link EdgeClient#open}.
+   * Opens a client and its telemetry log, and starts uploading. Use this instead of {@link
+   * EdgeClient#open}.
    */
   public static EdgeTelemetry open(EdgeConfig config, TelemetryOptions options) {
     return open(config, options, EdgeClient::open);
@@ -92,7 +94,8 @@ public final class EdgeTelemetry implements AutoCloseable {
       EdgeConfig config, TelemetryOptions options, Function<EdgeConfig, EdgeClient> opener) {
     File folder = config.folder();
     if (folder == null) {
-      throw new IllegalArgumentException("telemetry requires a data directory; use EdgeConfig.in(folder)");
+      throw new IllegalArgumentException(
+          "telemetry requires a data directory; use EdgeConfig.in(folder)");
     }
     TelemetryOptions timed =
         options.steadyMillis() == TelemetryOptions.DEFAULT.steadyMillis()
@@ -134,18 +137,21 @@ public final class EdgeTelemetry implements AutoCloseable {
   }
 
   /**
-   * Appends a reading. When this method returns, the reading survives a process crash. With {@link EdgeConfig#survivingPowerLoss}, it also survives a power failure.
+   * Appends a reading. When this method returns, the reading survives a process crash. With {@link
+   * EdgeConfig#survivingPowerLoss}, it also survives a power failure.
    *
    * @return the reading with its id, sequence number and timestamp
    * @throws IllegalArgumentException if the reading exceeds a limit of {@link Reading}
-   * @throws StorageFullException if undelivered readings have reached {@link TelemetryOptions#maxBytes}
+   * @throws StorageFullException if undelivered readings have reached {@link
+   *     TelemetryOptions#maxBytes}
    */
   public Reading append(String type, Map<String, ?> fields) {
     return append(type, fields, null);
   }
 
   /**
-   * Appends a reading of a type that {@linkplain ReadingSchemas#trackingIds tracks ids}. The reading is not counted if its id is already active.
+   * Appends a reading of a type that {@linkplain ReadingSchemas#trackingIds tracks ids}. The
+   * reading is not counted if its id is already active.
    */
   public Reading append(String type, Map<String, ?> fields, @Nullable UUID eventId) {
     ObjectNode json = checked(fields);
@@ -166,21 +172,24 @@ public final class EdgeTelemetry implements AutoCloseable {
   }
 
   /**
-   * Removes an id from the set of active ids, without contacting the cluster, and returns whether it was active. The reading itself is retained.
+   * Removes an id from the set of active ids, without contacting the cluster, and returns whether
+   * it was active. The reading itself is retained.
    */
   public boolean remove(UUID eventId) {
     return onDisk(() -> log.remove(eventId));
   }
 
   /**
-   * Returns the ids that were added to this log and have not been removed locally or in the cluster.
+   * Returns the ids that were added to this log and have not been removed locally or in the
+   * cluster.
    */
   public Set<UUID> activeIds() {
     return log.activeIds();
   }
 
   /**
-   * Returns up to {@code limit} retained entries after a sequence number, including tombstones, migrated to the current schema.
+   * Returns up to {@code limit} retained entries after a sequence number, including tombstones,
+   * migrated to the current schema.
    */
   public List<Reading> since(long sequence, int limit) {
     return onDisk(() -> log.since(sequence, limit)).stream()
@@ -189,14 +198,16 @@ public final class EdgeTelemetry implements AutoCloseable {
   }
 
   /**
-   * Returns the latest reading of a type, migrated to the current schema, even if its segment has been deleted.
+   * Returns the latest reading of a type, migrated to the current schema, even if its segment has
+   * been deleted.
    */
   public Optional<Reading> latest(String type) {
     return log.latest(type).map(migrator::migrate);
   }
 
   /**
-   * Seals the open segment so that it is uploaded. The future completes when all readings appended so far have been delivered, and fails if this instance is closed first.
+   * Seals the open segment so that it is uploaded. The future completes when all readings appended
+   * so far have been delivered, and fails if this instance is closed first.
    */
   public CompletableFuture<Void> flush() {
     CompletableFuture<Void> done = new CompletableFuture<>();

@@ -105,7 +105,9 @@ final class TelemetryLog implements Closeable {
     Set<UUID> active = summary.activeIds();
     if (isTracked && active.size() >= TelemetrySummary.MAX_IDS && !active.contains(eventId)) {
       throw new IllegalStateException(
-          "a device can have at most " + TelemetrySummary.MAX_IDS + " active ids; remove some first");
+          "a device can have at most "
+              + TelemetrySummary.MAX_IDS
+              + " active ids; remove some first");
     }
     return write(isTracked ? Reading.Kind.ADD : Reading.Kind.PLAIN, eventId, type, fields);
   }

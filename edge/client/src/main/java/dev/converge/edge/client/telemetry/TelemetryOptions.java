@@ -21,7 +21,8 @@ import java.util.function.LongSupplier;
  * @param segmentAge the time after which a segment is sealed for upload even if it is not full
  * @param snapshotInterval the interval between snapshots, which bounds the replay work at startup
  * @param retention how long delivered segments are retained, measured from when they were sealed
- * @param maxBytes the disk quota for segments; delivered segments are deleted early to stay within it
+ * @param maxBytes the disk quota for segments; delivered segments are deleted early to stay within
+ *     it
  * @param schemas the schemas of the reading types
  * @param wallMillis the device's wall clock
  * @param steadyMillis a monotonic clock
@@ -35,7 +36,8 @@ public record TelemetryOptions(
     LongSupplier wallMillis,
     LongSupplier steadyMillis) {
   /**
-   * The defaults: a segment age of 60 seconds, a snapshot every 5 minutes, 30 days of retention, a quota of 256 MiB, and the platform's clocks.
+   * The defaults: a segment age of 60 seconds, a snapshot every 5 minutes, 30 days of retention, a
+   * quota of 256 MiB, and the platform's clocks.
    */
   public static final TelemetryOptions DEFAULT =
       new TelemetryOptions(
@@ -51,7 +53,8 @@ public record TelemetryOptions(
   public TelemetryOptions {
     if (segmentAge.toMillis() < 1 || snapshotInterval.toMillis() < 1 || retention.toMillis() < 0) {
       throw new IllegalArgumentException(
-          "segmentAge and snapshotInterval must be at least 1 ms," + " and retention must not be negative");
+          "segmentAge and snapshotInterval must be at least 1 ms,"
+              + " and retention must not be negative");
     }
     if (maxBytes < Segment.MAX_BYTES) {
       throw new IllegalArgumentException("maxBytes must be at least " + Segment.MAX_BYTES);
@@ -101,7 +104,8 @@ public record TelemetryOptions(
   }
 
   /**
-   * Returns a copy with the retention period of delivered segments and the disk quota for all segments.
+   * Returns a copy with the retention period of delivered segments and the disk quota for all
+   * segments.
    */
   public TelemetryOptions retention(Duration age, long bytes) {
     return with(
@@ -117,7 +121,9 @@ public record TelemetryOptions(
   }
 
   /**
-   * Returns a copy with the given clocks. On a device that sleeps, the monotonic clock must keep running during sleep. The default is the monotonic clock of the {@link dev.converge.edge.client.Platform}.
+   * Returns a copy with the given clocks. On a device that sleeps, the monotonic clock must keep
+   * running during sleep. The default is the monotonic clock of the {@link
+   * dev.converge.edge.client.Platform}.
    */
   public TelemetryOptions clocks(LongSupplier wall, LongSupplier steady) {
     return with(

@@ -1,5 +1,6 @@
 /**
- * A durable log of telemetry readings on a device, and its upload to the cluster. Start with {@link dev.converge.edge.client.telemetry.EdgeTelemetry}.
+ * A durable log of telemetry readings on a device, and its upload to the cluster. Start with {@link
+ * dev.converge.edge.client.telemetry.EdgeTelemetry}.
  */
 @NullMarked
 package dev.converge.edge.client.telemetry;

@@ -246,7 +246,11 @@ public final class EngineView<C, E, S> {
     int form = confirmed.form();
     if (codec == null || state == null || form == 0 || confirmed.version() == null) {
       throw new WireException(
-          "the state of " + confirmed.type() + "/" + confirmed.id() + " is not in the format of its state codec",
+          "the state of "
+              + confirmed.type()
+              + "/"
+              + confirmed.id()
+              + " is not in the format of its state codec",
           null);
     }
     byte[] bytes;

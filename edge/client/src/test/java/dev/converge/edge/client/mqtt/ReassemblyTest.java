@@ -54,6 +54,7 @@ class ReassemblyTest {
         .hasMessageContaining("at most 5000 bytes");
     assertThatThrownBy(() -> reassembly.add(new Packet("t", "l", "", "", "1 0 2", new byte[3])))
         .hasMessageContaining("beyond the end of its message");
-    assertThatThrownBy(() -> message(1).split(1, 100)).hasMessageContaining("too small for the topic");
+    assertThatThrownBy(() -> message(1).split(1, 100))
+        .hasMessageContaining("too small for the topic");
   }
 }

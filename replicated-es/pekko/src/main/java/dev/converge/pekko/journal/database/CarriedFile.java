@@ -202,7 +202,10 @@ public final class CarriedFile {
       }
     }
     long free = Files.getFileStore(folder).getUsableSpace();
-    LOG.info("the migration needs about {} MB of disk space; {} MB are free", needed / MEGABYTE, free / MEGABYTE);
+    LOG.info(
+        "the migration needs about {} MB of disk space; {} MB are free",
+        needed / MEGABYTE,
+        free / MEGABYTE);
     if (free < needed) {
       throw new IOException(
           "the migration needs about "

@@ -115,8 +115,9 @@ final class ScrubPass implements AutoCloseable {
       // The writer would write its cached copies of the pages back.
       writer.execute("PRAGMA shrink_memory");
     }
-    LOG.warn("The database was created by another program; writes are paused while it"
-        + " is rebuilt once");
+    LOG.warn(
+        "The database was created by another program; writes are paused while it"
+            + " is rebuilt once");
     writer.execute("PRAGMA auto_vacuum = INCREMENTAL");
     writer.execute("VACUUM");
     return true;

@@ -56,9 +56,8 @@ public final class DependencyCodec {
         entries.put(replica, in.readNatural());
       }
     } catch (DecodingException e) {
-      throw new IllegalArgumentException("a version vector of "
-          + bytes.length
-          + " bytes is truncated", e);
+      throw new IllegalArgumentException(
+          "a version vector of " + bytes.length + " bytes is truncated", e);
     }
     lastVector = VersionVector.of(entries);
     lastBytes = bytes;

@@ -47,9 +47,8 @@ public record EntryForm(String key, RowKind kind, byte[] payload) {
       case JOIN -> new LogEntry.Join(payload);
       case FLOOR -> new LogEntry.Floor(vector(payload));
       case PLAIN ->
-          throw new IllegalArgumentException("a message of "
-              + key
-              + " belongs to no replica's log");
+          throw new IllegalArgumentException(
+              "a message of " + key + " belongs to no replica's log");
     };
   }
 
@@ -67,9 +66,8 @@ public record EntryForm(String key, RowKind kind, byte[] payload) {
         entries.put(ReplicaId.parse(in.readString()), in.readLong());
       }
     } catch (DecodingException e) {
-      throw new IllegalArgumentException("a floor record of "
-          + bytes.length
-          + " bytes is truncated", e);
+      throw new IllegalArgumentException(
+          "a floor record of " + bytes.length + " bytes is truncated", e);
     }
     return VersionVector.of(entries);
   }

@@ -28,7 +28,6 @@ public enum RowKind {
         return kind;
       }
     }
-    throw new IllegalArgumentException(
-        "unknown row kind " + code + "; upgrade this node");
+    throw new IllegalArgumentException("unknown row kind " + code + "; upgrade this node");
   }
 }
