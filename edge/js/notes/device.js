@@ -25,8 +25,7 @@ function summary(client) {
 function problem(client) {
   const { phase, code, error = '', types = TYPES } = client.status;
   const missing = TYPES.filter((type) => !types.includes(type));
-  if (missing.includes('memo'))
-    return 'Notes cannot sync. Set converge.documents.memo.resolver = manual on the node.';
+  if (missing.includes('memo')) return 'Notes cannot sync. Set converge.documents.memo.resolver = manual on the node.';
   if (missing.length) return `Notes cannot sync. Add ${missing.join(', ')} to converge.entities.crdt-types.`;
   if (code === 'unauthenticated') return 'Notes cannot sync until you sign in to the console of this node.';
   if (code === 'offline' || code === 'timeout') return 'No node is reachable. Edits will sync after reconnecting.';

@@ -28,8 +28,7 @@ class ManualTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final Path DOCS = ROOT.resolve("docs");
   private static final Path INDEX = DOCS.resolve("README.md");
-  private static final Path CONFIGURATION = DOCS.resolve("configuration.md");
-  private static final Set<Path> GENERATED = Set.of(CONFIGURATION, DOCS.resolve("cli.md"));
+  private static final Set<Path> GENERATED = Set.of(DOCS.resolve("configuration.md"), DOCS.resolve("configuration-security.md"), DOCS.resolve("cli.md"));
   private static final Set<String> SKIPPED_DIRECTORIES =
       Set.of(".git", ".idea", "data", "node_modules", "target");
 
@@ -131,10 +130,7 @@ class ManualTest {
       if (!GENERATED.contains(page)) {
         total += words;
       }
-      // The configuration reference has a row for every setting, and is searched as one page.
-      if (!page.equals(CONFIGURATION)) {
-        assertThat(words).as("words in %s", ROOT.relativize(page)).isLessThanOrEqualTo(3_000L);
-      }
+      assertThat(words).as("words in %s", ROOT.relativize(page)).isLessThanOrEqualTo(3_000L);
     }
     assertThat(total).as("words in docs, without generated pages").isLessThanOrEqualTo(45_000L);
     assertThat(words(ROOT.resolve("README.md")))

@@ -122,7 +122,7 @@ class CommandLineTest {
     assertThat(err.toString()).contains("has the unknown entity type 'nothing'");
     Files.writeString(file, "x");
     assertThat(run("replay", file.toString())).isEqualTo(1);
-    assertThat(err.toString()).contains("line 1 is not JSON");
+    assertThat(err.toString()).contains("line 1: invalid JSON");
     assertThat(run("replay", folder.resolve("none").toString())).isEqualTo(1);
     assertThat(err.toString()).contains("Cannot read");
     assertThat(run("replay")).isEqualTo(2);

@@ -20,7 +20,7 @@ final class ConfigurationPage {
       A node is configured with a file in HOCON, a superset of JSON. The file needs only the settings that differ from the
       defaults on this page. [`config/local`](../config/local) contains three examples. Keys outside `converge`, such as
       `pekko.loglevel`, are passed through unchanged. Any setting can be overridden with a JVM system property, such as
-      `-Dconverge.http.port=9001`.
+      `-Dconverge.http.port=9001`. [Security settings](configuration-security.md) have their own page.
 
       To validate a file without starting a node:
 
@@ -31,6 +31,16 @@ final class ConfigurationPage {
       In the tables, `NAME` is a name that you choose and `[]` is an entry of a list. Sizes are written like `64 KiB`, and
       durations like `500ms`, `10s` or `7d` (`m` means minutes). A duration that controls data deletion must have a unit. Any
       other duration without a unit is read as milliseconds and causes a warning. A path may start with `~/`.
+      """;
+
+  private static final String SECURITY_HEAD =
+      """
+      # Security settings
+
+      <!-- Generated from reference-converge.conf by ConfigurationPageTest. Do not edit. -->
+
+      [Security](security.md) and [identity providers](identity-providers.md) explain how to use these settings.
+      [Configuration](configuration.md) describes the file format and all other settings.
       """;
 
   /** The settings that the loader does not read. */
@@ -95,14 +105,25 @@ final class ConfigurationPage {
   }
 
   /**
-   * Returns the page.
+   * Returns the pages by file name.
    *
    * @param reference the text of {@code reference-converge.conf}
    */
-  static String of(String reference, Map<String, KnownKeys.Rule> rules) {
+  static Map<String, String> of(String reference, Map<String, KnownKeys.Rule> rules) {
     ConfigurationPage page = new ConfigurationPage(rules);
     reference.lines().map(String::strip).forEach(page::read);
-    return page.text();
+    String all = page.text();
+    Matcher security =
+        Pattern.compile("(?s)\n## `converge\\.security`.*?(?=\n## (?!`converge\\.security))")
+            .matcher(all);
+    if (!security.find()) {
+      throw new IllegalStateException("reference-converge.conf has no security section");
+    }
+    return Map.of(
+        "configuration.md",
+        all.replace(security.group(), ""),
+        "configuration-security.md",
+        SECURITY_HEAD + security.group());
   }
 
   private String at(String key) {

@@ -123,7 +123,7 @@ class StoreContractTest extends HttpContract {
     String of = "{'type':'boundedcounter',";
     assertThat(one.post(stock, of + "'op':'increment','by':10}").status()).isEqualTo(200);
     nodes.await("node-2 has it", () -> two.get(stock).body().path("value").asInt() == 10);
-    assertProblem(two.post(stock, of + "'op':'decrement'}"), 422, "rights to 0, not to 1");
+    assertProblem(two.post(stock, of + "'op':'decrement'}"), 422, "rights to 0, but needs 1");
     assertProblem(one.post(stock, of + "'op':'decrement','by':11}"), 422, "rights to 10");
     assertField(one.post(stock, of + "'op':'transfer','to':'node-1'}"), "to");
     assertField(one.post(stock, of + "'op':'transfer','to':'no name!'}"), "to");
@@ -131,7 +131,8 @@ class StoreContractTest extends HttpContract {
     nodes.await(
         "node-2 can use what it was given",
         () -> two.post(stock, of + "'op':'decrement','by':3}").status() == 200);
-    assertProblem(two.post(stock, of + "'op':'decrement','by':2}"), 422, "rights to 1, not to 2");
+    assertProblem(
+        two.post(stock, of + "'op':'decrement','by':2}"), 422, "rights to 1, but needs 2");
     assertThat(one.post(stock, of + "'op':'decrement','by':6}").status()).isEqualTo(200);
     for (Http node : List.of(one, two, three)) {
       nodes.await("1 is left", () -> node.get(stock).body().path("value").asInt() == 1);

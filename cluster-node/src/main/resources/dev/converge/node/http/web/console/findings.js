@@ -73,8 +73,7 @@ function* ofNode(name, { ready, notReady, replicas, alarms, peers, certificateEx
     // Nodes of an older version name no cause.
     yield fault(`${name} rejects commands`, replicas.refusesWrites, manual);
   } else if (!ready) yield warning(`${name} is not ready`, 'It is starting or stopping.', manual);
-  if (replicas?.notes.length)
-    yield warning(`${name} reports a replica set warning`, replicas.notes.join('; '), manual);
+  if (replicas?.notes.length) yield warning(`${name} reports a replica set warning`, replicas.notes.join('; '), manual);
   for (const { node, clockSkewMillis: skew } of peers.filter((peer) => peer.clockOff)) {
     const title = `The clock of ${node} is ${skew > 0 ? 'ahead of' : 'behind'} ${name}`;
     yield warning(title, `The clock skew is ${duration(Math.abs(skew))}.`, 'troubleshooting.html#clocks-are-skewed');
