@@ -27,6 +27,7 @@ record Allowance(CallerLimits limits, String caller) {
   private static final String REMOTE = "remote ";
 
   private static final String SCAN = "scan ";
+  private static final String SCRAPE = "scrape ";
   private static final String OTHER = "other ";
   private static final String CODEC = "codec ";
   private static final String SUBSCRIBE = "subscribe ";
@@ -45,6 +46,8 @@ record Allowance(CallerLimits limits, String caller) {
       Router.Route route, Call call, int size, Supplier<CompletionStage<HttpResponse>> handler) {
     return switch (route.workload()) {
       case VITAL, OPERATOR -> handler.get();
+      case METRICS ->
+          limits.turns().run(SCRAPE + caller, CallerTurns.LARGE, null, handler, response -> 0);
       case SYNC -> decode(call.body(), MAX_WAIT, handler).thenCompose(Function.identity());
       case ENTITY_SCAN, JOURNAL_SCAN -> inTurn(SCAN, CallerTurns.LARGE, size, handler);
       case ENTITY, STORE -> inTurn(mayWait(call) ? REMOTE : DATA, size, size, handler);

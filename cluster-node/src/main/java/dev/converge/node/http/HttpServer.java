@@ -210,7 +210,7 @@ public final class HttpServer {
     Router.Route route = match.route();
     Allowance allowance = callers.allowance(Rates.caller(request, who));
     visit.allowance = allowance;
-    visit.isExempt = route.workload() == Workload.VITAL;
+    visit.isExempt = route.workload().isNeverRefused();
     connections.used(allowance.caller(), 1);
     try {
       if (!visit.isExempt) {

@@ -1,11 +1,11 @@
 package dev.converge.node.http;
 
-import java.util.List;
-
 /** The kind of work that a route causes, which decides the limits that apply to it. */
 enum Workload {
-  /** Health checks, metrics and the requests of other nodes; never refused or delayed. */
+  /** Health checks and the requests of other nodes; never refused or delayed. */
   VITAL,
+  /** Scrapes; never refused, but expensive enough to wait behind the caller's other scrapes. */
+  METRICS,
   /** Administration, which must work while the node is overloaded. */
   OPERATOR,
   /** Messages of devices; the gateway limits them within the sync protocol. */
@@ -21,12 +21,12 @@ enum Workload {
   /** Status, documentation and pages. */
   OTHER;
 
-  private static final List<String> PROBES =
-      List.of("/health/live", "/health/ready", MetricsRoutes.PATH);
-
   static Workload of(String pattern, Access access) {
-    if (access == Access.NODE || PROBES.contains(pattern)) {
+    if (access == Access.NODE || pattern.startsWith("/health/")) {
       return VITAL;
+    }
+    if (pattern.equals(MetricsRoutes.PATH)) {
+      return METRICS;
     }
     if (access == Access.OPERATE) {
       return OPERATOR;
@@ -41,6 +41,11 @@ enum Workload {
       return pattern.equals("/v1/conflicts") || pattern.endsWith("/history") ? ENTITY_SCAN : ENTITY;
     }
     return pattern.startsWith("/v1/data") ? STORE : OTHER;
+  }
+
+  /** Returns whether the request is served however overloaded the node is. */
+  boolean isNeverRefused() {
+    return this == VITAL || this == METRICS;
   }
 
   /** Returns whether the work queues at entities or the store. */

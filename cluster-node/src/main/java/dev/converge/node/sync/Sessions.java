@@ -60,6 +60,24 @@ final class Sessions {
   /** The estimated heap of the open sessions: their last measure, and the hellos since. */
   private long bytes;
 
+  private volatile @Nullable FailedSearch failedSearch;
+
+  /**
+   * A search for room that found none. It visits every session, so a flood of hellos must not
+   * repeat it for each.
+   *
+   * @param caller the only caller for whom there is no room; null if there is none for anyone
+   */
+  private record FailedSearch(long time, @Nullable String caller) {
+    private static final long VALID_MILLIS = 250;
+
+    boolean appliesTo(Principal who, long now) {
+      return now >= time
+          && now - time < VALID_MILLIS
+          && (caller == null || caller.equals(who.name()));
+    }
+  }
+
   Sessions(String node, int most, GatewayMemory memory, Rooms rooms, IntConsumer count) {
     this.node = node;
     this.most = most;
@@ -114,6 +132,10 @@ final class Sessions {
     if (reserve(more, replaced)) {
       return true;
     }
+    FailedSearch last = failedSearch;
+    if (last != null && last.appliesTo(who, now)) {
+      return false;
+    }
     for (OpenSession session : all()) {
       if (!session.activity().isOnline(now)) {
         end(session, UNKNOWN);
@@ -126,6 +148,7 @@ final class Sessions {
     long share = largest.stream().mapToLong(OpenSession::bytes).sum();
     for (OpenSession session : largest) {
       if (share <= capacity / 2 || session.who().name().equals(who.name())) {
+        failedSearch = new FailedSearch(now, share <= capacity / 2 ? null : who.name());
         return false;
       }
       share -= session.bytes();

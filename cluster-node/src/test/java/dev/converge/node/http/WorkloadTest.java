@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WorkloadTest {
   @ParameterizedTest
   @CsvSource({
-    "/metrics, READ, VITAL",
+    "/metrics, READ, METRICS",
     "/health/ready, OPEN, VITAL",
     "/v1/internal/topology, NODE, VITAL",
     "/v1/entities/{type}/{id}/erase, OPERATE, OPERATOR",
