@@ -39,8 +39,6 @@ final class AdmissionControl {
    */
   private static final int FEW_CALLERS = 64;
 
-  private static final String STORE = "/v1/data";
-
   private final Backlog backlog;
   private final QueueLimit queue;
   private final boolean limitsQueueTime;
@@ -91,7 +89,7 @@ final class AdmissionControl {
     inFlight.incrementAndGet();
     inFlightByCaller.add(caller, 1);
     metrics.admitted();
-    if (workload != Workload.STORE) {
+    if (workload == Workload.ENTITY || workload == Workload.ENTITY_SCAN) {
       return new Ticket(Kind.ENTITY, caller);
     }
     return new Ticket(
@@ -102,8 +100,7 @@ final class AdmissionControl {
   /** Streams have limits of their own, and a browser does not reopen one that was refused. */
   private static boolean isStream(HttpRequest request, Router.Route route) {
     return route.pattern().endsWith("/changes")
-        || (route.pattern().equals(STORE)
-            && route.method().equals("GET")
+        || (route.workload() == Workload.STORE_SCAN
             && request
                 .getHeader("Accept")
                 .filter(accept -> Accept.prefers(accept.value(), "text/event-stream"))

@@ -49,7 +49,7 @@ record Allowance(CallerLimits limits, String caller) {
       case METRICS ->
           limits.turns().run(SCRAPE + caller, CallerTurns.LARGE, null, handler, response -> 0);
       case SYNC -> decode(call.body(), MAX_WAIT, handler).thenCompose(Function.identity());
-      case ENTITY_SCAN, JOURNAL_SCAN -> inTurn(SCAN, CallerTurns.LARGE, size, handler);
+      case ENTITY_SCAN, STORE_SCAN, JOURNAL_SCAN -> inTurn(SCAN, CallerTurns.LARGE, size, handler);
       case ENTITY, STORE -> inTurn(mayWait(call) ? REMOTE : DATA, size, size, handler);
       case OTHER -> inTurn(OTHER, size, size, handler);
     };

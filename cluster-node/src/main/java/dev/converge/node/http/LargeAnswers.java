@@ -20,14 +20,16 @@ final class LargeAnswers {
   /**
    * Returns a response with all of {@code document}. Fails with a {@link Problem} 429 if it does
    * not fit the caller's {@link Outflow}.
+   *
+   * @param heap the bytes that the document holds before it is rendered
    */
-  static CompletionStage<HttpResponse> of(Call call, LazyJson document) {
+  static CompletionStage<HttpResponse> of(Call call, LazyJson document, long heap) {
     return document.fits(WHOLE)
         ? CompletableFuture.completedFuture(Answers.json(document.tree()))
-        : call.allowance().render(() -> inPieces(call, document));
+        : call.allowance().render(() -> inPieces(call, document, heap));
   }
 
-  private static HttpResponse inPieces(Call call, LazyJson document) {
+  private static HttpResponse inPieces(Call call, LazyJson document, long heap) {
     boolean isNumbersAsText = NumbersAsText.isWanted(call);
     DocumentId id = DocumentId.of(document, isNumbersAsText);
     return HttpResponse.create()
@@ -36,6 +38,6 @@ final class LargeAnswers {
             HttpEntities.create(
                 ContentTypes.APPLICATION_JSON,
                 id.length(),
-                call.allowance().outflow().body(document, isNumbersAsText, id.length())));
+                call.allowance().outflow().body(document, isNumbersAsText, id.length(), heap)));
   }
 }

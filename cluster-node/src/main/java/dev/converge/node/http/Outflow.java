@@ -45,8 +45,9 @@ final class Outflow {
   }
 
   /** Returns the body of a response that is rendered as the client reads it. */
-  Source<ByteString, NotUsed> body(LazyJson document, boolean isNumbersAsText, long length) {
-    return body(length / LAZY_RATIO, pieces(document, isNumbersAsText));
+  Source<ByteString, NotUsed> body(
+      LazyJson document, boolean isNumbersAsText, long length, long heap) {
+    return body(heap + length / LAZY_RATIO, pieces(document, isNumbersAsText));
   }
 
   /** Counts a body only once it is being sent, as that of a HEAD or a 304 never is. */

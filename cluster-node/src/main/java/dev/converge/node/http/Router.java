@@ -41,7 +41,7 @@ final class Router {
       boolean showsValues,
       Workload workload) {
     Route(String method, String pattern, Access access, Handler handler, boolean showsValues) {
-      this(method, pattern, access, handler, showsValues, Workload.of(pattern, access));
+      this(method, pattern, access, handler, showsValues, Workload.of(method, pattern, access));
     }
   }
 

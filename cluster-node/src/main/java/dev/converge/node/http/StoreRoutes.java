@@ -28,6 +28,9 @@ final class StoreRoutes {
   /** A page with values ends before the one that would go beyond this, unless it is the first. */
   private static final int MAX_PAGE_CHARS = 4 << 20;
 
+  /** The heap of a listed entry, without its value, which the store holds anyway. */
+  private static final long ENTRY_BYTES = 80;
+
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(2);
 
   private final DistributedData store;
@@ -103,7 +106,7 @@ final class StoreRoutes {
 
   private static CompletionStage<HttpResponse> answer(
       Call call, String key, Optional<Entry> entry) {
-    return LargeAnswers.of(call, shown(entry.orElseThrow(() -> StoreProblems.noKey(key))));
+    return LargeAnswers.of(call, shown(entry.orElseThrow(() -> StoreProblems.noKey(key))), 0);
   }
 
   /** Streams changes; the first value covers the client's session, if it sent one. */
@@ -134,22 +137,32 @@ final class StoreRoutes {
         entries.addAll(store.keys(part, call.query("after", ""), limit - entries.size()));
       }
     }
-    List<LazyJson> keys = new ArrayList<>();
-    long left = MAX_PAGE_CHARS;
-    for (Entry entry : entries) {
-      LazyJson shown = values ? StoreChanges.shown(entry) : LazyJson.of(named(entry));
-      left -= values ? shown.size(left) : 0;
-      if (left < 0 && !keys.isEmpty()) {
-        break;
-      }
-      keys.add(shown);
-    }
-    boolean isLast = keys.size() == entries.size() && entries.size() < limit;
-    JsonNode next = isLast ? NullNode.instance : Json.text(entries.get(keys.size() - 1).key());
+    List<Entry> page = values ? fitting(entries) : entries;
+    boolean isLast = page.size() == entries.size() && entries.size() < limit;
+    JsonNode next = isLast ? NullNode.instance : Json.text(page.get(page.size() - 1).key());
     Map<String, LazyJson> body = new LinkedHashMap<>();
-    body.put("keys", LazyJson.array(keys, null, key -> key));
+    // Each form is made when it is written, as it takes several times the heap of its entry.
+    body.put(
+        "keys",
+        LazyJson.array(page, null, entry -> values ? StoreChanges.shown(entry) : listed(entry)));
     body.put("next", LazyJson.of(next));
-    return LargeAnswers.of(call, LazyJson.object(body));
+    return LargeAnswers.of(call, LazyJson.object(body), ENTRY_BYTES * entries.size());
+  }
+
+  /** Returns the first entries whose values fit a page; at least one. */
+  private static List<Entry> fitting(List<Entry> entries) {
+    long left = MAX_PAGE_CHARS;
+    for (int i = 0; i < entries.size(); i++) {
+      left -= StoreChanges.shown(entries.get(i)).size(left);
+      if (left < 0) {
+        return entries.subList(0, Math.max(1, i));
+      }
+    }
+    return entries;
+  }
+
+  private static LazyJson listed(Entry entry) {
+    return LazyJson.of(entry.key().length() + entry.type().length() + 20L, () -> named(entry));
   }
 
   private static ObjectNode named(Entry entry) {

@@ -16,12 +16,14 @@ enum Workload {
   ENTITY_SCAN,
   /** Operations and reads of the store. */
   STORE,
+  /** Lists of keys, which hold a page of entries until it is rendered. */
+  STORE_SCAN,
   /** Reads of the feed and of telemetry, which bypass entities. */
   JOURNAL_SCAN,
   /** Status, documentation and pages. */
   OTHER;
 
-  static Workload of(String pattern, Access access) {
+  static Workload of(String method, String pattern, Access access) {
     if (access == Access.NODE || pattern.startsWith("/health/")) {
       return VITAL;
     }
@@ -40,6 +42,9 @@ enum Workload {
     if (pattern.startsWith("/v1/entities") || pattern.startsWith("/v1/conflicts")) {
       return pattern.equals("/v1/conflicts") || pattern.endsWith("/history") ? ENTITY_SCAN : ENTITY;
     }
+    if (pattern.equals("/v1/data") && method.equals("GET")) {
+      return STORE_SCAN;
+    }
     return pattern.startsWith("/v1/data") ? STORE : OTHER;
   }
 
@@ -50,6 +55,6 @@ enum Workload {
 
   /** Returns whether the work queues at entities or the store. */
   boolean isForData() {
-    return this == ENTITY || this == ENTITY_SCAN || this == STORE;
+    return this == ENTITY || this == ENTITY_SCAN || this == STORE || this == STORE_SCAN;
   }
 }

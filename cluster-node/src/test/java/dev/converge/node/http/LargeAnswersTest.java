@@ -54,7 +54,7 @@ class LargeAnswersTest {
   }
 
   private HttpResponse get(LazyJson document) {
-    return LargeAnswers.of(call(Map.of()), document).toCompletableFuture().join();
+    return LargeAnswers.of(call(Map.of()), document, 0).toCompletableFuture().join();
   }
 
   private String body(HttpResponse response) throws Exception {
@@ -83,7 +83,7 @@ class LargeAnswersTest {
     assertThat(body(response))
         .isEqualTo(new String(whole, java.nio.charset.StandardCharsets.UTF_8));
     Call asTexts = call(Map.of("numbers", "text"));
-    Router.Handler route = call -> LargeAnswers.of(call, document);
+    Router.Handler route = call -> LargeAnswers.of(call, document, 0);
     assertThat(body(NumbersAsText.answer(asTexts, route).toCompletableFuture().join()))
         .startsWith("[\"1234567\",\"1234567\",");
   }

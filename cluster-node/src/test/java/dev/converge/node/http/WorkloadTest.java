@@ -16,11 +16,12 @@ class WorkloadTest {
     "/v1/entities/{type}/{id}/history, READ, ENTITY_SCAN",
     "/v1/conflicts, READ, ENTITY_SCAN",
     "/v1/data/{key}, WRITE, STORE",
+    "/v1/data, READ, STORE_SCAN",
     "/v1/feed, READ, JOURNAL_SCAN",
     "/v1/sync, READ, SYNC",
     "/v1/status, READ, OTHER"
   })
   void aRouteHasOneWorkload(String pattern, Access access, Workload expected) {
-    assertThat(Workload.of(pattern, access)).isEqualTo(expected);
+    assertThat(Workload.of("GET", pattern, access)).isEqualTo(expected);
   }
 }
