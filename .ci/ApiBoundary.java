@@ -113,7 +113,7 @@ final class ApiBoundary {
             problems.add(
                 "the record "
                     + name
-                    + " has other components than in the last release; use a builder or a new"
+                    + " has changed components since the last release; use a builder or a new"
                     + " type");
           }
         });

@@ -153,7 +153,7 @@ public final class FootprintReport {
     step("GET of the set", () -> read("set"));
     step("the set deleted", () -> send("DELETE", "/v1/data/set", ""));
     step("up to " + values + " texts at the limit written", () -> write(values));
-    System.err.println("  " + texts + " texts are whole");
+    System.err.println("  " + texts + " texts are complete");
     step("GET of each", this::readAll);
     step("restart", this::restart);
     step("GET of each", this::readAll);

@@ -62,7 +62,7 @@ final class HttpConnection implements AutoCloseable {
       if (lower.startsWith(LENGTH)) {
         length = Integer.parseInt(lower.substring(LENGTH.length()).strip());
       } else if (lower.startsWith("transfer-encoding:")) {
-        throw new IOException("an answer in chunks, which this does not read: " + header);
+        throw new IOException("chunked responses are not supported: " + header);
       }
     }
     in.skipNBytes(length);

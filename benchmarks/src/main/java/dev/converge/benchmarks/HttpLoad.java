@@ -94,7 +94,7 @@ final class HttpLoad {
       Arrays.sort(micros);
       return new Outcome(micros, parts.stream().mapToLong(Part::failed).sum(), nanos);
     } catch (ExecutionException e) {
-      throw new IOException("the load broke off: " + e.getCause(), e);
+      throw new IOException("load generation failed: " + e.getCause(), e);
     } finally {
       for (HttpConnection connection : open) {
         connection.close();

@@ -87,7 +87,7 @@ public final class SequenceReport {
   private static void storage(PrintStream out, String name, Text text) {
     byte[] bytes = Text.codec().encode(text);
     if (!Text.codec().decode(bytes).equals(text)) {
-      throw new IllegalStateException(name + " does not come back equal");
+      throw new IllegalStateException(name + " differs after encoding and decoding");
     }
     double encode = SequenceClock.median(40, RUNS, () -> Text.codec().encode(text));
     double load = SequenceClock.median(40, RUNS, () -> Text.codec().decode(bytes));

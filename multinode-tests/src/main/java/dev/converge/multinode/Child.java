@@ -166,7 +166,7 @@ final class Child {
     CompletableFuture<FromChild.Answer> answer = new CompletableFuture<>();
     open.put(id, answer);
     if (!process.isAlive()) {
-      answer.completeExceptionally(new IllegalStateException(name + " does not run"));
+      answer.completeExceptionally(new IllegalStateException(name + " is not running"));
     } else {
       tell(new ToChild.Call(id, task));
     }

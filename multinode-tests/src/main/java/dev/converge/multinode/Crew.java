@@ -79,7 +79,7 @@ final class Crew {
   private void endedByItself(Child child, int exitCode) {
     failed.completeExceptionally(
         new NodeFailure(
-            child.name() + " ended by itself with exit code " + exitCode + tail(child.name()),
+            child.name() + " exited unexpectedly with code " + exitCode + tail(child.name()),
             null));
   }
 
@@ -115,7 +115,7 @@ final class Crew {
     Child child = children.get(name);
     if (child == null || !child.isAlive()) {
       requireHealthy();
-      throw new IllegalStateException(name + " does not run; start it first");
+      throw new IllegalStateException(name + " is not running; start it first");
     }
     return child;
   }
@@ -176,7 +176,7 @@ final class Crew {
           child.call(id, bytes).thenAccept(answer -> results.put(child.name(), result(answer))));
     }
     try {
-      await(answers, "has not come back from a task", limit);
+      await(answers, "did not complete a task", limit);
     } finally {
       own.forEach(runs::remove);
     }
@@ -250,7 +250,7 @@ final class Crew {
       CompletableFuture.anyOf(failed, first).get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("Interrupted while nodes were at work", e);
+      throw new IllegalStateException("Interrupted while waiting for nodes", e);
     } catch (TimeoutException e) {
       throw hanging(answers, late, limit);
     } catch (ExecutionException e) {
@@ -320,7 +320,7 @@ final class Crew {
             },
             START_LIMIT);
       } catch (NodeFailure | IllegalStateException e) {
-        log.line(one.get().name(), "There will be no archive of classes: " + e.getMessage());
+        log.line(one.get().name(), "Cannot create the class archive: " + e.getMessage());
       }
     }
   }

@@ -42,7 +42,7 @@ public record Layout(
     startedLater = Set.copyOf(startedLater);
     jvmFlags = List.copyOf(jvmFlags);
     if (nodes.isEmpty() || new HashSet<>(nodes).size() < nodes.size()) {
-      throw new IllegalArgumentException("Nodes need names that differ, not " + nodes);
+      throw new IllegalArgumentException("Node names must be unique, but were " + nodes);
     }
     for (String node1 : nodes) {
       if (node1.equals(CONDUCTOR) || !node1.matches("[A-Za-z0-9._-]{1,64}")) {
@@ -53,7 +53,7 @@ public record Layout(
     }
     if (!nodes.containsAll(startedLater)) {
       throw new IllegalArgumentException(
-          "Of " + startedLater + ", which are started later, not all are among " + nodes);
+          "The nodes that start later, " + startedLater + ", must all be among " + nodes);
     }
   }
 

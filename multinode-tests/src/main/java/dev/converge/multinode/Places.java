@@ -68,8 +68,8 @@ final class Places {
     }
     if (layout.proxies() && !System.getProperty("os.name").startsWith("Linux")) {
       throw new IllegalStateException(
-          "Proxies tell nodes apart by loopback addresses, of which only Linux has more than one"
-              + " without being set up for it; do without slow links and cuts in one direction here");
+          "Proxies need one loopback address per node, which only Linux provides by default;"
+              + " slow links and one-way network partitions are unavailable on this system");
     }
     try {
       Files.createDirectories(layout.output());
@@ -106,7 +106,7 @@ final class Places {
     Ports place = ports.get(node);
     if (place == null) {
       throw new IllegalArgumentException(
-          "There is no node " + node + "; there are " + String.join(", ", layout.nodes()));
+          "Node " + node + " not found; the nodes are " + String.join(", ", layout.nodes()));
     }
     return place;
   }

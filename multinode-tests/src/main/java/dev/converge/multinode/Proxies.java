@@ -80,9 +80,9 @@ final class Proxies implements AutoCloseable {
   private void requirePresent() {
     if (!present) {
       throw new IllegalStateException(
-          "A link can be slow, or cut in one direction only, where a proxy stands in it: say proxies"
-              + " = true in @MultiNodeTest. (Artery's own blackhole always works both ways, whatever"
-              + " direction one gives it.)");
+          "Slow links and one-way network partitions require a proxy on the link: set proxies"
+              + " = true in @MultiNodeTest. (Artery's own blackhole always drops both directions,"
+              + " whichever is requested.)");
     }
   }
 

@@ -32,9 +32,9 @@ final class Waiting {
         if (condition.call()) {
           return null;
         }
-        why = "it is not so";
+        why = "the condition is false";
       } catch (Exception | AssertionError e) {
-        why = "the last look gave " + e;
+        why = "the last check threw " + e;
       }
       if (System.nanoTime() > end) {
         return why;

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
           + " a full replica, so one node's backup can restore the cluster with converge"
           + " restore-from.",
       "Cold telemetry files, journal archives, events of non-replicated persistent actors,"
-          + " configuration, certificates, tokens and plug-ins are not included. Copy them"
+          + " configuration, certificates, tokens and plugins are not included. Copy them"
           + " separately."
     },
     mixinStandardHelpOptions = true)

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param maxConnections the maximum number of device WebSockets, event streams and long polls
  * @param writesPerMinute the write quota per device on this node; 0 for no limit
  * @param bytesPerDay the quota of command bytes per device on this node; 0 for no limit
- * @param enrollers the names of the tokens that may enrol devices, in addition to operator tokens
+ * @param enrollers the names of the tokens that may enroll devices, in addition to operator tokens
  * @param telemetry the storage tiers and retention of telemetry
  * @param mqtt the MQTT broker through which devices are also served, if any
  * @param lowestClients the minimum application versions that may sync

@@ -86,7 +86,7 @@ public record EntitiesConfig(
           Path.of("plugins"),
           Map.of());
 
-  /** Returns a copy with the given plug-in directory. */
+  /** Returns a copy with the given plugin directory. */
   public EntitiesConfig withPlugins(Path folder) {
     return new EntitiesConfig(
         idleTime,

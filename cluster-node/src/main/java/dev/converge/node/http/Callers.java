@@ -99,7 +99,7 @@ final class Callers {
         .filter(name -> !name.startsWith(ProviderUsers.PREFIX) && !isInFile(name))
         .map(
             name ->
-                "converge.edge.enrollers lists '%s', which is not in the tokens file, so a JWT with that sub may enrol devices; remove it, or write \"jwt:%s\""
+                "converge.edge.enrollers lists '%s', which is not in the tokens file, so a JWT with that sub may enroll devices; remove it, or write \"jwt:%s\""
                     .formatted(name, name))
         .toList();
   }

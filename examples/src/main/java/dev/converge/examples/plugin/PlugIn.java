@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
 /** Builds a plug-in, loads it on two nodes, and books one seat on both sides of a partition. */
 @Command(
     name = "plug-in",
-    description = "Deploy a custom seat-booking entity type as a plug-in jar.",
+    description = "Deploy a custom seat-booking entity type as a plugin jar.",
     mixinStandardHelpOptions = true)
 public final class PlugIn implements ExampleMain {
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -41,7 +41,7 @@ public final class PlugIn implements ExampleMain {
       say(
           out,
           "Built examples/plugin as plugins/seats.jar, which provides the entity type 'hall'.");
-      say(out, "Starting two nodes that load the plug-in.");
+      say(out, "Starting two nodes that load the plugin.");
       try (NodesInJvm nodes = NodesInJvm.start(2, List.of(), plugins)) {
         return tell(nodes, out) ? 0 : 1;
       }
@@ -62,7 +62,7 @@ public final class PlugIn implements ExampleMain {
     say(out, "   node-1: ada books B7. " + book(one, "B7", "ada"));
     say(out, "   node-2: bob books B7. " + book(two, "B7", "bob"));
 
-    say(out, "3. The partition heals. Under the plug-in's conflict rule, the first booking wins:");
+    say(out, "3. The partition heals. Under the plugin's conflict rule, the first booking wins:");
     nodes.nodes().get(1).faults().heal();
     List<String> stories =
         Await.until(

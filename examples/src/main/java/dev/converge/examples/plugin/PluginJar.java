@@ -33,7 +33,7 @@ final class PluginJar {
   static void build(Path jar, Path work) throws StartupException, IOException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     if (compiler == null) {
-      throw new StartupException("This example compiles a plug-in and requires a JDK, not a JRE.");
+      throw new StartupException("This example compiles a plugin and requires a JDK, not a JRE.");
     }
     List<Path> sources = new ArrayList<>();
     for (String name : SOURCES) {
@@ -47,7 +47,7 @@ final class PluginJar {
     try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
       Iterable<? extends JavaFileObject> units = files.getJavaFileObjectsFromPaths(sources);
       if (!compiler.getTask(complaints, files, null, options, null, units).call()) {
-        throw new StartupException("The plug-in failed to compile: " + complaints);
+        throw new StartupException("The plugin failed to compile: " + complaints);
       }
     }
     unpack("resources/" + SERVICES, classes.resolve(SERVICES));

@@ -97,7 +97,7 @@ final class ChildContext implements NodeContext {
     ChildSettings.Ports ports = settings.places().get(name);
     if (ports == null) {
       throw new IllegalArgumentException(
-          "There is no node " + name + "; there are " + String.join(", ", names()));
+          "Node " + name + " not found; the nodes are " + String.join(", ", names()));
     }
     return ports;
   }

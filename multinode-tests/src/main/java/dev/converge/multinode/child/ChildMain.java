@@ -121,7 +121,7 @@ public final class ChildMain {
 
   /** Dumps all threads, with the tasks last so that the end of the log shows where they are. */
   private static void dump() {
-    System.err.println("What all threads are doing:");
+    System.err.println("Thread dump:");
     List<Map.Entry<Thread, StackTraceElement[]>> threads =
         new ArrayList<>(Thread.getAllStackTraces().entrySet());
     threads.sort(Comparator.comparing(e -> isBusy(e.getValue())));

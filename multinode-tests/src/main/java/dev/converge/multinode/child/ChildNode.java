@@ -102,7 +102,7 @@ final class ChildNode {
                     toParent.accept(new FromChild.AtBarrier(call.id(), ordinal, name))));
     if (result == null) {
       throw new NullPointerException(
-          "A call at a node gave null; what goes to the test must be something");
+          "A call on a node returned null; it must return a non-null value to the test");
     }
     return Lines.bytes(result);
   }

@@ -73,7 +73,7 @@ public final class Lines {
     try (ObjectInputStream in = new ObjectInputStream(new ByteArrayInputStream(bytes))) {
       return in.readObject();
     } catch (ClassNotFoundException e) {
-      throw new IllegalArgumentException("is of a class that is not here: " + e.getMessage(), e);
+      throw new IllegalArgumentException("class not found in this JVM: " + e.getMessage(), e);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -156,7 +156,7 @@ class MultiNodeFailuresTest {
   void aNodeThatHaltsFailsTheTestAtOnce() {
     assertThat(failureOf("aNodeThatHalts"))
         .isInstanceOf(NodeFailure.class)
-        .hasMessageStartingWith("b ended by itself with exit code 7")
+        .hasMessageStartingWith("b exited unexpectedly with code 7")
         .hasMessageContaining("here is b");
   }
 
@@ -164,14 +164,14 @@ class MultiNodeFailuresTest {
   void aNodeThatHaltsWhileNobodyLooksFailsTheTest() {
     assertThat(failureOf("aNodeThatHaltsWhileNobodyLooks"))
         .isInstanceOf(NodeFailure.class)
-        .hasMessageStartingWith("b ended by itself with exit code 8");
+        .hasMessageStartingWith("b exited unexpectedly with code 8");
   }
 
   @Test
   void aNodeThatHangsFailsTheTestWithWhatItsThreadsAreDoing() {
     assertThat(failureOf("aNodeThatHangs"))
         .isInstanceOf(NodeFailure.class)
-        .hasMessageStartingWith("b has not come back from a task within 3 s")
+        .hasMessageStartingWith("b did not complete a task within 3 s")
         .hasMessageContaining("waitForEver");
   }
 
@@ -179,7 +179,7 @@ class MultiNodeFailuresTest {
   void aBarrierThatOneLeavesOutFailsTheTest() {
     assertThat(failureOf("aBarrierThatOneLeavesOut"))
         .isInstanceOf(NodeFailure.class)
-        .hasMessageStartingWith("b has not come back from a task within 3 s")
+        .hasMessageStartingWith("b did not complete a task within 3 s")
         .hasMessageContaining("ChildContext.barrier");
   }
 
@@ -187,7 +187,7 @@ class MultiNodeFailuresTest {
   void aNodeThatDoesNotStartFailsTheTestWithItsReason() {
     assertThat(failureOf(selectClass(NotStarting.class)))
         .isInstanceOf(NodeFailure.class)
-        .hasMessageStartingWith("b ended by itself with exit code 70")
+        .hasMessageStartingWith("b exited unexpectedly with code 70")
         .hasMessageContaining("no disk for b");
   }
 

@@ -195,7 +195,7 @@ class MultiNodeHarnessTest {
     assertThat(nodes.isRunning("b")).isFalse();
     assertThatThrownBy(() -> nodes.runOn("b", node -> {}))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("b does not run");
+        .hasMessageContaining("b is not running");
     nodes.start("b");
     openPosts();
     String kept = nodes.callOn("b", node -> Files.readString(node.dataFolder().resolve("kept")));

@@ -14,7 +14,7 @@ import java.util.UUID;
 /**
  * The built-in entity type for telemetry, with one entity per device. Every node hosts it. To
  * register reading migrations on a node, serve an instance that has schemas, or declare a subclass
- * in a plug-in.
+ * in a plugin.
  */
 public class TelemetryType implements HostedType<TelemetryCommand, TelemetryEvent, TelemetryState> {
   /**

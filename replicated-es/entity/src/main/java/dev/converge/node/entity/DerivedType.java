@@ -22,8 +22,8 @@ import java.util.Optional;
  * represented as {@code {"command": "setTitle", "title": "..."}}. Every component is required and
  * non-null unless it is an {@code Optional}. Jackson annotations are supported.
  *
- * <p>Applications call {@link HostedType#of}. A plug-in subclasses this class and adds a
- * no-argument constructor. Thread-safe.
+ * <p>Applications call {@link HostedType#of}. A plugin subclasses this class and adds a no-argument
+ * constructor. Thread-safe.
  *
  * @param <C> the command type
  * @param <E> the event type
