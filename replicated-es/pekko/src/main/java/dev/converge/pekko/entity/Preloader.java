@@ -1,6 +1,6 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.pekko.journal.row.EventHead;
+import dev.converge.pekko.wire.EventHead;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import java.util.Iterator;

@@ -3,10 +3,10 @@ package dev.converge.pekko.journal;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.journal.row.EventHead;
 import dev.converge.pekko.journal.row.ExportCodec;
 import dev.converge.pekko.journal.row.PositionedRow;
 import dev.converge.pekko.journal.row.RowKind;
+import dev.converge.pekko.wire.EventHead;
 import java.util.List;
 import java.util.Map;
 

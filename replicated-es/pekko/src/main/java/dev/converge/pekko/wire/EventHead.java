@@ -1,4 +1,4 @@
-package dev.converge.pekko.journal.row;
+package dev.converge.pekko.wire;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -6,7 +6,6 @@ import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.wire.EventRecordCodec;
 import java.io.IOException;
 
 /**
