@@ -96,6 +96,12 @@ final class Addresses {
                 + " contains an underscore, which Java's HTTP client rejects; use an alias or an"
                 + " IP address.");
       }
+      if (url.getHost() == null) {
+        throw new ParameterException(
+            spec.commandLine(),
+            ShownAddress.of(url.toString())
+                + " has no valid host and port; to name several nodes, repeat --url.");
+      }
     }
     if (!named.isEmpty()) {
       return named;

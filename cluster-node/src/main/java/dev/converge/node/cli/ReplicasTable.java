@@ -55,7 +55,7 @@ final class ReplicasTable {
       remarks.add("unreachable");
     }
     if (replica.lag() > 0) {
-      remarks.add(replica.lag() + " rows behind");
+      remarks.add(replica.lag() + (replica.lag() == 1 ? " row behind" : " rows behind"));
     }
     return replica.name() + (remarks.isEmpty() ? "" : " (" + String.join(", ", remarks) + ")");
   }

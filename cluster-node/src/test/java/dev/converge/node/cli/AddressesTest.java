@@ -42,6 +42,15 @@ class AddressesTest {
   }
 
   @Test
+  void aUrlWithoutAValidHostIsAUsageError() {
+    for (String url : new String[] {"http://a:1,http://b:2", "http://a:port", "http:/a"}) {
+      assertThatThrownBy(addresses(Map.of(), "--url", url)::all)
+          .isInstanceOf(CommandLine.ParameterException.class)
+          .hasMessageContaining("has no valid host and port");
+    }
+  }
+
+  @Test
   void theEnvironmentSaysWhatNoOptionSays() throws Exception {
     Map<String, String> environment =
         Map.of("CONVERGE_URL", "https://a:1, https://b:2", "CONVERGE_TOKEN", "secret\n");

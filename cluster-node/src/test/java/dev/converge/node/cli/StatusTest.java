@@ -85,7 +85,7 @@ class StatusTest {
         .containsExactly(
             "NODE    EPOCH  PHASE     NOT FINAL  WAITS FOR  REPLICAS",
             "node-1  4      active    1.5 s      node-2~2   node-1, node-2~2 (unreachable, 12 rows"
-                + " behind), node-3 (1 rows behind)",
+                + " behind), node-3 (1 row behind)",
             "node-2  -      unformed  -          -          -",
             "format version: 1",
             "node-1 rejects commands: the disk is full",

@@ -4,6 +4,8 @@ import dev.converge.pekko.connection.Connection.Message;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import org.apache.pekko.stream.AbruptTerminationException;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
 import org.apache.pekko.stream.Inlet;
@@ -76,7 +78,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
             @Override
             public void onUpstreamFailure(Throwable error) {
-              why = String.valueOf(error.getMessage());
+              why = reason(error);
               failStage(error);
             }
           });
@@ -91,7 +93,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
             @Override
             public void onDownstreamFinish(Throwable cause) throws Exception {
               // Comes first where no socket could be opened.
-              why = why == null ? String.valueOf(cause.getMessage()) : why;
+              why = why == null ? reason(cause) : why;
               super.onDownstreamFinish(cause);
             }
           });
@@ -150,5 +152,13 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     public void postStop() {
       owner.ended(line, why == null ? "the node's actor system is terminating" : why);
     }
+  }
+
+  /** Pekko's cancellations have no message, and its shutdown names only an internal actor. */
+  private static String reason(Throwable failure) {
+    if (failure instanceof AbruptTerminationException) {
+      return "this node is stopping";
+    }
+    return Objects.requireNonNullElse(failure.getMessage(), "the connection was closed");
   }
 }
