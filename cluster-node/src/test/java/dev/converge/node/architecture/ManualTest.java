@@ -28,7 +28,11 @@ class ManualTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final Path DOCS = ROOT.resolve("docs");
   private static final Path INDEX = DOCS.resolve("README.md");
-  private static final Set<Path> GENERATED = Set.of(DOCS.resolve("configuration.md"), DOCS.resolve("configuration-security.md"), DOCS.resolve("cli.md"));
+  private static final Set<Path> GENERATED =
+      Set.of(
+          DOCS.resolve("configuration.md"),
+          DOCS.resolve("configuration-security.md"),
+          DOCS.resolve("cli.md"));
   private static final Set<String> SKIPPED_DIRECTORIES =
       Set.of(".git", ".idea", "data", "node_modules", "target");
 

@@ -82,9 +82,9 @@ class SequenceValueTest {
     ORMap<String, Variant> before = here.state();
     assertThatThrownBy(() -> insert(here, A, 4, "x"))
         .isInstanceOf(IndexOutOfBoundsException.class)
-        .hasMessageContaining("0..3");
-    assertThatThrownBy(() -> delete(here, A, 2, 2)).hasMessageContaining("0..3");
-    assertThatThrownBy(() -> insert(there, A, 1, "x")).hasMessageContaining("0..0");
+        .hasMessageContaining("for length 3");
+    assertThatThrownBy(() -> delete(here, A, 2, 2)).hasMessageContaining("for length 3");
+    assertThatThrownBy(() -> insert(there, A, 1, "x")).hasMessageContaining("for length 0");
     for (String bad :
         List.of("{\"index\":-1}", "{\"index\":1.5}", "{\"index\":0,\"count\":0}", "{}")) {
       Fields fields = Fields.of("the test", Json.read(bad.getBytes(StandardCharsets.UTF_8)));

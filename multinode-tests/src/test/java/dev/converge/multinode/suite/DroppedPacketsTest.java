@@ -121,6 +121,15 @@ class DroppedPacketsTest {
         && ask(node, "/v1/entities/counter/" + key, "--json", command).contains(VALUE);
   }
 
+  /** Writes a key and an entity; a failure shows the node's log. */
+  private void write(int node, String key) throws IOException {
+    if (!isWritten(node, key)) {
+      throw new AssertionError(
+          "node-%d did not accept %s. Its log:%n%s"
+              .formatted(node, key, Files.readString(folder.resolve("node-" + node + ".log"))));
+    }
+  }
+
   private boolean isEverywhere(String key) {
     for (int i = 1; i <= NODES; i++) {
       if (!ask(i, "/v1/data/" + key).contains(VALUE)
@@ -163,12 +172,12 @@ class DroppedPacketsTest {
     network.cut(1, isDeaf);
     long end = System.nanoTime() + CUT.toNanos();
     for (int i = 0; System.nanoTime() < end; i++) {
-      assertThat(isWritten(1, cut + "here-" + i)).isTrue();
-      assertThat(isWritten(2, cut + "there-" + i)).isTrue();
+      write(1, cut + "here-" + i);
+      write(2, cut + "there-" + i);
       LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
     }
-    assertThat(isWritten(1, cut + "last-here")).isTrue();
-    assertThat(isWritten(2, cut + "last-there")).isTrue();
+    write(1, cut + "last-here");
+    write(2, cut + "last-there");
     assertThat(isEverywhere(cut + "last-here")).as("it is cut off").isFalse();
     assertThat(heap(2)).as("the heap of a node that talks to it").isLessThan(before + SPARE_BYTES);
     network.heal(1);

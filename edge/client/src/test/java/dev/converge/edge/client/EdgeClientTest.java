@@ -113,7 +113,7 @@ class EdgeClientTest {
       assertThatThrownBy(
               () -> phone.document("note", "n1").patch(Map.of("title", "x".repeat(1 << 21))))
           .isInstanceOf(RefusedException.class)
-          .hasMessageContaining("is limited to");
+          .hasMessageContaining("must be at most");
       assertThatThrownBy(() -> phone.entity("nope", "n1"))
           .hasMessageContaining("registered types: [cart");
       assertThat(phone.queue().all()).isEmpty();

@@ -212,7 +212,7 @@ class PlainRecordsTest {
       quoteCharacter = '`',
       textBlock =
           """
-          book   | {}                                | it has booked, closed, paid, wipe
+          book   | {}                                | supported commands: booked, closed, paid, wipe
           booked | {'seat':'A'}                      | 'people' is missing
           booked | {'seat':null,'people':1}          | 'seat' of command 'booked' is missing or null
           booked | {'seat':1,'people':1}             | "string"

@@ -96,7 +96,7 @@ class EventRecordCodecTest {
     assertThat(Erased.of(with(fields.by("shop")))).isEqualTo(Erased.of(EVENT));
     assertThatThrownBy(() -> fields.by("é".repeat(33)))
         .hasMessageContaining("1 to 64 bytes of UTF-8, but had 66");
-    assertThatThrownBy(() -> fields.by("")).hasMessageContaining("not 0");
+    assertThatThrownBy(() -> fields.by("")).hasMessageContaining("but had 0");
   }
 
   private static EventRecord with(EventFields fields) {
@@ -139,7 +139,7 @@ class EventRecordCodecTest {
     newer[1] = 3;
     assertThatThrownBy(() -> EventRecordCodec.decode(newer))
         .isInstanceOf(WireException.class)
-        .hasMessageContaining("form 3")
+        .hasMessageContaining("format version 3")
         .hasMessageContaining("upgrade");
   }
 
