@@ -20,7 +20,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
  */
 final class AdmissionControl {
   private static final String MAX_QUEUE_TIME = "converge.http.max-queue-time";
-  private static final Duration DEFAULT_QUEUE_TIME = Duration.ofMillis(250);
+  private static final Duration DEFAULT_QUEUE_TIME = Duration.ofMillis(100);
 
   /** So many requests may always be in flight, however large their batches or slow the machine. */
   static final int MIN_REQUESTS = 8;

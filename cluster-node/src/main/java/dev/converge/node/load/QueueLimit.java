@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An adaptive limit on a queue: it may hold as much work as is finished within the allowed queueing
  * time (Little's law), whatever the bottleneck is. As in CoDel, only a standing queue counts. A
- * burst is accepted, and the rate is measured while the queue is busy. Thread-safe; O(1).
+ * burst is accepted, and the rate is measured while the queue is busy. If the queue stood a short
+ * time ago, the rate measured then limits a burst. Thread-safe; O(1).
  */
 public final class QueueLimit {
   /**
@@ -22,6 +23,9 @@ public final class QueueLimit {
   /** After this many milliseconds without an observation, as after a pause of the JVM, restart. */
   private static final long STALE = 2_000;
 
+  /** For so many milliseconds, a measured rate predicts the rate of the next standing queue. */
+  private static final long MEMORY = 60_000;
+
   private static final long LONGEST_RETRY_SECONDS = 5;
 
   private final long maxMillis;
@@ -29,6 +33,8 @@ public final class QueueLimit {
   private volatile @Nullable Throughput busy;
   private long busySince;
   private long observedAt;
+  private double knownRate;
+  private long knownAt;
 
   /**
    * Creates a limit.
@@ -68,10 +74,16 @@ public final class QueueLimit {
     }
     observedAt = now;
     double rate = throughput.perSecond(now, finished);
-    double excess = pending - Math.max(MIN_LENGTH, rate * maxMillis / 1_000);
-    if (excess <= 0 || now - busySince < Math.min(BURST, maxMillis)) {
+    if (now - busySince >= BURST) {
+      knownRate = rate;
+      knownAt = now;
+    } else if (knownRate > 0 && now - knownAt <= MEMORY) {
+      // Without this, each new wave of overload would be accepted until it had been measured.
+      rate = Math.max(rate, knownRate);
+    } else if (now - busySince < maxMillis) {
       return 0;
     }
-    return (long) Math.min(LONGEST_RETRY_SECONDS, Math.ceil(excess / rate));
+    double excess = pending - Math.max(MIN_LENGTH, rate * maxMillis / 1_000);
+    return excess <= 0 ? 0 : (long) Math.min(LONGEST_RETRY_SECONDS, Math.ceil(excess / rate));
   }
 }

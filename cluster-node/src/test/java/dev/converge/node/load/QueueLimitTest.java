@@ -77,6 +77,26 @@ class QueueLimitTest {
   }
 
   @Test
+  void aSecondWaveOfOverloadIsLimitedFromItsStart() {
+    run(5_000, 60_000, 20_000);
+    run(10_000, 5_000, 20_000);
+    assertThat(pending).isLessThan(QueueLimit.MIN_LENGTH / 2.0);
+    run(900, 60_000, 20_000);
+    assertThat(pending).isLessThan(22_000);
+  }
+
+  @Test
+  void anOldRateDoesNotLimitABurst() {
+    run(5_000, 6_000, 2_000);
+    run(70_000, 500, 2_000);
+    refused = 0;
+    for (int batch = 0; batch < 20; batch++) {
+      offer(1_000);
+    }
+    assertThat(refused).isZero();
+  }
+
+  @Test
   void aShortQueueIsNeverRefusedHoweverSlowTheServerIs() {
     run(60_000, 20, 0);
     assertThat(pending).isGreaterThan(1_000);
