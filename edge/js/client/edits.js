@@ -23,19 +23,19 @@ export function edited(fields, { op, path, value }) {
     /** @param {(value: Json) => boolean} test @param {string} kind */
     const expect = (test, kind) => {
       if (old === undefined || old === null || test(old)) return old;
-      throw new TypeError(`cannot ${op} '${names.join('.')}': '${names.slice(0, depth).join('.')}' is no ${kind}`);
+      throw new TypeError(`cannot ${op} '${names.join('.')}': '${names.slice(0, depth).join('.')}' is not ${kind}`);
     };
     const name = names[depth];
     if (name !== undefined) {
-      const inner = descend(own(expect(isObject, 'object'), name), depth + 1);
+      const inner = descend(own(expect(isObject, 'an object'), name), depth + 1);
       return inner === undefined && !old ? old : withField(old, name, inner);
     }
     if (op === 'set' || op === 'unset') return value;
-    if (op === 'increment' && isNumber(value)) return add(expect(isNumber, 'number') ?? 0, value);
+    if (op === 'increment' && isNumber(value)) return add(expect(isNumber, 'a number') ?? 0, value);
     if (op !== 'push' && op !== 'pull')
       throw new TypeError('op must be set, unset, increment by a number, push or pull');
     /** @type {Json[]} */
-    const array = expect(Array.isArray, 'array') ?? [];
+    const array = expect(Array.isArray, 'an array') ?? [];
     const others = array.filter((element) => !isSameElement(element, value));
     if (op === 'pull') return old && others;
     return others.length === array.length

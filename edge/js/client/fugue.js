@@ -2,7 +2,7 @@
 /** @import { Json, Piece } from './types.js' */
 import { compare } from './json.js';
 
-const MISSING = 'the change names elements that are not here';
+const MISSING = 'the change refers to unknown elements';
 
 /** @param {Piece} piece */
 export const idOf = (piece, offset = 0) => `${piece.author}:${piece.start + offset}`;

@@ -69,7 +69,7 @@ public final class PathEdits {
                   + edit.dotted()
                   + "': '"
                   + String.join(".", path)
-                  + "' is no "
+                  + (wanted.equals("number") ? "' is not a " : "' is not an ")
                   + wanted);
         }
       }

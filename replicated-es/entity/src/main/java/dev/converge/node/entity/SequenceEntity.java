@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 final class SequenceEntity<S extends Crdt<S>, C>
     extends ReplicatedEntity<SequenceCommand, SequenceDelta, S> implements DeltaEntity {
   private static final ReplicaId UNNAMED = ReplicaId.of("_");
+  private static final String REMEDY = "; give each writer its own 'author'";
 
   private final SequenceKind<S, C> kind;
 
@@ -53,14 +54,13 @@ final class SequenceEntity<S extends Crdt<S>, C>
     try {
       after = kind.merge(state, delta);
     } catch (DotConflictException e) {
-      return Effect.refuse(reused(e));
+      return Effect.refuse("the id " + e.dot() + " already identifies another element" + REMEDY);
     }
     Pending before = kind.pending(state);
     Pending pending = kind.pending(after);
     if (pending.elements() > before.elements() || pending.deletions() > before.deletions()) {
       return Effect.refuse(
-          "the change refers to elements that are not here yet; send the"
-              + " earlier changes first");
+          "the change refers to unknown elements; send the earlier changes first");
     }
     if (!delta.runs().isEmpty() && kind.characters(after) > Document.MAX_CHARACTERS) {
       return Effect.refuse(
@@ -134,13 +134,10 @@ final class SequenceEntity<S extends Crdt<S>, C>
           kind.merge(conflict.state(), conflict.event().payload());
           return Decision.apply("merged");
         } catch (DotConflictException e) {
-          return Decision.discard("author-reused: " + reused(e));
+          return Decision.discard(
+              "author-reused: the id " + e.dot() + " stands for another element" + REMEDY);
         }
       }
     };
-  }
-
-  private static String reused(DotConflictException e) {
-    return "the id " + e.dot() + " stands for another element; give each writer its own 'author'";
   }
 }

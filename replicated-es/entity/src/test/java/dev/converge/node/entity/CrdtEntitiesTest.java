@@ -77,9 +77,9 @@ class CrdtEntitiesTest {
             "{'command':'merge','runs':{'a:1':{'deleted':2000000000}}}",
             "instead of 'deleted'",
             "{'command':'merge','runs':{'a:1':{'text':'x','after':'a:1'}}}",
-            "not here",
+            "unknown elements",
             "{'command':'merge','deletions':{'a:1':1}}",
-            "not here")
+            "unknown elements")
         .forEach(
             (command, reason) ->
                 assertThatThrownBy(() -> a.run(1, command)).hasMessageContaining(reason));
