@@ -18,7 +18,7 @@ public final class ThreeNodes {
         ConvergeNode second = start(peer(2));
         ConvergeNode third = start(peer(3))) {
       third.faults().cut(Set.of("node-1", "node-2"));
-      System.out.println("node-3, cut off: " + book(third, new Room.Booked("10:00", "bob", 5)));
+      System.out.println("node-3, isolated: " + book(third, new Room.Booked("10:00", "bob", 5)));
       System.out.println("node-1: " + book(first, new Room.Booked("10:00", "ada", 2)));
 
       third.faults().heal();

@@ -69,7 +69,7 @@ final class ReplayCommand implements Callable<Integer> {
       }
       Replay replay = fold(HistoryFile.read(in), types);
       out.println(
-          "events   " + replay.events() + ", of which " + replay.decided() + " were judged");
+          "events   " + replay.events() + ", " + replay.decided() + " with a conflict decision");
       out.println("version  " + replay.version());
       out.println("state    " + replay.state());
       out.println("hash     " + replay.hash());

@@ -149,7 +149,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   public ReplicatedEntityTestKit<S, E, C> deliver(String from, String to) {
     if (cut.contains(link(from, to))) {
       throw new IllegalStateException(
-          "the link between " + from + " and " + to + " is cut; call heal first");
+          "the link between " + from + " and " + to + " is partitioned; call heal first");
     }
     at(to).takeAllFrom(at(from));
     return this;

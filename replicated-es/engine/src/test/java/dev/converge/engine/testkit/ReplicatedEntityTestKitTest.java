@@ -236,7 +236,7 @@ class ReplicatedEntityTestKitTest {
     assertThatThrownBy(() -> kit.at("d"))
         .hasMessageContaining("replica d not found; the replicas are [a, b, c]");
     assertThatThrownBy(() -> kit.cut("a", "b").deliver("b", "a"))
-        .hasMessageContaining("the link between b and a is cut; call heal first");
+        .hasMessageContaining("the link between b and a is partitioned; call heal first");
     assertThatThrownBy(() -> kit.passTime(-1)).hasMessageContaining("must not be negative");
     assertThatThrownBy(() -> ReplicatedEntityTestKit.create(new Room()))
         .hasMessageContaining("at least one replica name is required");
