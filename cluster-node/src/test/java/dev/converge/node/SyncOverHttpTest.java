@@ -279,7 +279,7 @@ class SyncOverHttpTest {
     Verdict deletion = two.write(at, two.item("note", "l1", "{'command':'delete'}", seen)).get(0);
     assertThat(deletion.is()).isEqualTo(Is.APPLIED);
     assertThat(deletion.rule()).isEqualTo("update-wins");
-    assertThat(deletion.why()).contains("had not seen the deletion");
+    assertThat(deletion.why()).contains("the deletion is concurrent with");
   }
 
   @Test

@@ -111,7 +111,7 @@ final class EntityJson {
             });
     node.set("event", type.event(event.payload()));
     node.put("decision", word(decision));
-    node.put("reason", decision.why().orElse(null));
+    node.put("reason", decision.explanation().orElse(null));
     if (decision instanceof Decision.Replace<E> replace) {
       node.set("replacement", type.event(replace.event()));
     }
@@ -149,7 +149,7 @@ final class EntityJson {
             .put("id", new ConflictId(conflict.type(), conflict.id(), escalation.id()).text())
             .put("type", conflict.type())
             .put("entity", conflict.id())
-            .put("reason", escalation.reason())
+            .put("reason", escalation.explanation())
             .put("applied", escalation.applied());
     ArrayNode sides = node.putArray("sides");
     for (Judged<E> side : conflict.sides()) {

@@ -186,6 +186,6 @@ class DeviceReportsTest {
                 line.matches(sync + " device=logged node=node-1 up=1 .* convergence_timestamp=.*"))
         .anyMatch(line -> line.matches(sync + " sent \\d+ bytes as \\d+"))
         .anyMatch(
-            line -> line.matches("sync=.* seen=.*node-1.* why=.*had not seen the deletion.*"));
+            line -> line.matches("sync=.* seen=.*node-1.* why=.*the deletion is concurrent.*"));
   }
 }

@@ -122,6 +122,12 @@ class HistoryFileTest {
   }
 
   @Test
+  void theHashOfAHistoryWithConflictsIsTheSameInEveryRelease() {
+    assertThat(replay(TEA, CHECKOUT, MILK).hash())
+        .isEqualTo("ec3cc8f207d2921f25171a53fd3f3b1e80df079dbebdd74f81219276bfbf2a0f");
+  }
+
+  @Test
   void aHoleAForeignHashAndANewerSchemaAreRefused() {
     assertThatThrownBy(() -> replay(MILK))
         .isInstanceOf(BadInputException.class)

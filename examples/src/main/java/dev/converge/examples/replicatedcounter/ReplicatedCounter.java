@@ -116,7 +116,7 @@ public final class ReplicatedCounter implements ExampleMain {
         + folded.dot().sequence()
         + "  "
         + folded.event().payload()
-        + folded.decision().why().map(why -> "  " + why).orElse("");
+        + folded.decision().explanation().map(why -> "  " + why).orElse("");
   }
 
   private static void say(PrintWriter out, String line) {

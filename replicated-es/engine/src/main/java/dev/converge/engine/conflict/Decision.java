@@ -49,8 +49,21 @@ public sealed interface Decision<E> {
     return new Escalate<>(reason, false);
   }
 
-  /** Returns the human-readable reason; only {@link Apply} may have none. */
+  /**
+   * Returns the reason; only {@link Apply} may have none. The reasons of built-in resolvers are the
+   * same in every release, so an event handler may store them. To display one, use {@link
+   * #explanation}.
+   */
   Optional<String> why();
+
+  /**
+   * Returns the reason as the HTTP API and the console display it. Custom reasons are unchanged.
+   * The wording of built-in ones can differ between releases, so an event handler or a resolver
+   * must not use it.
+   */
+  default Optional<String> explanation() {
+    return why().map(Explanations::of);
+  }
 
   /**
    * Returns the input of the event handler: {@code event}, its replacement, or nothing.

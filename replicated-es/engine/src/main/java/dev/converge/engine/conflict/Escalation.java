@@ -82,6 +82,11 @@ public record Escalation(
         Collections.unmodifiableList(by));
   }
 
+  /** Returns the reason for display; see {@link Decision#explanation}. */
+  public String explanation() {
+    return Explanations.of(reason);
+  }
+
   /** Returns whether any side is still unresolved. */
   public boolean isOpen() {
     return !open.isEmpty();

@@ -52,6 +52,8 @@ class ResolversTest {
             event("node-1:1", 4, Note.on("title", "one")));
     assertThat(result.state()).containsEntry("title", "two");
     assertThat(last(result).why()).contains("title: node-2's later value stands over node-1:1");
+    assertThat(last(result).explanation())
+        .contains("title: node-2's later value wins over node-1:1");
   }
 
   @Test

@@ -622,7 +622,7 @@ final class LiveEntity<C, E, S> {
         .filter(
             decision ->
                 decision instanceof Decision.Discard || decision instanceof Decision.Replace)
-        .flatMap(Decision::why)
+        .flatMap(Decision::explanation)
         .orElse(null);
   }
 
