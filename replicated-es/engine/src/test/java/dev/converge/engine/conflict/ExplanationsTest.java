@@ -37,8 +37,7 @@ class ExplanationsTest {
     displays("k: removed at the same time by a:1", "k: removed concurrently by a:1");
     displays("k: deleted, with the change a:1", "k: deleted, overriding the concurrent update a:1");
     displays(
-        "k: removed, with the addition a:1",
-        "k: removed, overriding the concurrent addition a:1");
+        "k: removed, with the addition a:1", "k: removed, overriding the concurrent addition a:1");
     displays(
         "k: created twice, merged into what a:1 made",
         "k: merged into the concurrent creation a:1");
@@ -68,8 +67,7 @@ class ExplanationsTest {
         "update-wins: a:1 had not seen the deletion",
         "update-wins: the deletion is concurrent with a:1");
     displays(
-        "delete-wins: deleted at the same time by a:1",
-        "delete-wins: deleted concurrently by a:1");
+        "delete-wins: deleted at the same time by a:1", "delete-wins: deleted concurrently by a:1");
     displays("merge: created at the same time by a:1", "merge: created concurrently by a:1");
     displays("first-wins: a:1 created it before", "first-wins: already created by a:1");
     displays("field-merge: other fields than a:1", "field-merge: no fields in common with a:1");

@@ -59,8 +59,7 @@ final class SequenceEntity<S extends Crdt<S>, C>
     Pending before = kind.pending(state);
     Pending pending = kind.pending(after);
     if (pending.elements() > before.elements() || pending.deletions() > before.deletions()) {
-      return Effect.refuse(
-          "the change refers to unknown elements; send the earlier changes first");
+      return Effect.refuse("the change refers to unknown elements; send the earlier changes first");
     }
     if (!delta.runs().isEmpty() && kind.characters(after) > Document.MAX_CHARACTERS) {
       return Effect.refuse(
