@@ -1,6 +1,7 @@
 package dev.converge.node.store;
 
 import dev.converge.crdt.algebra.Crdt;
+import dev.converge.crdt.binary.Codecs;
 import dev.converge.crdt.causal.Causal;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.causal.CausalType;
@@ -8,6 +9,7 @@ import dev.converge.crdt.causal.DotFun;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.sequence.RGA;
 import dev.converge.node.store.type.SequenceKind;
 import dev.converge.node.store.type.SequencePart;
 import java.util.ArrayList;
@@ -50,6 +52,9 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   private static final int MAX_JOINED_BYTES = 32 << 10;
 
   static final int PART = 8 << 10;
+
+  static final SequenceKind<RGA<JsonValue>, List<JsonValue>> LIST =
+      SequenceKind.listOf(Codecs.as("json", Codecs.string(), JsonValue::text, JsonValue::parse));
 
   private final SequenceKind<S, C> kind;
   private final Causal<DotFun<SequencePart<S>>> causal;

@@ -1,7 +1,5 @@
 package dev.converge.node.store;
 
-import dev.converge.node.store.bucket.LocalStore;
-import dev.converge.node.store.disk.Saver;
 import dev.converge.pekko.journal.CommitFailure;
 import org.jspecify.annotations.Nullable;
 

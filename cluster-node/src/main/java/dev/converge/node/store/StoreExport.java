@@ -2,12 +2,8 @@ package dev.converge.node.store;
 
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
-import dev.converge.node.store.bucket.BucketCodec;
 import dev.converge.node.store.bucket.Buckets;
-import dev.converge.node.store.bucket.DeltaSlicer;
 import dev.converge.node.store.bucket.DotRuns;
-import dev.converge.node.store.bucket.LocalStore;
-import dev.converge.node.store.disk.StoreRows;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;

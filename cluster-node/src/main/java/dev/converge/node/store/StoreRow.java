@@ -1,7 +1,5 @@
 package dev.converge.node.store;
 
-import dev.converge.node.store.bucket.BucketCodec;
-
 /**
  * A part of a bucket, as a {@link StoreExport} gives it and {@link StoreDatabase#add} takes it.
  *

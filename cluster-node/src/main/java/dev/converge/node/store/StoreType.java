@@ -34,8 +34,6 @@ import dev.converge.node.json.Form;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.LazyJson;
 import dev.converge.node.json.Schemas;
-import dev.converge.node.store.type.JsonForms;
-import dev.converge.node.store.type.NestedValues;
 import dev.converge.node.store.type.RightsRow;
 import dev.converge.node.store.type.SequenceKind;
 import dev.converge.node.store.type.SequencePart;
@@ -166,7 +164,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
   /** A list that supports inserting and deleting elements at any index. */
   public static final StoreType<SequenceValue<RGA<JsonValue>, List<JsonValue>>> RGA =
       of(
-              SequenceValue.type(SequenceKind.LIST),
+              SequenceValue.type(SequenceValue.LIST),
               v -> JsonForms.list(v.parts()),
               () -> Schemas.array(Schemas.any()))
           .holding(SequencePart.class)

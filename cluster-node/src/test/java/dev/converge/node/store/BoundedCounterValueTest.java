@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.node.store.bucket.LocalBucket;
-import dev.converge.node.store.bucket.RandomStates;
 import dev.converge.node.store.type.RightsRow;
 import dev.converge.pekko.NodeClock;
 import java.math.BigInteger;

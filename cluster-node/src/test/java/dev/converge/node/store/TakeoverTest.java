@@ -3,8 +3,6 @@ package dev.converge.node.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.node.store.bucket.LocalBucket;
-import dev.converge.node.store.bucket.RandomStates;
 import dev.converge.pekko.NodeClock;
 import java.math.BigInteger;
 import java.util.ArrayDeque;

@@ -36,12 +36,12 @@ public final class Buckets {
   }
 
   /** Returns the delta of {@code store}, which has also seen {@code replaced}. */
-  static ORMap<String, Variant> delta(DotMap<String, DotStore> store, Collection<Dot> replaced) {
+  public static ORMap<String, Variant> delta(DotMap<String, DotStore> store, Collection<Dot> replaced) {
     return TYPE.restoreUnchecked(Causal.delta(store, replaced));
   }
 
   /** Returns the delta that takes away {@code dots}. */
-  static ORMap<String, Variant> removal(Collection<Dot> dots) {
+  public static ORMap<String, Variant> removal(Collection<Dot> dots) {
     return delta(DotMap.none(), dots);
   }
 

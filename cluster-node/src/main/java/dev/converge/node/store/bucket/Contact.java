@@ -36,7 +36,7 @@ public final class Contact {
   private volatile Supplier<Set<String>> otherMembers = Set::of;
 
   /** Tracks these peers, all initially absent. */
-  Contact(Set<String> names) {
+  public Contact(Set<String> names) {
     names.forEach(name -> peers.put(name, new Peer()));
   }
 

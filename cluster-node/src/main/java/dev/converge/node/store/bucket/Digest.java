@@ -28,12 +28,12 @@ public final class Digest {
     return z ^ z >>> 31;
   }
 
-  static long of(ReplicaId replica, long sequence) {
+  public static long of(ReplicaId replica, long sequence) {
     return mix(mix(sequence) + replica.hashCode());
   }
 
   /** Returns the digest of all live dots. O(n). */
-  static long of(@Nullable DotStore store) {
+  public static long of(@Nullable DotStore store) {
     if (store == null) {
       return 0;
     }
@@ -49,7 +49,7 @@ public final class Digest {
    * @param delta what the delta has in that place; null if nothing
    * @param deltaContext what it has seen
    */
-  static long change(
+  public static long change(
       @Nullable DotStore before,
       CausalContext seen,
       @Nullable DotStore after,
@@ -83,7 +83,7 @@ public final class Digest {
   }
 
   /** Returns the digest of all dots seen. O(runs). */
-  static long of(CausalContext context) {
+  public static long of(CausalContext context) {
     long[] sum = {0};
     context.forEachRun((replica, first, last) -> sum[0] += mix(of(replica, first) + mix(last) + 1));
     return sum[0];

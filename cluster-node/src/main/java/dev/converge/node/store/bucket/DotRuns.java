@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * of that, in few bytes. Immutable.
  */
 public final class DotRuns {
-  static final DotRuns EMPTY = new DotRuns(new TreeMap<>());
+  public static final DotRuns EMPTY = new DotRuns(new TreeMap<>());
 
   /** First and last of each run, ascending; runs neither overlap nor touch. */
   private final TreeMap<ReplicaId, long[]> runs;
@@ -102,7 +102,7 @@ public final class DotRuns {
   /**
    * Appends a run of {@code replica}, which must follow its existing runs without touching them.
    */
-  DotRuns with(ReplicaId replica, long first, long last) {
+  public DotRuns with(ReplicaId replica, long first, long last) {
     TreeMap<ReplicaId, long[]> more = new TreeMap<>(runs);
     long[] own = runs.getOrDefault(replica, new long[0]);
     long[] longer = Arrays.copyOf(own, own.length + 2);
@@ -137,7 +137,7 @@ public final class DotRuns {
     return size;
   }
 
-  boolean contains(ReplicaId replica, long sequence) {
+  public boolean contains(ReplicaId replica, long sequence) {
     long[] own = runs.get(replica);
     if (own == null) {
       return false;
@@ -146,7 +146,7 @@ public final class DotRuns {
     return at >= 0 || (-at - 1) % 2 == 1;
   }
 
-  void forEachRun(CausalContext.RunConsumer action) {
+  public void forEachRun(CausalContext.RunConsumer action) {
     runs.forEach(
         (replica, own) -> {
           for (int i = 0; i < own.length; i += 2) {
@@ -224,7 +224,7 @@ public final class DotRuns {
    * @param after null for from the first
    * @param to null for up to the last
    */
-  DotRuns between(@Nullable Dot after, @Nullable Dot to) {
+  public DotRuns between(@Nullable Dot after, @Nullable Dot to) {
     if (after == null && to == null) {
       return this;
     }

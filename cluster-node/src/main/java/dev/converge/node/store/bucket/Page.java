@@ -22,7 +22,7 @@ public record Page(int bucket, DotRuns seen, DotRuns alive, @Nullable Dot end) {
   static final int MAX_RUNS = 10_000;
 
   /** And so many dots, as it is joined as a whole. */
-  static final int MAX_DOTS = 20_000;
+  public static final int MAX_DOTS = 20_000;
 
   /** Returns the page of {@code state} behind {@code after}. O(dots of the bucket · log). */
   public static Page of(int bucket, ORMap<String, Variant> state, @Nullable Dot after) {
@@ -33,7 +33,7 @@ public record Page(int bucket, DotRuns seen, DotRuns alive, @Nullable Dot end) {
   }
 
   /** Returns whether {@code (replica, sequence)} is dead. */
-  boolean isDead(ReplicaId replica, long sequence) {
+  public boolean isDead(ReplicaId replica, long sequence) {
     return seen.contains(replica, sequence) && !alive.contains(replica, sequence);
   }
 

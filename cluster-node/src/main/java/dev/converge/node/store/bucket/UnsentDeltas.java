@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * takes them, which is not the one who writes. Not thread-safe: guarded by its bucket's lock until
  * it is taken.
  */
-final class UnsentDeltas {
+public final class UnsentDeltas {
   /** The most deltas kept unjoined, since they may go untaken for a long time. */
   private static final int MAX_WAITING = 1_024;
 
@@ -28,12 +28,12 @@ final class UnsentDeltas {
   /** The only value's dot in the last delta; null if that has none or several. */
   private @Nullable Dot lastWritten;
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return deltas.isEmpty();
   }
 
   /** Returns the writer's sequence number before the first delta. */
-  long base() {
+  public long base() {
     return base;
   }
 
@@ -43,7 +43,7 @@ final class UnsentDeltas {
    *
    * @param next the dot that the writer was to use next before it
    */
-  void add(ORMap<String, Variant> delta, Dot next) {
+  public void add(ORMap<String, Variant> delta, Dot next) {
     if (deltas.isEmpty()) {
       base = next.sequence() - 1;
     }
@@ -60,7 +60,7 @@ final class UnsentDeltas {
   }
 
   /** Adds what was taken before all of these, and could not be told of. */
-  void addFirst(ORMap<String, Variant> delta, long counted) {
+  public void addFirst(ORMap<String, Variant> delta, long counted) {
     deltas.add(0, delta);
     base = counted;
   }
@@ -69,7 +69,7 @@ final class UnsentDeltas {
    * Extends the pending deltas' context, if there are any, to all numbers of {@code replica} up to
    * {@code last}.
    */
-  void widen(ReplicaId replica, long last) {
+  public void widen(ReplicaId replica, long last) {
     if (!isEmpty()) {
       ORMap<String, Variant> all = joined();
       deltas.set(0, Buckets.widened(all, Buckets.context(all).withRange(replica, 1, last)));
@@ -77,7 +77,7 @@ final class UnsentDeltas {
   }
 
   /** Returns the join of the deltas, of which there must be at least one. */
-  ORMap<String, Variant> joined() {
+  public ORMap<String, Variant> joined() {
     ORMap<String, Variant> all = deltas.get(0);
     for (ORMap<String, Variant> delta : deltas.subList(1, deltas.size())) {
       all = all.merge(delta);

@@ -1,7 +1,4 @@
-/**
- * A node's copy of the store: {@code LocalStore} over the {@code LocalBucket}s that the keys are
- * spread over, without threads. Contexts tell what a copy has, in ranges of dots.
- */
+/** The parts of a bucket: its state, ranges of dots, digests and unsent deltas. */
 @NullMarked
 package dev.converge.node.store.bucket;
 

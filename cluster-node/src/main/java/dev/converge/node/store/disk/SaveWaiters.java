@@ -8,12 +8,12 @@ import java.util.concurrent.ConcurrentHashMap;
  * The callers that wait for a save, who are released when saving fails. The save itself is retried
  * until it succeeds. Thread-safe; one entry for each bucket that is waited for.
  */
-final class SaveWaiters {
+public final class SaveWaiters {
   private final Map<CompletableFuture<Void>, CompletableFuture<Boolean>> waiting =
       new ConcurrentHashMap<>();
 
   /** Completes with true when {@code saved} does, or with false if saving fails before. */
-  CompletableFuture<Boolean> watch(CompletableFuture<Void> saved) {
+  public CompletableFuture<Boolean> watch(CompletableFuture<Void> saved) {
     if (saved.isDone()) {
       return CompletableFuture.completedFuture(true);
     }
@@ -27,7 +27,7 @@ final class SaveWaiters {
   }
 
   /** Releases all that wait now. */
-  void fail() {
+  public void fail() {
     waiting.forEach((saved, outcome) -> release(saved, outcome, false));
   }
 

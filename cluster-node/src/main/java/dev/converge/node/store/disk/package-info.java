@@ -1,4 +1,4 @@
-/** The threads that save the store in its database, and let keys expire. */
+/** Bookkeeping for the store's database: the log window, the purge mark and waiting writes. */
 @NullMarked
 package dev.converge.node.store.disk;
 

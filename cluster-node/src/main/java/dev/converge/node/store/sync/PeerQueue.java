@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * larger ones; while it is away, what nobody waits for is dropped, and anti-entropy repairs it.
  * Time is an argument. Not thread-safe.
  */
-final class PeerQueue {
+public final class PeerQueue {
   /** A batch is closed when it has this many bytes. */
-  static final int BATCH_BYTES = 512 << 10;
+  public static final int BATCH_BYTES = 512 << 10;
 
   /** More than this is not kept for a peer, whoever waits for it. */
   static final int MAX_BYTES = 8 << 20;
@@ -34,8 +34,8 @@ final class PeerQueue {
    * @param delta the delta
    * @param waiting who waits for it to arrive
    */
-  record Item(int bucket, long base, ByteString delta, @Nullable Quorum waiting) {
-    boolean isAwaited() {
+  public record Item(int bucket, long base, ByteString delta, @Nullable Quorum waiting) {
+    public boolean isAwaited() {
       return waiting != null && !waiting.done().isDone();
     }
   }
@@ -46,8 +46,8 @@ final class PeerQueue {
    * @param number of the batch
    * @param items what is in it
    */
-  record Batch(long number, List<Item> items) {
-    boolean isAwaited() {
+  public record Batch(long number, List<Item> items) {
+    public boolean isAwaited() {
       return items.stream().anyMatch(Item::isAwaited);
     }
   }
@@ -63,12 +63,12 @@ final class PeerQueue {
    *
    * @param numbers of batches: never one twice, as what a peer confirms may be of a queue before
    */
-  PeerQueue(LongSupplier numbers) {
+  public PeerQueue(LongSupplier numbers) {
     this.numbers = numbers;
   }
 
   /** Adds an item, unless there are too many. */
-  void offer(Item item) {
+  public void offer(Item item) {
     if (queuedBytes + item.delta().size() <= MAX_BYTES) {
       queue.add(item);
       queuedBytes += item.delta().size();
@@ -76,13 +76,13 @@ final class PeerQueue {
   }
 
   /** Adds an item; what to send now. */
-  Optional<Batch> add(Item item, long nowMillis) {
+  public Optional<Batch> add(Item item, long nowMillis) {
     offer(item);
     return next(nowMillis);
   }
 
   /** Returns whether nothing is under way. */
-  boolean isIdle() {
+  public boolean isIdle() {
     return underWay == null;
   }
 
@@ -90,7 +90,7 @@ final class PeerQueue {
    * Records the acknowledgement of batch {@code number} and returns its items for the waiters; none
    * if it was not in flight.
    */
-  List<Item> confirmed(long number) {
+  public List<Item> confirmed(long number) {
     Batch batch = underWay;
     if (batch == null || batch.number() != number) {
       return List.of();
@@ -100,14 +100,14 @@ final class PeerQueue {
   }
 
   /** Gives up all, also what somebody waits for. */
-  void clear() {
+  public void clear() {
     underWay = null;
     queue.clear();
     queuedBytes = 0;
   }
 
   /** Abandons a batch that has timed out, keeping only the awaited items of it and of the queue. */
-  void tick(long nowMillis) {
+  public void tick(long nowMillis) {
     Batch lost = underWay;
     if (lost == null || nowMillis - sentAt < LOST_AFTER_MILLIS) {
       return;
@@ -122,7 +122,7 @@ final class PeerQueue {
   }
 
   /** Returns the next batch, if none is in flight and items are queued. */
-  Optional<Batch> next(long nowMillis) {
+  public Optional<Batch> next(long nowMillis) {
     if (underWay != null || queue.isEmpty()) {
       return Optional.empty();
     }

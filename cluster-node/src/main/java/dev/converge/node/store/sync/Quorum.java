@@ -50,23 +50,23 @@ public final class Quorum {
     this(number, bucket, base, delta, required, Set.of());
   }
 
-  long number() {
+  public long number() {
     return number;
   }
 
-  int bucket() {
+  public int bucket() {
     return bucket;
   }
 
-  long base() {
+  public long base() {
     return base;
   }
 
-  ByteString delta() {
+  public ByteString delta() {
     return delta;
   }
 
-  boolean isRead() {
+  public boolean isRead() {
     return delta.isEmpty();
   }
 
@@ -79,17 +79,17 @@ public final class Quorum {
     return 1 + reached.size();
   }
 
-  boolean hasReached(String node) {
+  public boolean hasReached(String node) {
     return reached.contains(node);
   }
 
   /** Returns whether a node can be of use. */
-  boolean wants(String node) {
+  public boolean wants(String node) {
     return among.isEmpty() || among.contains(node);
   }
 
   /** Counts a node towards the quorum. */
-  void reachedBy(String node) {
+  public void reachedBy(String node) {
     if (wants(node) && reached.add(node) && reached() >= required) {
       done.complete(null);
     }

@@ -1,7 +1,6 @@
 package dev.converge.node.store.sync;
 
 import dev.converge.crdt.clock.Dot;
-import dev.converge.node.store.bucket.BucketCodec;
 import dev.converge.node.store.bucket.DotRuns;
 import dev.converge.node.store.bucket.Page;
 import java.util.BitSet;
@@ -44,7 +43,7 @@ public record StoreMessage(Sender from, Body body) {
    * @param base how far the writer had counted in the bucket before: whoever lacks something of
    *     this life up to there must not join it, as it may replace what replaced something else; 0
    *     where that does not matter
-   * @param delta as {@link BucketCodec} writes it
+   * @param delta as {@code BucketCodec} writes it
    */
   public record Part(int bucket, long base, ByteString delta) {}
 

@@ -45,7 +45,7 @@ public final class StoreSerializer extends SerializerWithStringManifest {
   /** Part of the wire format: never change it. */
   static final int IDENTIFIER = 170_522;
 
-  static final String MANIFEST = "store";
+  public static final String MANIFEST = "store";
   private static final int PUSH = 1;
   private static final int PUSH_ACK = 2;
   private static final int COMPARE = 3;

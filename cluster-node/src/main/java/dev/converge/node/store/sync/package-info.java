@@ -1,7 +1,4 @@
-/**
- * The exchange with other nodes: {@code StoreSync} decides what is sent, {@code StoreLoop} runs it
- * and sends.
- */
+/** The messages between stores, their serializer, the queue for each peer, and quorums. */
 @NullMarked
 package dev.converge.node.store.sync;
 

@@ -147,7 +147,7 @@ public record RightsRow(
 
   // Bytes
 
-  void write(BinaryWriter out) {
+  public void write(BinaryWriter out) {
     out.writeVarint(births.size());
     births.forEach(out::writeVarint);
     out.writeBigInteger(added).writeBigInteger(taken);
@@ -165,7 +165,7 @@ public record RightsRow(
   }
 
   /** Reads what {@link #write} wrote. */
-  static RightsRow read(BinaryReader in) {
+  public static RightsRow read(BinaryReader in) {
     TreeSet<Long> births = new TreeSet<>();
     int count = in.readCount(1);
     for (int i = 0; i < count; i++) {

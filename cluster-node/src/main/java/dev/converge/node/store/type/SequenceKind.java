@@ -3,13 +3,12 @@ package dev.converge.node.store.type;
 import dev.converge.crdt.algebra.Crdt;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
-import dev.converge.crdt.binary.Codecs;
 import dev.converge.crdt.binary.CrdtCodec;
 import dev.converge.crdt.binary.DecodingLimits;
+import dev.converge.crdt.binary.ElementCodec;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.sequence.RGA;
 import dev.converge.crdt.sequence.Text;
-import dev.converge.node.store.JsonValue;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,7 +20,6 @@ import java.util.List;
  */
 public abstract class SequenceKind<S extends Crdt<S>, C> {
   public static final SequenceKind<Text, String> TEXT = new OfText();
-  public static final SequenceKind<RGA<JsonValue>, List<JsonValue>> LIST = new OfList();
 
   /** The type's name, as in HTTP. */
   public final String name;
@@ -33,6 +31,11 @@ public abstract class SequenceKind<S extends Crdt<S>, C> {
     this.name = name;
     this.empty = empty;
     this.codec = codec;
+  }
+
+  /** Returns a new kind of list. Kinds are compared by identity, so create each one once. */
+  public static <E> SequenceKind<RGA<E>, List<E>> listOf(ElementCodec<E> elements) {
+    return new OfList<>(elements);
   }
 
   /** Returns the delta that inserts. */
@@ -99,39 +102,35 @@ public abstract class SequenceKind<S extends Crdt<S>, C> {
     }
   }
 
-  private static final class OfList extends SequenceKind<RGA<JsonValue>, List<JsonValue>> {
-    OfList() {
-      super(
-          "rga",
-          RGA.empty(),
-          RGA.codec(Codecs.as("json", Codecs.string(), JsonValue::text, JsonValue::parse)));
+  private static final class OfList<E> extends SequenceKind<RGA<E>, List<E>> {
+    OfList(ElementCodec<E> elements) {
+      super("rga", RGA.<E>empty(), RGA.codec(elements));
     }
 
     @Override
-    public RGA<JsonValue> insert(
-        RGA<JsonValue> value, ReplicaId id, int index, List<JsonValue> content) {
+    public RGA<E> insert(RGA<E> value, ReplicaId id, int index, List<E> content) {
       return value.insertAll(id, index, content);
     }
 
     @Override
-    public RGA<JsonValue> delete(RGA<JsonValue> value, int index, int count) {
+    public RGA<E> delete(RGA<E> value, int index, int count) {
       return value.delete(index, count);
     }
 
     @Override
-    public int size(RGA<JsonValue> value) {
+    public int size(RGA<E> value) {
       return value.size();
     }
 
     @Override
-    public List<JsonValue> content(List<RGA<JsonValue>> values) {
-      List<JsonValue> all = new ArrayList<>();
+    public List<E> content(List<RGA<E>> values) {
+      List<E> all = new ArrayList<>();
       values.forEach(value -> value.forEach(all::add));
       return List.copyOf(all);
     }
 
     @Override
-    public List<JsonValue> part(RGA<JsonValue> value, int from, int to) {
+    public List<E> part(RGA<E> value, int from, int to) {
       return value.subList(from, to);
     }
   }

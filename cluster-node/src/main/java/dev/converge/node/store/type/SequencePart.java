@@ -6,13 +6,12 @@ import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.causal.DotFun;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.node.store.SequenceValue;
 import java.lang.ref.SoftReference;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value at a dot of a {@link SequenceValue}: the root of a generation, or the delta of some
+ * The value at a dot of a {@code SequenceValue}: the root of a generation, or the delta of some
  * edits, as bytes. Immutable and thread-safe, but for what a root remembers.
  *
  * <pre>
@@ -108,7 +107,7 @@ public final class SequencePart<S extends Crdt<S>> {
     return wasThere;
   }
 
-  void write(BinaryWriter out) {
+  public void write(BinaryWriter out) {
     Dot of = root;
     if (of == null) {
       out.writeByte(0);
@@ -119,7 +118,7 @@ public final class SequencePart<S extends Crdt<S>> {
   }
 
   /** Reads what {@link #write} wrote, and nothing else: the delta is decoded once to see. */
-  static <S extends Crdt<S>> SequencePart<S> read(SequenceKind<S, ?> kind, BinaryReader in) {
+  public static <S extends Crdt<S>> SequencePart<S> read(SequenceKind<S, ?> kind, BinaryReader in) {
     if (!in.readBoolean()) {
       return root(kind);
     }

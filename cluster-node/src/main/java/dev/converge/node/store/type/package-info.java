@@ -1,4 +1,4 @@
-/** The forms of a key's value: its JSON, its bytes, the parts of sequences, counters and maps. */
+/** The parts of sequences and bounded counters, and the store's format version. */
 @NullMarked
 package dev.converge.node.store.type;
 

@@ -1,0 +1,133 @@
+package dev.converge.node.store;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.bucket.Buckets;
+import dev.converge.node.store.bucket.Digest;
+import dev.converge.node.store.bucket.Page;
+import dev.converge.node.store.sync.StoreMessage.Ask;
+import dev.converge.node.store.sync.StoreMessage.Body;
+import dev.converge.node.store.sync.StoreMessage.Close;
+import dev.converge.node.store.sync.StoreMessage.Compare;
+import dev.converge.node.store.sync.StoreMessage.Digests;
+import dev.converge.node.store.sync.StoreMessage.Equal;
+import dev.converge.node.store.sync.StoreMessage.Given;
+import dev.converge.node.store.sync.StoreMessage.Pages;
+import dev.converge.node.store.sync.StoreMessage.Part;
+import dev.converge.node.store.sync.StoreMessage.Place;
+import dev.converge.node.store.sync.StoreMessage.Sender;
+import dev.converge.node.store.sync.StoreMessage.Want;
+import dev.converge.node.store.sync.StoreMessage.Wanted;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * The side of the {@link StoreSync} that answers a peer that lacks something. No answer depends on
+ * an earlier one, so nothing is kept of the peer. Not thread-safe.
+ */
+final class Answers {
+  private static final int RUNS_A_MESSAGE = 20_000;
+  private static final int PIECE_BYTES = 192 << 10;
+  private static final long BYTES_AN_ANSWER = 1 << 20;
+
+  private final LocalStore store;
+
+  Answers(LocalStore store) {
+    this.store = store;
+  }
+
+  /** Returns the digest of each bucket. */
+  List<Long> digests() {
+    List<Long> digests = new ArrayList<>(Buckets.COUNT);
+    for (int i = 0; i < Buckets.COUNT; i++) {
+      digests.add(store.bucket(i).digest());
+    }
+    return digests;
+  }
+
+  /** Returns one digest of all buckets. */
+  long root() {
+    long root = 0;
+    for (int i = 0; i < Buckets.COUNT; i++) {
+      root += Digest.mix(store.bucket(i).digest() + i);
+    }
+    return root;
+  }
+
+  /** Answers that all is equal, or with the digests of all buckets. */
+  Body to(Compare compare) {
+    BitSet partial = partial();
+    return root() == compare.root()
+        ? new Equal(partial.isEmpty())
+        : new Digests(digests(), partial);
+  }
+
+  private BitSet partial() {
+    BitSet partial = new BitSet();
+    for (int i = 0; i < Buckets.COUNT; i++) {
+      if (!store.bucket(i).isAllShown()) {
+        partial.set(i);
+      }
+    }
+    return partial;
+  }
+
+  /**
+   * Closes what an earlier process of the sender wrote; returns the buckets that have all of it.
+   */
+  List<Integer> closed(Sender sender, Close close) {
+    List<Integer> closed = new ArrayList<>();
+    for (Wanted known : close.known()) {
+      ReplicaId replica = ReplicaId.of(sender.name());
+      if (store.close(known.bucket(), replica, sender.process(), known.dots())) {
+        closed.add(known.bucket());
+      }
+    }
+    return closed;
+  }
+
+  /** Answers with what was seen and what is alive, of as many buckets as one message holds. */
+  Pages to(Ask ask) {
+    List<Page> pages = new ArrayList<>();
+    int runs = 0;
+    for (Place place : ask.buckets()) {
+      Page page =
+          Page.of(place.bucket(), store.bucket(place.bucket()).shared().state(), place.after());
+      runs += page.alive().runCount() + page.seen().runCount();
+      if (!pages.isEmpty() && runs > RUNS_A_MESSAGE) {
+        break;
+      }
+      pages.add(page);
+    }
+    return new Pages(ask.pull(), pages);
+  }
+
+  /** Answers with deltas, in pieces, of as many dots as one answer may have bytes for. */
+  List<Given> to(Want want) {
+    List<Given> answers = new ArrayList<>();
+    List<Part> parts = new ArrayList<>();
+    long left = BYTES_AN_ANSWER;
+    long bytes = 0;
+    for (Wanted wanted : want.dots()) {
+      for (var piece :
+          DeltaSlicer.of(
+              store.bucket(wanted.bucket()).shared().state(), wanted.dots(), PIECE_BYTES, left)) {
+        ByteString delta = ByteString.fromArrayUnsafe(BucketCodec.encode(piece));
+        if (bytes > 0 && bytes + delta.size() > 2 * PIECE_BYTES) {
+          answers.add(new Given(want.pull(), parts, false));
+          parts = new ArrayList<>();
+          bytes = 0;
+        }
+        parts.add(new Part(wanted.bucket(), 0, delta));
+        bytes += delta.size();
+        left -= delta.size();
+      }
+      if (left <= 0) {
+        break;
+      }
+    }
+    answers.add(new Given(want.pull(), parts, true));
+    return answers;
+  }
+}

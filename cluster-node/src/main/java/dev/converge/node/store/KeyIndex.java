@@ -1,0 +1,72 @@
+package dev.converge.node.store;
+
+import dev.converge.pekko.journal.IdOrder;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of all buckets: their number always, their order from when somebody first asks for it.
+ * To find a key's place among a million costs as much as to write it, and many a node is never
+ * asked for a list. Thread-safe.
+ */
+final class KeyIndex {
+  private final AtomicInteger count = new AtomicInteger();
+  private final List<LocalBucket> buckets;
+
+  /** The sorted keys, built on first use; complete once {@link #isWhole}. */
+  private volatile @Nullable NavigableSet<String> order;
+
+  private volatile boolean isWhole;
+
+  KeyIndex(List<LocalBucket> buckets) {
+    this.buckets = buckets;
+  }
+
+  /** Returns the number of keys. */
+  int size() {
+    return count.get();
+  }
+
+  /** Adds a key. The caller holds its bucket's lock. */
+  void add(String key) {
+    count.incrementAndGet();
+    NavigableSet<String> keys = order;
+    if (keys != null) {
+      keys.add(key);
+    }
+  }
+
+  /** Removes a key. The caller holds its bucket's lock. */
+  void remove(String key) {
+    count.decrementAndGet();
+    NavigableSet<String> keys = order;
+    if (keys != null) {
+      keys.remove(key);
+    }
+  }
+
+  /** Returns all keys in order. The first call takes O(keys · log keys), later ones nothing. */
+  NavigableSet<String> inOrder() {
+    NavigableSet<String> keys = order;
+    return keys != null && isWhole ? keys : built();
+  }
+
+  private synchronized NavigableSet<String> built() {
+    NavigableSet<String> keys = order;
+    if (keys == null) {
+      keys = new ConcurrentSkipListSet<>(IdOrder.BY_CODE_POINT);
+      // Whoever changes a bucket from now on sees it; what came before stands in the bucket.
+      order = keys;
+      for (LocalBucket bucket : buckets) {
+        synchronized (bucket) {
+          keys.addAll(bucket.state().keys());
+        }
+      }
+      isWhole = true;
+    }
+    return keys;
+  }
+}

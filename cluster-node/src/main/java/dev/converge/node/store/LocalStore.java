@@ -1,0 +1,343 @@
+package dev.converge.node.store;
+
+import dev.converge.crdt.ORMap;
+import dev.converge.crdt.Variant;
+import dev.converge.crdt.causal.CausalCrdt;
+import dev.converge.crdt.causal.DotConflictException;
+import dev.converge.crdt.causal.DotStore;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.bucket.Buckets;
+import dev.converge.node.store.bucket.Contact;
+import dev.converge.node.store.bucket.DotRuns;
+import dev.converge.node.store.bucket.Page;
+import dev.converge.pekko.journal.IdOrder;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * All buckets of this node, an index of their keys in order, and who wants to know of changes.
+ * Knows nothing of other nodes. Thread-safe.
+ */
+final class LocalStore {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalStore.class);
+
+  private final StoreLimits limits;
+  private final boolean isDurable;
+  private final List<LocalBucket> buckets;
+  private final Subscriptions subscriptions;
+  private final IdleKeys idle;
+  private final Contact contact;
+  private final BooleanSupplier isFull;
+
+  /** The keys that are there. Changed under the lock of the key's bucket. */
+  private final KeyIndex keys;
+
+  /** Buckets with something to tell or to save, each once; marked by 1 while they are in here. */
+  private final ConcurrentLinkedQueue<Integer> changed = new ConcurrentLinkedQueue<>();
+
+  private final AtomicIntegerArray isChanged = new AtomicIntegerArray(Buckets.COUNT);
+
+  /** The buckets that have lost a key since they were last taken. Guarded by itself. */
+  private final BitSet withRemovals = new BitSet();
+
+  private volatile Runnable onChange = () -> {};
+
+  /**
+   * Creates an empty store.
+   *
+   * @param isDurable whether what is here is saved, and others are shown only what is
+   */
+  public LocalStore(StoreLimits limits, boolean isDurable, Subscriptions subscriptions) {
+    this(limits, isDurable, subscriptions, StoreExpiry.NONE);
+  }
+
+  /** Creates an empty store, of which keys may expire. */
+  public LocalStore(
+      StoreLimits limits, boolean isDurable, Subscriptions subscriptions, StoreExpiry expiry) {
+    this(limits, isDurable, subscriptions, expiry, null);
+  }
+
+  /**
+   * Creates an empty store with key expiry and a custom check for a full heap.
+   *
+   * @param isFull whether there is no room in memory for more; null to ask the JVM
+   */
+  public LocalStore(
+      StoreLimits limits,
+      boolean isDurable,
+      Subscriptions subscriptions,
+      StoreExpiry expiry,
+      @Nullable BooleanSupplier isFull) {
+    this.isFull = isFull != null ? isFull : new HeapRoom(this::dropCaches);
+    this.idle = new IdleKeys(expiry, isDurable);
+    this.contact = new Contact(expiry.peers());
+    this.limits = limits;
+    this.isDurable = isDurable;
+    this.buckets =
+        IntStream.range(0, Buckets.COUNT)
+            .mapToObj(i -> new LocalBucket(limits, isDurable))
+            .toList();
+    this.keys = new KeyIndex(buckets);
+    if (!idle.isEmpty()) {
+      keys.inOrder(); // needed at each change, under the lock of a bucket, where none may be built
+    }
+    this.subscriptions = subscriptions;
+  }
+
+  public boolean isDurable() {
+    return isDurable;
+  }
+
+  /** Returns whether writes that need more memory are refused. */
+  public boolean isHeapFull() {
+    return isFull.getAsBoolean();
+  }
+
+  /**
+   * Drops the decoded copies of texts and lists; returns about how many bytes they had. O(keys).
+   */
+  long dropCaches() {
+    long bytes = 0;
+    for (LocalBucket bucket : buckets) {
+      for (Map.Entry<String, DotStore> key : Buckets.store(bucket.state())) {
+        bytes += Generations.forgetDecoded(key.getValue());
+      }
+    }
+    return bytes;
+  }
+
+  /** Returns the last change times of keys that may expire. */
+  public IdleKeys idle() {
+    return idle;
+  }
+
+  /** Returns the tracker of peer contact that expiry depends on. */
+  public Contact contact() {
+    return contact;
+  }
+
+  public LocalBucket bucket(int index) {
+    return buckets.get(index);
+  }
+
+  /** Calls {@code action} whenever there is something new to {@linkplain #takeChanged take}. */
+  public void onChange(Runnable action) {
+    onChange = action;
+    action.run();
+  }
+
+  public Optional<Entry> entry(String key) {
+    return buckets.get(Buckets.of(key)).state().get(key).flatMap(v -> Entry.of(key, v));
+  }
+
+  public <V extends CausalCrdt<V>> LocalBucket.Step update(
+      Key<V> key, Mutation<V> mutation, Writer writer, boolean isAwaited) {
+    if (keys.size() >= limits.keys()
+        && !buckets.get(Buckets.of(key.name())).state().containsKey(key.name())) {
+      throw StoreLimitException.full(key.name(), limits.keys());
+    }
+    boolean mayGrow = !isFull.getAsBoolean();
+    return change(
+        Buckets.of(key.name()), bucket -> bucket.update(key, mutation, writer, isAwaited, mayGrow));
+  }
+
+  public LocalBucket.Step remove(String key, Writer writer, boolean isAwaited) {
+    return change(Buckets.of(key), bucket -> bucket.remove(key, writer, isAwaited));
+  }
+
+  /**
+   * Removes a key if that still holds of it which its removal rests on: no write comes in between.
+   */
+  public void expire(String key, Writer writer, BooleanSupplier stillHolds) {
+    change(
+        Buckets.of(key),
+        bucket ->
+            stillHolds.getAsBoolean()
+                ? bucket.remove(key, writer, false)
+                : LocalBucket.Step.none(Buckets.EMPTY, bucket.state()));
+  }
+
+  /** Joins a delta that came from elsewhere. */
+  public void join(int index, ORMap<String, Variant> delta) {
+    changeByOther(index, bucket -> bucket.join(delta));
+  }
+
+  /** See {@link LocalBucket#finish}. */
+  public void finish(Page page, ORMap<String, Variant> given, Writer own) {
+    changeByOther(page.bucket(), bucket -> bucket.finish(page, given, own));
+  }
+
+  /** See {@link LocalBucket#seal}. */
+  public void seal(int index, Writer writer) {
+    if (buckets.get(index).seal(writer)) {
+      tell(index);
+      change(index, LocalBucket::sweep);
+    }
+  }
+
+  /** See {@link LocalBucket#close}. */
+  public boolean close(int index, ReplicaId replica, long last, DotRuns known) {
+    LocalBucket bucket = buckets.get(index);
+    ORMap<String, Variant> before = bucket.state();
+    boolean isClosed = bucket.close(replica, last, known);
+    if (bucket.state() != before) {
+      tell(index);
+      change(index, LocalBucket::sweep);
+    }
+    return isClosed;
+  }
+
+  private void changeByOther(int index, Function<LocalBucket, LocalBucket.Step> action) {
+    try {
+      change(index, action);
+    } catch (DotConflictException e) {
+      LOG.error(
+          "Cannot merge bucket {} with a peer's copy: {}. The local state is unchanged.",
+          index,
+          e.getMessage());
+    }
+  }
+
+  private LocalBucket.Step change(int index, Function<LocalBucket, LocalBucket.Step> action) {
+    LocalBucket bucket = buckets.get(index);
+    LocalBucket.Step step;
+    synchronized (bucket) {
+      step = action.apply(bucket);
+      step.came().forEach(keys::add);
+      step.gone().forEach(keys::remove);
+      if (!idle.isEmpty()) {
+        step.changed().forEach(key -> idle.changed(key, this::known));
+        step.gone().forEach(idle::gone);
+      }
+    }
+    if (step.isChange()) {
+      step.changed().forEach(subscriptions::changed);
+      tell(index);
+    }
+    if (!step.gone().isEmpty()) {
+      removedIn(index);
+    }
+    return step;
+  }
+
+  /** Records that the saved rows of a bucket may hold the value of a removed key. */
+  public void removedIn(int index) {
+    synchronized (withRemovals) {
+      withRemovals.set(index);
+    }
+  }
+
+  /**
+   * Moves the buckets that have lost a key into {@code target}. Their removals are saved at the
+   * latest with the next {@link #takeChanged}.
+   */
+  public void takeRemovals(BitSet target) {
+    synchronized (withRemovals) {
+      target.or(withRemovals);
+      withRemovals.clear();
+    }
+  }
+
+  private String known(String key) {
+    String found = keys.inOrder().floor(key);
+    return key.equals(found) ? found : key;
+  }
+
+  private void tell(int index) {
+    if (isChanged.get(index) == 0 && isChanged.compareAndSet(index, 0, 1)) {
+      changed.add(index);
+      onChange.run();
+    }
+  }
+
+  /** A bucket taken, and what was new in it. */
+  public record Taken(int bucket, LocalBucket.Unsaved unsaved) {}
+
+  /** Returns the changes since the last call, each bucket once. */
+  public List<Taken> takeChanged() {
+    List<Integer> indices = new ArrayList<>();
+    for (Integer index = changed.poll(); index != null; index = changed.poll()) {
+      indices.add(index);
+    }
+    // Only now may they come in again: a bucket twice in one list would be saved twice at once.
+    List<Taken> taken = new ArrayList<>(indices.size());
+    for (int index : indices) {
+      isChanged.set(index, 0);
+      LocalBucket.Unsaved unsaved = buckets.get(index).takeUnsaved();
+      if (unsaved != null) {
+        taken.add(new Taken(index, unsaved));
+      }
+    }
+    return taken;
+  }
+
+  /** Requeues {@code taken} after a failed save. */
+  public void notSaved(List<Taken> taken) {
+    for (Taken each : taken) {
+      buckets.get(each.bucket()).notSaved(each.unsaved());
+      if (isChanged.compareAndSet(each.bucket(), 0, 1)) {
+        changed.add(each.bucket());
+      }
+    }
+  }
+
+  /** Requeues everything for saving, after the saved data was lost. */
+  public void saveAgain() {
+    for (int index = 0; index < buckets.size(); index++) {
+      if (buckets.get(index).saveAgain()) {
+        tell(index);
+      }
+    }
+  }
+
+  /** Completes when what the bucket holds now is saved. */
+  public CompletableFuture<Void> whenSaved(int index) {
+    return buckets.get(index).whenSaved();
+  }
+
+  /** Puts what was saved into an empty store. */
+  public void load(int index, ORMap<String, Variant> state) {
+    buckets.get(index).load(state);
+    state.keys().forEach(keys::add);
+  }
+
+  /** Visits every key. */
+  public void forEachKey(Consumer<String> action) {
+    buckets.forEach(bucket -> bucket.state().keys().forEach(action));
+  }
+
+  /** Returns the number of keys. */
+  public int size() {
+    return keys.size();
+  }
+
+  /**
+   * Returns the first {@code limit} keys after {@code after} that start with {@code prefix}. O(log
+   * keys + limit), after the first such question.
+   */
+  public List<Entry> keys(String prefix, String after, int limit) {
+    List<Entry> page = new ArrayList<>();
+    String from = IdOrder.BY_CODE_POINT.compare(after, prefix) < 0 ? prefix : after;
+    boolean isWithFirst = !from.equals(after) || after.isEmpty();
+    for (String key : keys.inOrder().tailSet(from, isWithFirst)) {
+      if (!key.startsWith(prefix) || page.size() >= limit) {
+        break;
+      }
+      entry(key).ifPresent(page::add);
+    }
+    return page;
+  }
+}

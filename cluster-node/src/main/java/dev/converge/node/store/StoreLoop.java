@@ -1,0 +1,289 @@
+package dev.converge.node.store;
+
+import dev.converge.crdt.ORMap;
+import dev.converge.crdt.Variant;
+import dev.converge.node.store.StoreSync.Outgoing;
+import dev.converge.node.store.sync.Quorum;
+import dev.converge.node.store.sync.StoreMessage;
+import dev.converge.node.store.sync.StoreMessage.Part;
+import dev.converge.node.store.sync.StoreMessage.Sender;
+import dev.converge.node.store.sync.StoreSerializer;
+import dev.converge.node.store.type.WireFormatException;
+import dev.converge.pekko.peer.Envelope;
+import dev.converge.pekko.peer.PeerTransport;
+import dev.converge.pekko.threads.Worker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the {@link StoreSync}, on a thread of its own and as long as the process lives: messages,
+ * time, and by which way a peer is spoken to. That is the connection where one stands, else the
+ * remoting of the cluster, if there is one and the peer a member. With each change of the way the
+ * peer is taken for new, so what was under way is asked for, or said, again. Thread-safe.
+ */
+final class StoreLoop implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreLoop.class);
+  private static final Duration TICK = Duration.ofMillis(100);
+
+  /** Writes that follow each other closer than this are told of together. */
+  private static final Duration COALESCING = Duration.ofMillis(10);
+
+  private static final StoreSerializer SERIALIZER = new StoreSerializer();
+
+  private final LocalStore store;
+  private final StoreSync exchange;
+  private final Sender self;
+  private final Worker thread;
+  private final AtomicBoolean isStarted = new AtomicBoolean();
+
+  /** True while a notification of writes has been sent to the thread but not yet processed. */
+  private final AtomicBoolean isFlushTold = new AtomicBoolean();
+
+  private volatile boolean hasMetPeers;
+  private volatile @Nullable PeerTransport connections;
+  private volatile @Nullable ActorRef remoting;
+
+  // From here on the thread's own.
+
+  /** The peers reachable by remoting. */
+  private final Set<String> members = new HashSet<>();
+
+  /** The number by which the exchange identifies each peer that is up. */
+  private final Map<String, Long> lives = new HashMap<>();
+
+  private long lastLife;
+  private boolean isFlushDue;
+  private boolean isCoalescing;
+
+  /**
+   * Creates an exchange that talks to nobody yet.
+   *
+   * @param nodes how many nodes are configured
+   * @param ended gets the first {@link Error}
+   */
+  public StoreLoop(
+      LocalStore store,
+      Writer writer,
+      long process,
+      int nodes,
+      CompletableFuture<Throwable> ended) {
+    this.store = store;
+    this.exchange = new StoreSync(store, writer, nodes);
+    this.self = new Sender(writer.replica().name(), process, 0);
+    this.thread = new Worker("converge-store-exchange", 1, ended);
+  }
+
+  /** Talks by these connections from now on, where they stand. */
+  public void connect(PeerTransport transport) {
+    connections = transport;
+    transport.onReceive(this::received);
+    transport.onNewWay(peer -> execute(() -> renew(peer)));
+    start();
+  }
+
+  /** Talks by the remoting of that system's actor, where no connection stands; null for none. */
+  public void remoting(@Nullable ActorRef actor) {
+    remoting = actor;
+    if (actor != null) {
+      start();
+    }
+  }
+
+  /** Records whether a node is reachable by remoting; called again when it restarts. */
+  public void remoting(String peer, boolean isThere) {
+    execute(
+        () -> {
+          if (isThere) {
+            members.add(peer);
+          } else {
+            members.remove(peer);
+          }
+          if (!isConnected(peer)) {
+            renew(peer);
+          }
+        });
+  }
+
+  private void start() {
+    if (isStarted.compareAndSet(false, true)) {
+      thread.repeat(Duration.ZERO, TICK, this::tick);
+      written();
+    }
+  }
+
+  /** Signals local writes to push. */
+  public void written() {
+    if (isStarted.get() && !store.isDurable() && isFlushTold.compareAndSet(false, true)) {
+      execute(
+          () -> {
+            isFlushDue = true;
+            flush();
+          });
+    }
+  }
+
+  /** Writes that are saved, to be told of. */
+  public void tell(List<Part> parts) {
+    if (isStarted.get()) {
+      execute(() -> step(new StoreSync.Written(parts)));
+    }
+  }
+
+  /** Registers a read or write that waits for other nodes. */
+  public void await(Quorum quorum) {
+    execute(() -> step(new StoreSync.Await(quorum)));
+  }
+
+  /** Returns whether the store has caught up with its peers at least once. */
+  public boolean hasMetPeers() {
+    return hasMetPeers;
+  }
+
+  private void received(byte[] message) {
+    read(message).ifPresent(this::received);
+  }
+
+  Optional<StoreMessage> read(byte[] message) {
+    try {
+      return Optional.of((StoreMessage) SERIALIZER.fromBinary(message, StoreSerializer.MANIFEST));
+    } catch (WireFormatException e) {
+      LOG.error("cannot decode a store message from a peer: {}", e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the envelope for messages on remoting. */
+  Envelope envelope() {
+    PeerTransport transport = connections;
+    return transport == null ? Envelope.NONE : transport.envelope();
+  }
+
+  /** Handles a received message. */
+  void received(StoreMessage message) {
+    execute(
+        () -> {
+          String peer = message.from().name();
+          Long life = lives.get(peer);
+          if (life != null) {
+            Sender from = new Sender(peer, message.from().process(), life);
+            try {
+              step(new StoreSync.Received(peer, new StoreMessage(from, message.body())));
+            } catch (WireFormatException e) {
+              LOG.error("cannot decode a store message from {}: {}", peer, e.getMessage());
+            }
+            flush();
+          }
+        });
+  }
+
+  private void execute(Runnable task) {
+    try {
+      thread.execute(task);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("dropping a task because the store is closed");
+    }
+  }
+
+  // On the thread
+
+  private boolean isConnected(String peer) {
+    PeerTransport transport = connections;
+    return transport != null && transport.isUp(peer);
+  }
+
+  private void renew(String peer) {
+    Long before = lives.remove(peer);
+    if (isConnected(peer) || members.contains(peer)) {
+      lives.put(peer, ++lastLife);
+      step(new StoreSync.Up(peer, lastLife));
+    } else if (before != null) {
+      step(new StoreSync.Down(peer, before));
+    }
+  }
+
+  private void tick() {
+    step(StoreSync.Tick.TICK);
+    hasMetPeers |= exchange.hasMetPeers();
+    flush();
+  }
+
+  private void flush() {
+    if (isFlushDue && !isCoalescing && exchange.wantsWrites()) {
+      isFlushDue = false;
+      isCoalescing = true;
+      var unused = thread.schedule(this::coalesced, COALESCING.toMillis(), TimeUnit.MILLISECONDS);
+      isFlushTold.set(false);
+      List<Part> parts = new ArrayList<>();
+      for (LocalStore.Taken taken : store.takeChanged()) {
+        ORMap<String, Variant> own = taken.unsaved().own();
+        if (own != null && exchange.peerCount() > 0) {
+          parts.add(new Part(taken.bucket(), taken.unsaved().base(), encoded(own)));
+        }
+      }
+      if (!parts.isEmpty()) {
+        step(new StoreSync.Written(parts));
+      }
+    }
+  }
+
+  private void coalesced() {
+    isCoalescing = false;
+    flush();
+  }
+
+  public static ByteString encoded(ORMap<String, Variant> delta) {
+    return ByteString.fromArrayUnsafe(BucketCodec.encode(delta));
+  }
+
+  private void step(StoreSync.Input input) {
+    for (Outgoing outgoing : exchange.step(input, now())) {
+      if (outgoing.whenSaved().isEmpty() || !store.isDurable()) {
+        send(outgoing);
+      } else {
+        CompletableFuture<?>[] saved =
+            outgoing.whenSaved().stream().map(store::whenSaved).toArray(CompletableFuture[]::new);
+        CompletableFuture.allOf(saved).thenRun(() -> execute(() -> send(outgoing)));
+      }
+    }
+  }
+
+  private void send(Outgoing outgoing) {
+    PeerTransport transport = connections;
+    ActorRef actor = remoting;
+    if (transport != null && transport.isUp(outgoing.peer())) {
+      byte[] message = SERIALIZER.toBinary(new StoreMessage(self, outgoing.body()));
+      transport.send(outgoing.peer(), message);
+    } else if (actor != null) {
+      actor.tell(new StoreActor.Send(outgoing.peer(), outgoing.body()), ActorRef.noSender());
+    }
+  }
+
+  public Sender self() {
+    return self;
+  }
+
+  /** Returns monotonic milliseconds. */
+  public static long now() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}

@@ -1,0 +1,552 @@
+package dev.converge.node.store;
+
+import dev.converge.crdt.clock.CausalContext;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.bucket.Buckets;
+import dev.converge.node.store.bucket.Contact;
+import dev.converge.node.store.bucket.Page;
+import dev.converge.node.store.sync.PeerQueue;
+import dev.converge.node.store.sync.Quorum;
+import dev.converge.node.store.sync.StoreMessage;
+import dev.converge.node.store.sync.StoreMessage.Ask;
+import dev.converge.node.store.sync.StoreMessage.Body;
+import dev.converge.node.store.sync.StoreMessage.Close;
+import dev.converge.node.store.sync.StoreMessage.Closed;
+import dev.converge.node.store.sync.StoreMessage.Compare;
+import dev.converge.node.store.sync.StoreMessage.Digests;
+import dev.converge.node.store.sync.StoreMessage.Equal;
+import dev.converge.node.store.sync.StoreMessage.Given;
+import dev.converge.node.store.sync.StoreMessage.Pages;
+import dev.converge.node.store.sync.StoreMessage.Part;
+import dev.converge.node.store.sync.StoreMessage.Place;
+import dev.converge.node.store.sync.StoreMessage.Push;
+import dev.converge.node.store.sync.StoreMessage.PushAck;
+import dev.converge.node.store.sync.StoreMessage.Sender;
+import dev.converge.node.store.sync.StoreMessage.Want;
+import dev.converge.node.store.sync.StoreMessage.Wanted;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The protocol by which the nodes' stores converge: writes are pushed at once, and anti-entropy
+ * brings whatever a push has missed.
+ *
+ * <table>
+ * <caption>Anti-entropy, from the one who lacks something</caption>
+ * <tr><th>asks</th><th>is answered</th></tr>
+ * <tr><td>{@link Compare} all that I have</td><td>{@link Equal}, or {@link Digests} of all buckets</td></tr>
+ * <tr><td>{@link Ask} for the buckets that differ</td><td>{@link Pages}: what was seen, what is alive</td></tr>
+ * <tr><td>{@link Want} those dots</td><td>{@link Given}: deltas, in pieces</td></tr>
+ * </table>
+ *
+ * <p>The one who lacks something sets the pace: one turn of limited size a peer is under way.
+ * {@link Answers} has the other side. What has been joined stays. A bucket is only asked for if it
+ * differs several times in a row, as what is being pushed just now differs too, or if it is empty
+ * here.
+ *
+ * <p>A state machine: inputs and time in, messages out; it changes the {@link LocalStore}. Not
+ * thread-safe.
+ */
+final class StoreSync {
+  /** Time between two comparisons with a peer. */
+  static final long COMPARE_MILLIS = 500;
+
+  /** The comparison interval for a silent peer, which only probes whether it is back. */
+  private static final long SILENT_COMPARE_MILLIS = 2_000;
+
+  /** Time after which a read asks again. */
+  private static final long RETRY_MILLIS = 1_000;
+
+  /**
+   * A bucket is asked for after two comparisons. If its peer goes on pushing to it, all that this
+   * peer wrote is here, and others push what is theirs: then after 32, or after eight while some
+   * other node says nothing.
+   */
+  private static final int STRIKES = 32;
+
+  private static final int STRIKE = 16;
+  private static final int PUSHED_STRIKE = 1;
+  private static final int RELAYED_STRIKE = 4;
+
+  private static final int BUCKETS_A_TURN = 256;
+
+  /** An input to the state machine. */
+  public sealed interface Input {}
+
+  /**
+   * A peer can be spoken to, or what was said to it lately may be lost.
+   *
+   * @param peer its name
+   * @param system another number each time
+   */
+  public record Up(String peer, long system) implements Input {}
+
+  /** A peer is gone, unless it is up anew already. */
+  record Down(String peer, long system) implements Input {}
+
+  /** A message has come. */
+  public record Received(String peer, StoreMessage message) implements Input {}
+
+  /** Writes were made here, and others may be told. */
+  public record Written(List<Part> parts) implements Input {}
+
+  /** A write or a read waits for others. */
+  record Await(Quorum quorum) implements Input {}
+
+  /** Time has passed. */
+  public enum Tick implements Input {
+    /** The only one. */
+    TICK
+  }
+
+  /**
+   * A message to send.
+   *
+   * @param peer to whom
+   * @param body what it says
+   * @param whenSaved not before what these buckets hold now is saved
+   */
+  public record Outgoing(String peer, Body body, List<Integer> whenSaved) {}
+
+  /** A node other than this one. */
+  private static final class Peer {
+    final String at;
+    final long system;
+    final PeerQueue queue;
+
+    long compareAt;
+
+    long heardAt;
+
+    /**
+     * True if the peer has been silent for so long that it only gets occasional comparisons: a dead
+     * connection may stay open for minutes, buffering everything sent.
+     */
+    boolean isSilent;
+
+    /**
+     * The consecutive mismatches of each bucket, weighted higher if it was not pushed in between.
+     */
+    final int[] strikes = new int[Buckets.COUNT];
+
+    /** Buckets that the peer has pushed something of since the last comparison. */
+    final BitSet pushed = new BitSet();
+
+    /** True once everything that the peer had at some comparison has arrived. */
+    boolean isMet;
+
+    /** The start of the current round of pulls. */
+    long roundSince;
+
+    /** Buckets to ask for, each from where on. */
+    final TreeMap<Integer, Place> todo = new TreeMap<>();
+
+    /** The turn under way. */
+    @Nullable Pull pull;
+
+    /** Turns for reads, by number. */
+    final Map<Long, Pull> reads = new HashMap<>();
+
+    Peer(String at, long system, PeerQueue queue, long nowMillis) {
+      this.queue = queue;
+      this.at = at;
+      this.system = system;
+      this.compareAt = nowMillis;
+      this.heardAt = nowMillis;
+      // What differs at first was missed, not pushed just now.
+      Arrays.fill(strikes, STRIKES - PUSHED_STRIKE);
+    }
+  }
+
+  private final LocalStore store;
+  private final Writer writer;
+  private final int nodes;
+  private final RestartGaps seals;
+  private final Answers answers;
+  private final Map<String, Peer> peers = new TreeMap<>();
+
+  /** The latest process of each name; what an earlier one sent may not count any more. */
+  private final Map<String, Long> processes = new HashMap<>();
+
+  private final Map<Long, Quorum> open = new TreeMap<>();
+  private long lastNumber;
+  private long retryAt;
+  private List<Outgoing> out = new ArrayList<>();
+
+  /**
+   * Creates the state machine for one life of the ActorSystem.
+   *
+   * @param nodes how many nodes are configured
+   */
+  public StoreSync(LocalStore store, Writer writer, int nodes) {
+    this.store = store;
+    this.writer = writer;
+    this.nodes = nodes;
+    this.seals = new RestartGaps(store, writer, nodes);
+    this.answers = new Answers(store);
+  }
+
+  /** Returns whether there are peers, and this node has caught up with all that are not silent. */
+  boolean hasMetPeers() {
+    return peers.values().stream().anyMatch(peer -> peer.isMet)
+        && peers.values().stream().allMatch(peer -> peer.isMet || peer.isSilent);
+  }
+
+  /** Returns the number of peers. */
+  int peerCount() {
+    return peers.size();
+  }
+
+  /**
+   * Returns whether writes should be taken now: not while each peer has a batch under way, so that
+   * they come together meanwhile.
+   */
+  boolean wantsWrites() {
+    List<Peer> there = peers.values().stream().filter(peer -> !peer.isSilent).toList();
+    return there.isEmpty() || there.stream().anyMatch(peer -> peer.queue.isIdle());
+  }
+
+  /** Takes one input; what to send. */
+  public List<Outgoing> step(Input input, long nowMillis) {
+    out = new ArrayList<>();
+    if (input instanceof Received received) {
+      received(received.peer(), received.message(), nowMillis);
+    } else if (input instanceof Written written) {
+      written(written.parts(), nowMillis);
+    } else if (input instanceof Await await) {
+      await(await.quorum(), nowMillis);
+    } else if (input instanceof Up up) {
+      up(up, nowMillis);
+    } else if (input instanceof Down down) {
+      peers.computeIfPresent(down.peer(), (at, peer) -> peer.system == down.system() ? null : peer);
+    } else {
+      tick(nowMillis);
+    }
+    return out;
+  }
+
+  private void send(Peer peer, Body body) {
+    out.add(new Outgoing(peer.at, body, List.of()));
+  }
+
+  // Peers and time
+
+  private void up(Up up, long now) {
+    Peer known = peers.get(up.peer());
+    if (known == null || known.system != up.system()) {
+      Peer peer = new Peer(up.peer(), up.system(), new PeerQueue(() -> ++lastNumber), now);
+      peers.put(up.peer(), peer);
+      open.values().forEach(quorum -> ask(peer, quorum, now));
+      compare(peer, now);
+    }
+  }
+
+  private void tick(long now) {
+    seals.refresh();
+    open.values().removeIf(quorum -> quorum.done().isDone());
+    boolean isRetry = now >= retryAt;
+    retryAt = isRetry ? now + RETRY_MILLIS : retryAt;
+    for (Peer peer : peers.values()) {
+      if (now - peer.heardAt > Contact.SILENCE_MILLIS) {
+        silent(peer, now);
+        continue;
+      }
+      peer.queue.tick(now);
+      pushNext(peer, now);
+      peer.reads.values().removeIf(pull -> pull.isLost(now) || done(pull));
+      if (peer.pull != null && peer.pull.isLost(now)) {
+        peer.pull = null;
+        peer.todo.clear();
+      }
+      if (peer.pull == null && now >= peer.compareAt) {
+        compare(peer, now);
+      }
+      if (isRetry) {
+        open.values().stream()
+            .filter(quorum -> quorum.isRead() && !quorum.hasReached(peer.at))
+            .filter(quorum -> peer.reads.values().stream().noneMatch(p -> p.reading == quorum))
+            .forEach(quorum -> ask(peer, quorum, now));
+      }
+    }
+  }
+
+  private void silent(Peer peer, long now) {
+    if (!peer.isSilent) {
+      peer.isSilent = true;
+      peer.queue.clear();
+      peer.reads.clear();
+      peer.pull = null;
+      peer.todo.clear();
+    }
+    if (now >= peer.compareAt) {
+      peer.compareAt = now + SILENT_COMPARE_MILLIS;
+      send(peer, new Compare(answers.root()));
+    }
+  }
+
+  private void heard(Peer peer, long now) {
+    peer.heardAt = now;
+    if (peer.isSilent) {
+      peer.isSilent = false;
+      peer.compareAt = now;
+      open.values().forEach(quorum -> ask(peer, quorum, now));
+    }
+  }
+
+  private static boolean done(Pull pull) {
+    return pull.reading != null && pull.reading.done().isDone();
+  }
+
+  // Writes of this node
+
+  private void written(List<Part> parts, long now) {
+    for (Part part : parts) {
+      if (part.delta().size() <= PeerQueue.BATCH_BYTES) { // more is left to anti-entropy
+        PeerQueue.Item item = new PeerQueue.Item(part.bucket(), part.base(), part.delta(), null);
+        peers.values().stream()
+            .filter(peer -> !peer.isSilent)
+            .forEach(peer -> peer.queue.offer(item));
+      }
+    }
+    peers.values().forEach(peer -> pushNext(peer, now));
+  }
+
+  private void pushNext(Peer peer, long now) {
+    peer.queue
+        .next(now)
+        .ifPresent(
+            batch -> {
+              List<Part> parts = new ArrayList<>(batch.items().size());
+              batch
+                  .items()
+                  .forEach(item -> parts.add(new Part(item.bucket(), item.base(), item.delta())));
+              send(peer, new Push(batch.number(), batch.isAwaited(), parts));
+            });
+  }
+
+  private void await(Quorum quorum, long now) {
+    if (open.put(quorum.number(), quorum) == null) {
+      peers.values().forEach(peer -> ask(peer, quorum, now));
+    }
+  }
+
+  private void ask(Peer peer, Quorum quorum, long now) {
+    if (peer.isSilent || !quorum.wants(peer.at)) {
+      return;
+    }
+    if (quorum.isRead()) {
+      Pull pull = new Pull(++lastNumber, quorum, store, writer, now);
+      peer.reads.put(pull.number, pull);
+      send(peer, new Ask(pull.number, List.of(new Place(quorum.bucket(), null))));
+    } else {
+      peer.queue.offer(new PeerQueue.Item(quorum.bucket(), quorum.base(), quorum.delta(), quorum));
+      pushNext(peer, now);
+    }
+  }
+
+  // What peers say
+
+  private void received(String from, StoreMessage message, long now) {
+    Peer peer = peers.get(from);
+    Sender sender = message.from();
+    if (peer == null
+        || peer.system != sender.system()
+        || processes.getOrDefault(sender.name(), 0L) > sender.process()) {
+      return;
+    }
+    processes.put(sender.name(), sender.process());
+    store.contact().heard(sender.name(), now);
+    heard(peer, now);
+    Body body = message.body();
+    if (body instanceof Push push) {
+      pushed(peer, sender, push);
+    } else if (body instanceof PushAck ack) {
+      for (PeerQueue.Item item : peer.queue.confirmed(ack.batch())) {
+        if (item.waiting() != null) {
+          item.waiting().reachedBy(peer.at);
+        }
+      }
+      pushNext(peer, now);
+    } else if (body instanceof Compare compare) {
+      send(peer, answers.to(compare));
+    } else if (body instanceof Equal equal) {
+      Arrays.fill(peer.strikes, 0);
+      peer.isMet = true;
+      if (equal.isAll()) {
+        seals.allEqual(sender.name());
+        store.contact().same(sender.name());
+      }
+    } else if (body instanceof Close close) {
+      List<Integer> closed = answers.closed(sender, close);
+      if (!closed.isEmpty()) {
+        out.add(new Outgoing(peer.at, new Closed(closed), closed));
+      }
+    } else if (body instanceof Closed closed) {
+      closed.buckets().forEach(bucket -> seals.closed(sender.name(), bucket));
+    } else if (body instanceof Digests digests) {
+      differs(peer, sender.name(), digests, now);
+    } else if (body instanceof Ask ask) {
+      send(peer, answers.to(ask));
+    } else if (body instanceof Pages pages) {
+      pages(peer, pages, now);
+    } else if (body instanceof Want want) {
+      answers.to(want).forEach(given -> send(peer, given));
+    } else if (body instanceof Given given) {
+      given(peer, given, now);
+    }
+  }
+
+  /**
+   * Joins what continues what is here of the sender (the causal delta-merging condition of Almeida,
+   * Shoker, Baquero 2018). Else a sum could be here without the knowledge of which earlier ones are
+   * dead, as the delta that said so was lost; anti-entropy brings all of it.
+   */
+  private void pushed(Peer peer, Sender sender, Push push) {
+    List<Integer> buckets = new ArrayList<>();
+    boolean isWhole = true;
+    for (Part part : push.parts()) {
+      CausalContext here = Buckets.context(store.bucket(part.bucket()).state());
+      if (!here.containsRange(ReplicaId.of(sender.name()), sender.process() + 1, part.base())) {
+        isWhole = false;
+        peer.strikes[part.bucket()] = STRIKES;
+        continue;
+      }
+      peer.pushed.set(part.bucket());
+      store.join(part.bucket(), BucketCodec.decode(part.delta().toArrayUnsafe()));
+      if (push.isAwaited()) {
+        buckets.add(part.bucket());
+      }
+    }
+    if (isWhole || !push.isAwaited()) { // else it is sent again
+      out.add(new Outgoing(peer.at, new PushAck(push.batch()), buckets));
+    }
+  }
+
+  // Comparing
+
+  private void compare(Peer peer, long now) {
+    peer.compareAt = now + COMPARE_MILLIS;
+    send(peer, new Compare(answers.root()));
+    List<Wanted> open = seals.open();
+    if (!open.isEmpty()) {
+      send(peer, new Close(open));
+    }
+  }
+
+  private void differs(Peer peer, String name, Digests theirs, long now) {
+    List<Long> mine = answers.digests();
+    int pushedStrike = hearsAll() ? PUSHED_STRIKE : RELAYED_STRIKE;
+    for (int i = 0; i < mine.size(); i++) {
+      long their = theirs.digests().get(i);
+      long own = mine.get(i);
+      if (their == own) {
+        peer.strikes[i] = 0;
+        if (!theirs.partial().get(i)) {
+          seals.equal(name, i);
+          store.contact().same(name, i);
+        }
+      } else if (their != 0) {
+        peer.strikes[i] += peer.pushed.get(i) ? pushedStrike : STRIKE;
+        if (own == 0 || peer.strikes[i] >= STRIKES) {
+          peer.strikes[i] = 0;
+          peer.todo.putIfAbsent(i, new Place(i, null));
+        }
+      }
+    }
+    peer.pushed.clear();
+    peer.roundSince = now;
+    if (peer.pull == null) {
+      nextTurn(peer, now);
+    }
+  }
+
+  private boolean hearsAll() {
+    return peers.size() >= nodes - 1 && peers.values().stream().noneMatch(peer -> peer.isSilent);
+  }
+
+  // Pulling
+
+  private void nextTurn(Peer peer, long now) {
+    peer.pull = null;
+    if (peer.todo.isEmpty()) {
+      peer.isMet = true;
+      return;
+    }
+    List<Place> places = new ArrayList<>();
+    for (Place place : peer.todo.values()) {
+      if (places.size() == BUCKETS_A_TURN) {
+        break;
+      }
+      places.add(place);
+    }
+    peer.pull = new Pull(++lastNumber, null, store, writer, now);
+    send(peer, new Ask(peer.pull.number, places));
+  }
+
+  private static @Nullable Pull pull(Peer peer, long number) {
+    return peer.pull != null && peer.pull.number == number ? peer.pull : peer.reads.get(number);
+  }
+
+  private void pages(Peer peer, Pages pages, long now) {
+    Pull pull = pull(peer, pages.pull());
+    if (pull == null) {
+      return;
+    }
+    for (Page page : pages.pages()) {
+      Place more = pull.page(page, now);
+      if (pull.reading != null) {
+        continue;
+      }
+      if (more == null) {
+        peer.todo.remove(page.bucket());
+      } else {
+        peer.todo.put(page.bucket(), more);
+      }
+    }
+    goOn(peer, pull, true, now);
+  }
+
+  private void goOn(Peer peer, Pull pull, boolean isFirst, long now) {
+    List<Wanted> wanted = pull.wanted(isFirst);
+    if (!wanted.isEmpty()) {
+      send(peer, new Want(pull.number, wanted));
+      return;
+    }
+    if (pull.reading == null) {
+      nextTurn(peer, now);
+      if (peer.pull == null) {
+        // See what is left, but leave time to others if there was much.
+        peer.compareAt = now + Math.max(COMPARE_MILLIS / 2, 2 * (now - peer.roundSince));
+      }
+      return;
+    }
+    Place next = pull.takeNext();
+    if (next != null) {
+      send(peer, new Ask(pull.number, List.of(next)));
+      return;
+    }
+    peer.reads.remove(pull.number);
+    if (pull.isComplete()) {
+      pull.reading.reachedBy(peer.at);
+    }
+  }
+
+  private void given(Peer peer, Given given, long now) {
+    Pull pull = pull(peer, given.pull());
+    if (pull == null) {
+      return;
+    }
+    for (Part part : given.parts()) {
+      pull.given(part.bucket(), part.delta(), now);
+    }
+    if (given.isLast()) {
+      goOn(peer, pull, false, now);
+    }
+  }
+}

@@ -1,0 +1,194 @@
+package dev.converge.node.store;
+
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The subscribers to changes. A change only marks the key; the value is read when its listener's
+ * turn comes, so a slow listener sees fewer changes and always the last one, and what waits for it
+ * is bounded by the number of keys. Thread-safe.
+ */
+final class Subscriptions {
+  private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
+
+  private final Executor executor;
+  private final Map<String, Set<Subscriber>> byKey = new ConcurrentHashMap<>();
+  private final Map<Subscriber, String> byPrefix = new ConcurrentHashMap<>();
+  private volatile boolean over;
+
+  public Subscriptions(Executor executor) {
+    this.executor = executor;
+  }
+
+  /** Subscribes to one key and tells what it holds now. */
+  public DistributedData.Subscription toKey(
+      String key,
+      Function<String, Optional<Entry>> read,
+      Consumer<DistributedData.Change> listener) {
+    Subscriber subscriber = new Subscriber(read, listener, one -> leave(key, one));
+    // Within one step: the set leaves the map with the last one in it.
+    byKey.compute(
+        key,
+        (k, others) -> {
+          Set<Subscriber> all = others == null ? ConcurrentHashMap.newKeySet() : others;
+          all.add(subscriber);
+          return all;
+        });
+    return begun(subscriber, List.of(key), null);
+  }
+
+  private void leave(String key, Subscriber subscriber) {
+    byKey.computeIfPresent(
+        key,
+        (k, present) -> {
+          present.remove(subscriber);
+          return present.isEmpty() ? null : present;
+        });
+  }
+
+  private Subscriber begun(
+      Subscriber subscriber, Collection<String> keys, @Nullable Runnable then) {
+    subscriber.mark(keys, then);
+    if (over) {
+      subscriber.close();
+    }
+    return subscriber;
+  }
+
+  /**
+   * Subscribes to all keys with a prefix, and tells what {@code present} ones hold now.
+   *
+   * @param told called when that is done, with how many there were
+   */
+  public DistributedData.Subscription toPrefix(
+      String prefix,
+      Function<String, Optional<Entry>> read,
+      Iterable<Entry> present,
+      Consumer<DistributedData.Change> listener,
+      IntConsumer told) {
+    Subscriber subscriber = new Subscriber(read, listener, byPrefix::remove);
+    byPrefix.put(subscriber, prefix);
+    Set<String> keys = new LinkedHashSet<>();
+    present.forEach(entry -> keys.add(entry.key()));
+    return begun(subscriber, keys, () -> told.accept(keys.size()));
+  }
+
+  /** Marks {@code key} as changed for its subscribers. */
+  void changed(String key) {
+    byKey.getOrDefault(key, Set.of()).forEach(subscriber -> subscriber.mark(key));
+    byPrefix.forEach(
+        (subscriber, prefix) -> {
+          if (key.startsWith(prefix)) {
+            subscriber.mark(key);
+          }
+        });
+  }
+
+  /** Ends all subscriptions. */
+  public void close() {
+    over = true;
+    byKey.values().forEach(all -> all.forEach(Subscriber::close));
+    byPrefix.keySet().forEach(Subscriber::close);
+  }
+
+  private final class Subscriber implements Runnable, DistributedData.Subscription {
+    private final Function<String, Optional<Entry>> read;
+    private final Consumer<DistributedData.Change> listener;
+    private final Consumer<Subscriber> leave;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    /** Keys to tell of. Guarded by this. */
+    private Set<String> marked = new LinkedHashSet<>();
+
+    /** The action to run once the pending keys are delivered. Guarded by this. */
+    private @Nullable Runnable afterwards;
+
+    /** True if a delivery is running or scheduled. Guarded by this. */
+    private boolean scheduled;
+
+    Subscriber(
+        Function<String, Optional<Entry>> read,
+        Consumer<DistributedData.Change> listener,
+        Consumer<Subscriber> leave) {
+      this.read = read;
+      this.listener = listener;
+      this.leave = leave;
+    }
+
+    @Override
+    public void close() {
+      leave.accept(this);
+      ended.complete(null);
+    }
+
+    @Override
+    public CompletionStage<Void> ended() {
+      return ended.minimalCompletionStage();
+    }
+
+    void mark(String key) {
+      mark(List.of(key), null);
+    }
+
+    void mark(Collection<String> keys, @Nullable Runnable then) {
+      synchronized (this) {
+        marked.addAll(keys);
+        afterwards = then == null ? afterwards : then;
+        if (scheduled) {
+          return;
+        }
+        scheduled = true;
+      }
+      executor.execute(this);
+    }
+
+    @Override
+    public void run() {
+      while (true) {
+        Set<String> keys;
+        Runnable then;
+        synchronized (this) {
+          keys = marked;
+          then = afterwards;
+          marked = new LinkedHashSet<>();
+          afterwards = null;
+          if ((keys.isEmpty() && then == null) || ended.isDone()) {
+            scheduled = false;
+            return;
+          }
+        }
+        for (String key : keys) {
+          call(() -> listener.accept(new DistributedData.Change(key, read.apply(key))), key);
+        }
+        if (then != null) {
+          call(then, "the end of the initial keys");
+        }
+      }
+    }
+
+    /** Calls a listener, which stays subscribed whatever it throws. */
+    private void call(Runnable listening, String to) {
+      if (!ended.isDone()) {
+        try {
+          listening.run();
+        } catch (Throwable e) {
+          LOG.error("A change listener failed at '{}'.", to, e);
+        }
+      }
+    }
+  }
+}
