@@ -17,7 +17,14 @@ import dev.converge.node.health.Health;
 import dev.converge.node.health.HealthMonitor;
 import dev.converge.node.http.Exposure;
 import dev.converge.node.http.HttpApi;
+import dev.converge.node.http.RouteGroup;
+import dev.converge.node.http.admin.AdminApi;
+import dev.converge.node.http.edge.EdgeApi;
+import dev.converge.node.http.entity.EntityApi;
+import dev.converge.node.http.store.StoreApi;
+import dev.converge.node.http.stream.StreamApi;
 import dev.converge.node.lifecycle.DataFolderLock;
+import dev.converge.node.lifecycle.OptionalLibrary;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.metrics.NodeMetrics;
 import dev.converge.node.metrics.NodeState;
@@ -27,7 +34,7 @@ import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.store.StoreLimits;
 import dev.converge.node.sync.DeviceRegistry;
 import dev.converge.node.sync.Edge;
-import dev.converge.node.sync.mqtt.MqttGateway;
+import dev.converge.node.sync.MqttProvider;
 import dev.converge.node.telemetry.TelemetryService;
 import dev.converge.node.tracing.Telemetry;
 import dev.converge.pekko.Entities;
@@ -119,6 +126,7 @@ final class NodeWiring {
     this.config = setup.config();
     this.wallMillis = setup.wallMillis();
     this.parts = parts;
+    OptionalLibrary.requireFor(config);
     Exposure.check(config);
     DataFolderLock lock = DataFolderLock.acquire(config.dataDir());
     parts.add("data directory lock", lock::close);
@@ -278,29 +286,26 @@ final class NodeWiring {
         });
     Optional<Edge> edge =
         config.edge().enabled() ? Optional.of(startEdge(metrics.sync())) : Optional.empty();
+    NodeBackup backup =
+        new NodeBackup(
+            config.name(), database, store::export, replication.replicas()::level, wallMillis);
+    List<RouteGroup> routes =
+        List.of(
+            new EntityApi(entities, database),
+            new StoreApi(store),
+            new StreamApi(entities, store),
+            new AdminApi(
+                cluster,
+                replication.replicas(),
+                entities.names(),
+                backup,
+                metrics,
+                this::health,
+                leave),
+            new EdgeApi(edge, readings, metrics.sync()));
     HttpApi http =
         HttpApi.start(
-            system,
-            config,
-            entities,
-            hosted,
-            store,
-            cluster,
-            Optional.of(replication.replicas()),
-            Optional.of(database),
-            Optional.of(
-                new NodeBackup(
-                    config.name(),
-                    database,
-                    store::export,
-                    replication.replicas()::level,
-                    wallMillis)),
-            edge,
-            readings,
-            metrics,
-            telemetry.api(),
-            this::health,
-            leave);
+            system, config, hosted, entities.backlog(), metrics.http(), telemetry.api(), routes);
     parts.add("HTTP", () -> StartedParts.await(http.stop(StartedParts.STEP_LIMIT.minusSeconds(1))));
     Introduction introduction =
         Introduction.start(
@@ -309,8 +314,9 @@ final class NodeWiring {
     replication.over().thenAccept(over::complete);
     awaitWrites(replication.replicas());
     if (edge.isPresent() && config.edge().mqtt().isPresent()) {
-      MqttGateway mqtt =
-          new MqttGateway(
+      MqttProvider provider = MqttProvider.load();
+      MqttProvider.Connection mqtt =
+          provider.connect(
               config.name(),
               config.edge(),
               system.settings().config(),
@@ -340,7 +346,7 @@ final class NodeWiring {
             database,
             new LinkQuestions(replication.link()),
             hosted,
-            HttpApi.conflicts(entities),
+            EntityApi.conflicts(entities),
             metrics,
             MemoryBudget.of(system.settings().config()),
             system.executionContext()::execute,

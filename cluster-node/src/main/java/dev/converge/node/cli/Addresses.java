@@ -1,7 +1,7 @@
 package dev.converge.node.cli;
 
-import dev.converge.edge.client.mqtt.Broker;
 import dev.converge.edge.client.shell.ShownAddress;
+import dev.converge.edge.mqtt.Broker;
 import dev.converge.node.cli.local.LocalLayout;
 import java.io.IOException;
 import java.net.URI;

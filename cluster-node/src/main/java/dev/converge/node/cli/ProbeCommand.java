@@ -2,11 +2,11 @@ package dev.converge.node.cli;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigValueFactory;
-import dev.converge.edge.client.mqtt.Broker;
 import dev.converge.edge.client.mqtt.MqttTransport;
 import dev.converge.edge.client.shell.HttpTransport;
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.client.shell.WebSocketTransport;
+import dev.converge.edge.mqtt.Broker;
 import dev.converge.node.cli.Probe.Result;
 import java.io.File;
 import java.io.IOException;

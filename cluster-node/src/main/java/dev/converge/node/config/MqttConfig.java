@@ -1,6 +1,6 @@
 package dev.converge.node.config;
 
-import dev.converge.edge.client.mqtt.Broker;
+import dev.converge.edge.mqtt.Broker;
 import java.nio.file.Path;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package dev.converge.node.telemetry;
 
 import dev.converge.crdt.platform.Sha256;
-import dev.converge.edge.client.store.DurableFiles;
+import dev.converge.edge.platform.DurableFiles;
 import dev.converge.node.json.Json;
 import dev.converge.telemetry.TelemetryType;
 import java.io.BufferedOutputStream;

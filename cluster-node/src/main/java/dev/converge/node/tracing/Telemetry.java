@@ -1,13 +1,11 @@
 package dev.converge.node.tracing;
 
+import dev.converge.node.lifecycle.OptionalLibrary;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.OpenTelemetry;
-import io.opentelemetry.api.common.AttributeKey;
-import io.opentelemetry.sdk.OpenTelemetrySdk;
-import io.opentelemetry.sdk.autoconfigure.AutoConfiguredOpenTelemetrySdk;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -21,20 +19,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class Telemetry implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Telemetry.class);
-  private static final long LAST_SPANS_SECONDS = 3;
 
   /** Each switches it on, as a variable or as a property such as {@code otel.traces.exporter}. */
   private static final String[] SWITCHES = {
     "OTEL_TRACES_EXPORTER", "OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"
   };
-
-  /** The settings that apply unless a variable overrides them. */
-  private static final Map<String, String> DEFAULTS =
-      Map.of(
-          "otel.service.name", "converge",
-          "otel.exporter.otlp.protocol", "http/protobuf",
-          "otel.metrics.exporter", "none", // GET /metrics has them
-          "otel.logs.exporter", "none");
 
   /** What a node supports without further libraries, of the settings that traces can do without. */
   private static final Map<String, String> BUILT_IN =
@@ -44,9 +33,9 @@ public final class Telemetry implements AutoCloseable {
           "otel.logs.exporter", "none");
 
   private final OpenTelemetry telemetry;
-  private final @Nullable OpenTelemetrySdk own;
+  private final @Nullable SdkExport own;
 
-  private Telemetry(OpenTelemetry telemetry, @Nullable OpenTelemetrySdk own) {
+  private Telemetry(OpenTelemetry telemetry, @Nullable SdkExport own) {
     this.telemetry = telemetry;
     this.own = own;
   }
@@ -64,6 +53,14 @@ public final class Telemetry implements AutoCloseable {
       return new Telemetry(GlobalOpenTelemetry.get(), null);
     }
     if (!isSwitchedOn(System::getenv, System::getProperty)) {
+      return new Telemetry(OpenTelemetry.noop(), null);
+    }
+    Optional<String> missing = OptionalLibrary.OTEL_SDK.missing("exporting traces");
+    if (missing.isPresent()) {
+      warnings.accept(
+          "Tracing is disabled: "
+              + missing.get()
+              + ", with an exporter such as io.opentelemetry:opentelemetry-exporter-otlp");
       return new Telemetry(OpenTelemetry.noop(), null);
     }
     OtelVariables variables = OtelVariables.ofProcess();
@@ -87,20 +84,9 @@ public final class Telemetry implements AutoCloseable {
   }
 
   private static Telemetry start(String node, Map<String, String> overrides) {
-    OpenTelemetrySdk sdk =
-        AutoConfiguredOpenTelemetrySdk.builder()
-            .disableShutdownHook() // the node ends before it
-            .addPropertiesSupplier(() -> DEFAULTS)
-            .addPropertiesCustomizer(configured -> overrides)
-            .addResourceCustomizer(
-                (resource, said) ->
-                    resource.toBuilder()
-                        .put(AttributeKey.stringKey("service.instance.id"), node)
-                        .build())
-            .build()
-            .getOpenTelemetrySdk();
+    SdkExport export = new SdkExport(node, overrides);
     LOG.info("exporting request traces as configured by the OTEL_ environment variables");
-    return new Telemetry(sdk, sdk);
+    return new Telemetry(export.api(), export);
   }
 
   /** Returns whether the environment or the properties ask for traces. */
@@ -126,7 +112,7 @@ public final class Telemetry implements AutoCloseable {
   @Override
   public void close() {
     if (own != null) {
-      own.shutdown().join(LAST_SPANS_SECONDS, TimeUnit.SECONDS);
+      own.close();
     }
   }
 }

@@ -9,6 +9,8 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import java.time.Instant;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Shells depend on cores, never the other way; time and chance come in at the doors made for them.
@@ -48,6 +50,64 @@ class LayeringTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("dev.converge.node..", "org.apache.pekko.cluster..")
+        .check(ALL);
+  }
+
+  @Test
+  void only_the_command_line_uses_the_clients_picocli_and_logback() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(
+            "dev.converge.node.cli..", "dev.converge.client..", "dev.converge.edge.client..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(
+            "dev.converge.node.cli..",
+            "dev.converge.client..",
+            "dev.converge.edge.client..",
+            "picocli..",
+            "ch.qos.logback..")
+        .because("converge-node-core does not depend on them")
+        .check(ALL);
+  }
+
+  @Test
+  void the_mqtt_gateway_is_reached_only_as_a_service() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("dev.converge.node.sync.mqtt")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("dev.converge.node.sync.mqtt")
+        .check(ALL);
+    noClasses()
+        .that()
+        .resideInAPackage("dev.converge.node..")
+        .and()
+        .resideOutsideOfPackages("dev.converge.node.sync.mqtt", "dev.converge.node.cli..")
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching("dev\\.converge\\.edge\\.mqtt\\.Broker(Clients|Connection).*")
+        .because("they need the MQTT client")
+        .check(ALL);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "com.hivemq.., edge.mqtt.(BrokerClients|BrokerConnection|Publications)",
+    "io.reactivex.., edge.mqtt.BrokerConnection",
+    "org.bouncycastle.., node.security.(CertificateAuthority|KeyFiles)",
+    "com.nimbusds.., node.security.jwt.(IssuerKeys|JwtCredentials)",
+    "io.opentelemetry.sdk.., node.tracing.SdkExport"
+  })
+  void an_optional_library_is_used_only_by_the_classes_of_its_feature(
+      String library, String users) {
+    noClasses()
+        .that()
+        .haveNameNotMatching("dev.converge." + users + "(\\$.*)?")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(library)
         .check(ALL);
   }
 

@@ -2,7 +2,7 @@ package dev.converge.examples.feedtomqtt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.edge.client.mqtt.Broker;
+import dev.converge.edge.mqtt.Broker;
 import dev.converge.examples.NodeClient;
 import dev.converge.node.json.Json;
 import java.io.PrintWriter;

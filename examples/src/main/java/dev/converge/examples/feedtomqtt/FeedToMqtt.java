@@ -1,7 +1,7 @@
 package dev.converge.examples.feedtomqtt;
 
-import dev.converge.edge.client.mqtt.Broker;
-import dev.converge.edge.client.mqtt.BrokerClients;
+import dev.converge.edge.mqtt.Broker;
+import dev.converge.edge.mqtt.BrokerClients;
 import dev.converge.examples.NodeClient;
 import dev.converge.examples.NodesInJvm;
 import dev.converge.node.cli.ExampleMain;

@@ -1,7 +1,7 @@
 package dev.converge.examples.feedtomqtt;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.mqtt.Broker;
+import dev.converge.edge.mqtt.Broker;
 import dev.converge.examples.Await;
 import dev.converge.examples.NodeClient;
 import dev.converge.node.cli.Main;

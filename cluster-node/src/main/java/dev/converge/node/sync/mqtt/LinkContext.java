@@ -1,6 +1,6 @@
 package dev.converge.node.sync.mqtt;
 
-import dev.converge.edge.client.mqtt.Topics;
+import dev.converge.edge.mqtt.Topics;
 import dev.converge.node.metrics.MqttMetrics;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.sync.Gateway;

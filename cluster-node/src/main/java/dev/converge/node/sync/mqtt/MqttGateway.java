@@ -1,17 +1,17 @@
 package dev.converge.node.sync.mqtt;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import dev.converge.edge.client.mqtt.Broker;
-import dev.converge.edge.client.mqtt.BrokerConnection;
-import dev.converge.edge.client.mqtt.BrokerTls;
-import dev.converge.edge.client.mqtt.Packet;
+import dev.converge.edge.mqtt.Broker;
+import dev.converge.edge.mqtt.BrokerConnection;
+import dev.converge.edge.mqtt.BrokerTls;
+import dev.converge.edge.mqtt.Packet;
 import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.config.MqttConfig;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.Gateway;
+import dev.converge.node.sync.MqttProvider;
 import dev.converge.pekko.threads.Worker;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Keeps a node connected to its broker. A broker that is away costs the node nothing but those
  * devices. Thread-safe.
  */
-public final class MqttGateway implements AutoCloseable {
+final class MqttGateway implements MqttProvider.Connection {
   private static final Logger LOG = LoggerFactory.getLogger(MqttGateway.class);
   private static final Duration TICK = Duration.ofSeconds(1);
 
@@ -45,30 +45,8 @@ public final class MqttGateway implements AutoCloseable {
   private @Nullable Attempt current;
   private volatile String lastWarning = "";
 
-  /** Begins to connect, with the default group of the shared subscription. */
-  public MqttGateway(
-      String node,
-      EdgeConfig edge,
-      Gateway gateway,
-      Function<Optional<String>, CompletionStage<Principal>> authenticate,
-      SyncMetrics metrics,
-      Executor executor,
-      CompletableFuture<Throwable> ended)
-      throws StartupException {
-    this(node, edge, ConfigFactory.empty(), gateway, authenticate, metrics, executor, ended);
-  }
-
-  /**
-   * Begins to connect to the broker of {@code edge}.
-   *
-   * @param node this node's name
-   * @param settings may name the group of the shared subscription
-   * @param authenticate finds the holder of a token, or of none, as the HTTP API does
-   * @param executor compresses and sends answers
-   * @param ended is given an error that ends the thread
-   * @throws StartupException if certificates cannot be read
-   */
-  public MqttGateway(
+  /** Begins to connect; {@link MqttProvider#connect} describes the parameters. */
+  MqttGateway(
       String node,
       EdgeConfig edge,
       Config settings,

@@ -2,9 +2,9 @@ package dev.converge.node.sync.mqtt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.converge.edge.client.mqtt.Packet;
-import dev.converge.edge.client.mqtt.Reassembly;
-import dev.converge.edge.client.mqtt.Topics;
+import dev.converge.edge.mqtt.Packet;
+import dev.converge.edge.mqtt.Reassembly;
+import dev.converge.edge.mqtt.Topics;
 import dev.converge.edge.protocol.Compression;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.mqtt.Packet;
-import dev.converge.edge.client.mqtt.Topics;
+import dev.converge.edge.mqtt.Packet;
+import dev.converge.edge.mqtt.Topics;
 import dev.converge.node.json.Json;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;

@@ -1,7 +1,4 @@
-/**
- * The sync protocol over an MQTT 5 broker: the device's transport, and the parts that gateways
- * share with it.
- */
+/** The device's transport for the sync protocol over an MQTT 5 broker. */
 @NullMarked
 package dev.converge.edge.client.mqtt;
 

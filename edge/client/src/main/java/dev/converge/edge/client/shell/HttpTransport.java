@@ -1,5 +1,6 @@
 package dev.converge.edge.client.shell;
 
+import dev.converge.edge.platform.Authorities;
 import dev.converge.edge.protocol.Compression;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameProblem;

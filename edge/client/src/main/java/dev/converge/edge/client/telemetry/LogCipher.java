@@ -3,8 +3,8 @@ package dev.converge.edge.client.telemetry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.store.DurableFiles;
 import dev.converge.edge.client.store.StorageCipher;
+import dev.converge.edge.platform.DurableFiles;
 import dev.converge.node.json.Json;
 import dev.converge.telemetry.Segment;
 import java.io.File;

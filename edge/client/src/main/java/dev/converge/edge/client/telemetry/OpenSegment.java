@@ -1,7 +1,7 @@
 package dev.converge.edge.client.telemetry;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.store.DurableFiles;
+import dev.converge.edge.platform.DurableFiles;
 import dev.converge.telemetry.Reading;
 import dev.converge.telemetry.Segment;
 import java.io.Closeable;

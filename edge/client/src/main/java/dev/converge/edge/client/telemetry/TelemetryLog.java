@@ -2,8 +2,8 @@ package dev.converge.edge.client.telemetry;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.edge.client.store.DurableFiles;
 import dev.converge.edge.client.store.StorageFullException;
+import dev.converge.edge.platform.DurableFiles;
 import dev.converge.node.json.Json;
 import dev.converge.telemetry.Reading;
 import dev.converge.telemetry.TelemetrySummary;

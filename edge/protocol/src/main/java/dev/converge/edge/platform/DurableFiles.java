@@ -1,4 +1,4 @@
-package dev.converge.edge.client.store;
+package dev.converge.edge.platform;
 
 import java.io.FileOutputStream;
 import java.io.IOException;

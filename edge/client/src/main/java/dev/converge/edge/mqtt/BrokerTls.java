@@ -1,6 +1,6 @@
-package dev.converge.edge.client.mqtt;
+package dev.converge.edge.mqtt;
 
-import dev.converge.edge.client.shell.Authorities;
+import dev.converge.edge.platform.Authorities;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package dev.converge.edge.client.shell;
+package dev.converge.edge.platform;
 
 import java.io.File;
 import java.io.FileInputStream;
@@ -17,7 +17,12 @@ import javax.net.ssl.TrustManagerFactory;
 public final class Authorities {
   private Authorities() {}
 
-  static SSLSocketFactory trusting(File file) {
+  /**
+   * Returns sockets that trust only the certificates in that file.
+   *
+   * @throws IllegalArgumentException if it cannot be read or has none
+   */
+  public static SSLSocketFactory trusting(File file) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, read(file).getTrustManagers(), null);

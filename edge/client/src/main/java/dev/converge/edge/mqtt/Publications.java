@@ -1,4 +1,4 @@
-package dev.converge.edge.client.mqtt;
+package dev.converge.edge.mqtt;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 

@@ -1,4 +1,4 @@
-package dev.converge.edge.client.mqtt;
+package dev.converge.edge.mqtt;
 
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
@@ -106,7 +106,8 @@ public final class BrokerConnection {
         });
   }
 
-  static String randomId() {
+  /** Returns an identifier that other clients of the broker cannot guess. */
+  public static String randomId() {
     return Long.toString(new SecureRandom().nextLong() >>> 1, Character.MAX_RADIX);
   }
 
@@ -114,7 +115,8 @@ public final class BrokerConnection {
     daemon(task, "converge-mqtt-" + broker.port()).start();
   }
 
-  static Thread daemon(Runnable task, String name) {
+  /** Creates a thread that does not keep the JVM alive. */
+  public static Thread daemon(Runnable task, String name) {
     Thread thread = new Thread(task, name);
     thread.setDaemon(true);
     return thread;

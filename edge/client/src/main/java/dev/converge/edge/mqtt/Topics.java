@@ -1,4 +1,4 @@
-package dev.converge.edge.client.mqtt;
+package dev.converge.edge.mqtt;
 
 import java.util.List;
 

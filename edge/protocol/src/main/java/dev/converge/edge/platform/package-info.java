@@ -1,0 +1,5 @@
+/** File and certificate handling that devices and nodes share. Runs on Android. */
+@NullMarked
+package dev.converge.edge.platform;
+
+import org.jspecify.annotations.NullMarked;
