@@ -3,9 +3,13 @@ package dev.converge.node.http;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.headers.AcceptEncoding;
+import org.apache.pekko.http.javadsl.model.headers.HttpEncodings;
 
-/** Content negotiation by the {@code Accept} header (RFC 9110, 12.5.1). */
-final class Accept {
+/** Content negotiation by the {@code Accept} headers (RFC 9110, 12.5). */
+public final class Accept {
   private static final String JSON = "application/json";
 
   private Accept() {}
@@ -32,6 +36,16 @@ final class Accept {
     double any = weights.getOrDefault("*/*", 0.0);
     double json = weights.getOrDefault(JSON, weights.getOrDefault("application/*", any));
     return wanted > 0 && wanted >= json;
+  }
+
+  /** Returns whether {@code Accept-Encoding} allows gzip. */
+  public static boolean takesGzip(HttpRequest request) {
+    return request.getHeader(AcceptEncoding.class).stream()
+        .flatMap(header -> StreamSupport.stream(header.getEncodings().spliterator(), false))
+        .filter(range -> range.matches(HttpEncodings.GZIP))
+        .findFirst()
+        .filter(range -> range.qValue() > 0)
+        .isPresent();
   }
 
   private static double weight(String text) {

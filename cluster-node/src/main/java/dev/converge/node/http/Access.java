@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The callers allowed on a route. */
-enum Access {
+public enum Access {
   /** Everybody: health, the console's files, and what tells somebody how to sign in. */
   OPEN(null),
   /** Callers with the role {@code read}. */

@@ -34,9 +34,9 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * scopes where the path names a key or an entity. Routes that name them elsewhere ask {@link
  * ScopeCheck}. Thread-safe.
  */
-final class AccessGuard {
+public final class AccessGuard {
   /** Lets everybody do everything, as a node does that was told nothing of tokens. */
-  static final AccessGuard NONE =
+  public static final AccessGuard NONE =
       new AccessGuard(
           Optional.empty(),
           Optional.empty(),
@@ -179,7 +179,7 @@ final class AccessGuard {
   }
 
   /** Returns the node's configuration warnings. */
-  List<String> warnings() {
+  public List<String> warnings() {
     return callers.map(Callers::warnings).orElse(List.of());
   }
 
@@ -187,7 +187,7 @@ final class AccessGuard {
    * Returns when the token of a device expires that this request enrols; empty for never. A JWT
    * lasts minutes, so its devices can be given a lifetime of their own.
    */
-  Optional<Instant> deviceExpiry(HttpRequest request, Principal who) {
+  public Optional<Instant> deviceExpiry(HttpRequest request, Principal who) {
     return callers
         .flatMap(known -> shown(request).flatMap(known::deviceLifetime))
         .map(lifetime -> Instant.now().truncatedTo(ChronoUnit.SECONDS).plus(lifetime))
@@ -234,9 +234,9 @@ final class AccessGuard {
   }
 
   private static void check(Principal who, Router.Route route) {
-    if (who.device().isPresent() && !route.pattern().equals(SyncRoutes.PATH)) {
+    if (who.device().isPresent() && !route.pattern().equals(RoutePaths.SYNC)) {
       throw new Problem(
-          ProblemType.FORBIDDEN, "a device token is valid only for " + SyncRoutes.PATH);
+          ProblemType.FORBIDDEN, "a device token is valid only for " + RoutePaths.SYNC);
     }
     route
         .access()
@@ -316,8 +316,8 @@ final class AccessGuard {
   }
 
   /** Returns the token of a request, from a header or by its cookie. */
-  Optional<String> shown(HttpRequest request) {
-    return bearer(request).or(() -> SyncSocket.token(request)).or(() -> signIns.token(request));
+  public Optional<String> shown(HttpRequest request) {
+    return bearer(request).or(() -> Subprotocols.token(request)).or(() -> signIns.token(request));
   }
 
   private static Optional<String> bearer(HttpRequest request) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * One caller's access to the {@link CallerLimits}. Each kind of work has its own turns, so that a
  * caller's scans do not delay its commands, nor its commands its monitoring. Thread-safe.
  */
-record Allowance(CallerLimits limits, String caller) {
+public record Allowance(CallerLimits limits, String caller) {
   /** Shorter than the timeouts of the clients. */
   static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
@@ -33,7 +33,7 @@ record Allowance(CallerLimits limits, String caller) {
   private static final String SUBSCRIBE = "subscribe ";
 
   /** Returns an allowance that shares its limits with nobody. */
-  static Allowance alone() {
+  public static Allowance alone() {
     return CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).allowance("");
   }
 
@@ -77,13 +77,13 @@ record Allowance(CallerLimits limits, String caller) {
    *
    * @param maxWait null for no limit
    */
-  <T> CompletionStage<T> decode(byte[] message, @Nullable Duration maxWait, Supplier<T> task) {
+  public <T> CompletionStage<T> decode(byte[] message, @Nullable Duration maxWait, Supplier<T> task) {
     long size = RequestBody.claimedSize(message, CallerTurns.LARGE);
     return limits.turns().compute(CODEC + caller, size, maxWait, task);
   }
 
   /** Runs a step of a stream that does not wait, such as encoding a message. */
-  <T> CompletionStage<T> compute(Supplier<T> task) {
+  public <T> CompletionStage<T> compute(Supplier<T> task) {
     return limits.turns().compute(CODEC + caller, 0, null, task);
   }
 
@@ -93,25 +93,25 @@ record Allowance(CallerLimits limits, String caller) {
   }
 
   /** Reads the next page of a stream from the journal. */
-  <T> CompletionStage<T> scan(Supplier<CompletionStage<T>> task) {
+  public <T> CompletionStage<T> scan(Supplier<CompletionStage<T>> task) {
     return limits.turns().run(SCAN + caller, CallerTurns.LARGE, null, task, page -> 0);
   }
 
   /** Starts a subscription, which may load an entity or list the keys of a prefix. */
-  <T> CompletionStage<T> subscribe(Supplier<CompletionStage<T>> task) {
+  public <T> CompletionStage<T> subscribe(Supplier<CompletionStage<T>> task) {
     return limits.turns().run(SUBSCRIBE + caller, CallerTurns.LARGE / 2, null, task, done -> 0);
   }
 
   /** Returns the account of one response's or stream's unsent data. */
-  Outflow outflow() {
+  public Outflow outflow() {
     return new Outflow(limits.unsent().holding(caller));
   }
 
-  CallerQuota.Holding subscriptions() {
+  public CallerQuota.Holding subscriptions() {
     return limits.subscriptions().holding(caller);
   }
 
-  CallerQuota.Holding backlog() {
+  public CallerQuota.Holding backlog() {
     return limits.backlog().holding(caller);
   }
 }

@@ -1,35 +1,44 @@
 package dev.converge.node.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.Json;
 import dev.converge.node.store.StoreSession;
+import dev.converge.pekko.Erasure;
 import dev.converge.pekko.SessionToken;
+import java.time.Instant;
+import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpCharsets;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** The answers that are no problems. */
-final class Answers {
+public final class Answers {
   /** The header with a client's opaque session token. */
-  static final String CONTEXT_HEADER = "Converge-Context";
+  public static final String CONTEXT_HEADER = "Converge-Context";
 
   static final String SESSION_HEADER = "Converge-Session";
+
+  public static final ContentType NDJSON =
+      ContentTypes.create(MediaTypes.applicationWithFixedCharset("x-ndjson", HttpCharsets.UTF_8));
 
   private static final HttpHeader MINIMAL =
       RawHeader.create("Preference-Applied", "return=minimal");
 
   private Answers() {}
 
-  static HttpResponse json(JsonNode body) {
+  public static HttpResponse json(JsonNode body) {
     return HttpResponse.create()
         .withStatus(StatusCodes.OK)
         .withEntity(ContentTypes.APPLICATION_JSON, Json.show(body));
   }
 
   /** Returns 204 for a client that prefers it, else {@code body}. */
-  static HttpResponse afterWrite(Call call, JsonNode body) {
+  public static HttpResponse afterWrite(Call call, JsonNode body) {
     return call.wantsMinimal() ? noContent().addHeader(MINIMAL) : json(body);
   }
 
@@ -42,13 +51,13 @@ final class Answers {
    * Adds the entity's context token and, if the client sent one, the merged token for its next
    * request about any entity.
    */
-  static HttpResponse seen(Call call, HttpResponse response, SessionToken token) {
+  public static HttpResponse seen(Call call, HttpResponse response, SessionToken token) {
     HttpResponse answer = response.addHeader(context(token));
     return ClientContext.of(call).map(before -> joined(answer, before.with(token))).orElse(answer);
   }
 
   /** Adds the context tokens for keys of the store. */
-  static HttpResponse seen(Call call, HttpResponse response, StoreSession here) {
+  public static HttpResponse seen(Call call, HttpResponse response, StoreSession here) {
     HttpResponse answer = response.addHeader(context(here));
     return ClientContext.of(call)
         .map(seen -> joined(answer, new ClientContext(seen.entities(), seen.store().merge(here))))
@@ -59,7 +68,7 @@ final class Answers {
    * Adds the context tokens for store keys, after this node has caught up with all that the client
    * had seen of them.
    */
-  static HttpResponse caughtUp(Call call, HttpResponse response, StoreSession here) {
+  public static HttpResponse caughtUp(Call call, HttpResponse response, StoreSession here) {
     HttpResponse answer = response.addHeader(context(here));
     return ClientContext.of(call)
         .map(
@@ -76,7 +85,16 @@ final class Answers {
     return answer.addHeader(RawHeader.create(SESSION_HEADER, all.text()));
   }
 
-  static HttpResponse noContent() {
+  /** Renders an erasure, which is all that is shown of an erased entity. */
+  public static ObjectNode erased(Erasure erasure) {
+    return Json.object()
+        .put("time", erasure.time().toString())
+        .put("at", Instant.ofEpochMilli(erasure.time().millis()).toString())
+        .put("by", erasure.dot().replica().name())
+        .put("reason", erasure.reason());
+  }
+
+  public static HttpResponse noContent() {
     return HttpResponse.create().withStatus(StatusCodes.NO_CONTENT);
   }
 }

@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /** The table {@code openapi.txt}, read: what the routes take and answer. */
-final class ApiTable {
+public final class ApiTable {
   /**
    * One operation.
    *
@@ -25,7 +25,7 @@ final class ApiTable {
    * @param body the schema of its body; empty for none
    * @param answers a status each, with what comes with it behind a colon
    */
-  record Operation(
+  public record Operation(
       String id,
       String method,
       String path,
@@ -47,7 +47,7 @@ final class ApiTable {
 
   private ApiTable() {}
 
-  static List<Operation> operations() {
+  public static List<Operation> operations() {
     return TABLE.operations;
   }
 

@@ -69,7 +69,7 @@ final class Audit {
 
   private boolean counts(Router.Route route) {
     // Readers may sync too, but a device's message can carry writes.
-    boolean mayWrite = route.method().equals("POST") && route.pattern().equals(SyncRoutes.PATH);
+    boolean mayWrite = route.method().equals("POST") && route.pattern().equals(RoutePaths.SYNC);
     Optional<Role> role = mayWrite ? Optional.of(Role.WRITE) : route.access().role();
     return least.isPresent() && role.filter(one -> one.includes(least.get())).isPresent();
   }

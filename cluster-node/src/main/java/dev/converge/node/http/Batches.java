@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Bodies with many things to do. */
-final class Batches {
+public final class Batches {
   private Batches() {}
 
   /**
    * Returns the elements of the one field of the body, an array with at most {@code most} of them.
    */
-  static List<JsonNode> of(Call call, String field, int most) {
+  public static List<JsonNode> of(Call call, String field, int most) {
     Fields fields = call.fields();
     JsonNode elements = fields.any(field);
     fields.end();

@@ -31,7 +31,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
  * @param known query parameters that are not the route's business, and may be there
  */
 @SuppressWarnings("ArrayRecordComponent") // lives for one request and is never compared
-record Call(
+public record Call(
     HttpRequest request,
     Map<String, String> path,
     Map<String, String> query,
@@ -54,17 +54,17 @@ record Call(
   }
 
   /** Returns a key or id in the path: 1 to 512 bytes of UTF-8. */
-  String key(String name) {
+  public String key(String name) {
     return checkKey(name, path.getOrDefault(name, ""));
   }
 
   /** Validates a key or id: 1 to 512 bytes of UTF-8. */
-  static String checkKey(String name, String key) {
+  public static String checkKey(String name, String key) {
     return check(name, key, Key::check);
   }
 
   /** Validates a key or id that may be newly created. */
-  static String checkNewKey(String name, String key) {
+  public static String checkNewKey(String name, String key) {
     return check(name, key, Key::checkNew);
   }
 
@@ -78,19 +78,19 @@ record Call(
   }
 
   /** Returns the body as the fields of a JSON object. */
-  Fields fields() {
+  public Fields fields() {
     return Fields.of("the body", json());
   }
 
   /** Returns the body as JSON. */
-  JsonNode json() {
+  public JsonNode json() {
     JsonNode json = Json.read(body);
     Numbers.check(json);
     return json;
   }
 
   /** Complains about query parameters that the route does not have. */
-  void onlyQuery(String... ofRoute) {
+  public void onlyQuery(String... ofRoute) {
     if (query.isEmpty()) {
       return;
     }
@@ -106,7 +106,7 @@ record Call(
   }
 
   /** Returns a query parameter, or {@code ifAbsent}. */
-  String query(String name, String ifAbsent) {
+  public String query(String name, String ifAbsent) {
     return query.getOrDefault(name, ifAbsent);
   }
 
@@ -114,7 +114,7 @@ record Call(
    * Returns a whole number in the query between {@code least} and {@code most}, or {@code
    * ifAbsent}.
    */
-  int number(String name, int ifAbsent, int least, int most) {
+  public int number(String name, int ifAbsent, int least, int most) {
     String text = query.get(name);
     if (text == null) {
       return ifAbsent;
@@ -141,12 +141,12 @@ record Call(
   }
 
   /** Returns a time in the query, or {@code ifAbsent}; see {@link #duration(String)}. */
-  Duration duration(String name, Duration ifAbsent) {
+  public Duration duration(String name, Duration ifAbsent) {
     return duration(name).orElse(ifAbsent);
   }
 
   /** Returns a time in the query, such as {@code 2s} or {@code 500ms}, up to a minute. */
-  Optional<Duration> duration(String name) {
+  public Optional<Duration> duration(String name) {
     String text = query.get(name);
     if (text == null) {
       return Optional.empty();
@@ -175,7 +175,7 @@ record Call(
   }
 
   /** Returns a header's value; several lines are one list, as RFC 9110 has it. */
-  Optional<String> header(String name) {
+  public Optional<String> header(String name) {
     String all = null;
     for (HttpHeader header : request.getHeaders()) {
       if (header.name().equalsIgnoreCase(name)) {
@@ -186,12 +186,12 @@ record Call(
   }
 
   /** Returns whether the client wants {@code media} where there is JSON too. */
-  boolean prefers(String media) {
+  public boolean prefers(String media) {
     return Accept.prefers(header("Accept").orElse(""), media);
   }
 
   /** Returns whether the client wants no body back. */
-  boolean wantsMinimal() {
+  public boolean wantsMinimal() {
     return header("Prefer")
         .map(value -> value.replace(" ", "").contains("return=minimal"))
         .orElse(false);

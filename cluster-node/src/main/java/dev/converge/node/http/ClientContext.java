@@ -8,12 +8,12 @@ import java.util.Optional;
  * A client's session for entities and store: the request header {@code Converge-Context}, one token
  * or several with commas between them.
  */
-record ClientContext(SessionToken entities, StoreSession store) {
+public record ClientContext(SessionToken entities, StoreSession store) {
   /** The most tokens in a header; what is behind that is no token. */
   private static final int MAX_TOKENS = 256;
 
   /** Parses the request's context; empty if it has none. */
-  static Optional<ClientContext> of(Call call) {
+  public static Optional<ClientContext> of(Call call) {
     return call.header(Answers.CONTEXT_HEADER).map(ClientContext::parse);
   }
 

@@ -27,7 +27,7 @@ import org.apache.pekko.util.ByteString;
  *
  * <p>A stream counts from when it begins, so some more than allowed may begin at the same moment.
  */
-final class Connections {
+public final class Connections {
   /** The notice that tells a WebSocket client to move; event streams have their own. */
   private static final Message MOVING = TextMessage.create("{\"moving\":true}");
 
@@ -85,7 +85,7 @@ final class Connections {
    * @param reason is told why it ends, if that is because who follows it may not any more
    * @throws Problem 429 if too many streams are open
    */
-  Flow<Message, Message, NotUsed> webSocket(
+  public Flow<Message, Message, NotUsed> webSocket(
       Flow<Message, Message, NotUsed> flow, Call call, Consumer<String> reason) {
     checkStreams(call.who());
     checkRoom(call.allowance().caller());
@@ -105,7 +105,7 @@ final class Connections {
   /**
    * Passes a device's WebSocket on until the node stops, with {@code lastWord}, or its token ends.
    */
-  Flow<Message, Message, NotUsed> deviceSocket(
+  public Flow<Message, Message, NotUsed> deviceSocket(
       Flow<Message, Message, NotUsed> flow, Message lastWord, Call call) {
     return counted(
         watch.whileAllowed(
@@ -127,7 +127,7 @@ final class Connections {
   }
 
   /** Returns the part of a limit that a caller may fill: the last twentieth is kept for others. */
-  int limitFor(String caller, int limit) {
+  public int limitFor(String caller, int limit) {
     return inUseByCaller.of(caller) > FEW ? limit - limit / 20 : limit;
   }
 
@@ -144,7 +144,7 @@ final class Connections {
   }
 
   /** Works like {@link #checkHeap} for any caller, before a request that keeps its connection. */
-  void checkRoom(String caller) {
+  public void checkRoom(String caller) {
     int limit = limitFor(caller, fitting - FEW);
     if (inUse.get() > limit) {
       throw Problem.tooMany(
@@ -160,7 +160,7 @@ final class Connections {
   }
 
   /** Counts a device's request, which may be a long poll, until it is answered. */
-  <T> CompletionStage<T> deviceRequest(CompletionStage<T> answer) {
+  public <T> CompletionStage<T> deviceRequest(CompletionStage<T> answer) {
     deviceRequests.incrementAndGet();
     return answer.whenComplete((done, error) -> deviceRequests.decrementAndGet());
   }
@@ -170,7 +170,7 @@ final class Connections {
   }
 
   /** Returns how many connections devices are holding. */
-  int devices() {
+  public int devices() {
     return deviceStreams.get() + deviceRequests.get();
   }
 
@@ -188,7 +188,7 @@ final class Connections {
    */
   HttpResponse answer(HttpRequest request, Principal who, HttpResponse response) {
     if (EventStream.isOne(response)) {
-      boolean isDevice = request.getUri().path().equals(SyncRoutes.PATH);
+      boolean isDevice = request.getUri().path().equals(RoutePaths.SYNC);
       if (!isDevice) {
         checkStreams(who);
         checkRoom(Rates.caller(request, who));
@@ -274,7 +274,7 @@ final class Connections {
   }
 
   /** Returns whether a stream that ends does so because the node stops. */
-  boolean isLeaving() {
+  public boolean isLeaving() {
     return isLeaving;
   }
 

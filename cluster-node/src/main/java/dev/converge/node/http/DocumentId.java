@@ -11,7 +11,7 @@ import java.util.Iterator;
  * A fingerprint that identifies a document, both as an event and as a GET response. Not
  * thread-safe.
  */
-final class DocumentId {
+public final class DocumentId {
   private static final int BYTES = 12;
 
   private final MessageDigest digest = Sha256.digest();
@@ -19,12 +19,12 @@ final class DocumentId {
 
   private DocumentId() {}
 
-  static String of(byte[] document) {
+  public static String of(byte[] document) {
     return new DocumentId().add(document).text();
   }
 
   /** Writes {@code document} once, in pieces, to see what it is. */
-  static DocumentId of(LazyJson document, boolean isNumbersAsText) {
+  public static DocumentId of(LazyJson document, boolean isNumbersAsText) {
     DocumentId id = new DocumentId();
     for (Iterator<byte[]> pieces = document.pieces(isNumbersAsText); pieces.hasNext(); ) {
       id.add(pieces.next());
@@ -44,7 +44,7 @@ final class DocumentId {
   }
 
   /** Returns the id, once all content is added. */
-  String text() {
+  public String text() {
     return Base64.getUrlEncoder()
         .withoutPadding()
         .encodeToString(Arrays.copyOf(digest.digest(), BYTES));

@@ -3,11 +3,8 @@ package dev.converge.node.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.LazyJson;
-import dev.converge.pekko.EntityAnswer;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
@@ -38,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * Last-Event-ID}, at this node or another, is told the present state only if that is another than
  * it has.
  */
-final class EventStream {
+public final class EventStream {
   static final ContentType CONTENT_TYPE = ContentTypes.create(MediaTypes.TEXT_EVENT_STREAM);
 
   /** The header that stops nginx from buffering the response. */
@@ -59,21 +56,21 @@ final class EventStream {
    * @param id what a client says when it connects anew
    * @param data what it says; null if there is nothing to tell but where the client is
    */
-  record Event(String name, String id, @Nullable LazyJson data) {
-    Event(String id, JsonNode json) {
+  public record Event(String name, String id, @Nullable LazyJson data) {
+    public Event(String id, JsonNode json) {
       this("", id, LazyJson.of(json));
     }
 
-    @Nullable JsonNode json() {
+    public @Nullable JsonNode json() {
       return data == null ? null : data.tree();
     }
 
     /** Returns an event without data, which clients do not show but resume from. */
-    static Event place(String id) {
+    public static Event place(String id) {
       return new Event("", id, null);
     }
 
-    Event named(String other) {
+    public Event named(String other) {
       return new Event(other, id, data);
     }
 
@@ -96,40 +93,33 @@ final class EventStream {
   }
 
   /** Returns an event whose id is derived from the whole document. */
-  static Event event(JsonNode json) {
+  public static Event event(JsonNode json) {
     return new Event(DocumentId.of(Json.show(json)), json);
   }
 
   /** Returns an event for a document of any size, with an id derived from all of it. */
-  static Event event(LazyJson json) {
+  public static Event event(LazyJson json) {
     return new Event("", DocumentId.of(json, false).text(), json);
   }
 
-  /** Returns an event with an entity and its context token. */
-  static <S> Event event(EntityJson json, HostedType<?, ?, S> type, EntityAnswer<S> answer) {
-    ObjectNode shown = json.answer(type, answer);
-    String id = DocumentId.of(Json.show(shown));
-    return new Event(id, shown.put("context", answer.token().text()));
-  }
-
   /** Returns whether the client wants events, where a path has a document too. */
-  static boolean isWanted(Call call) {
+  public static boolean isWanted(Call call) {
     return call.prefers("text/event-stream");
   }
 
   /** Returns the client's {@code Last-Event-ID}; empty if it sent none. */
-  static String lastSeen(Call call) {
+  public static String lastSeen(Call call) {
     return call.header("Last-Event-ID").orElse("");
   }
 
   /** Streams {@code events}, skipping any that the client already has. */
-  static HttpResponse of(Call call, Source<Supplier<Event>, NotUsed> events) {
+  public static HttpResponse of(Call call, Source<Supplier<Event>, NotUsed> events) {
     AtomicReference<String> last = new AtomicReference<>(lastSeen(call));
     return selected(call, events, event -> !event.id().equals(last.getAndSet(event.id())));
   }
 
   /** Streams every one of {@code events}. */
-  static HttpResponse each(Call call, Source<Supplier<Event>, NotUsed> events) {
+  public static HttpResponse each(Call call, Source<Supplier<Event>, NotUsed> events) {
     return selected(call, events, event -> true);
   }
 
@@ -146,7 +136,7 @@ final class EventStream {
   }
 
   /** Streams elements that are encoded in the caller's turn, and within its memory. */
-  static <T> HttpResponse encoded(
+  public static <T> HttpResponse encoded(
       Call call,
       Source<T, NotUsed> elements,
       BiFunction<T, Outflow, Source<ByteString, NotUsed>> encode) {

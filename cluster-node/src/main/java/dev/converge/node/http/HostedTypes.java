@@ -12,16 +12,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The entity types that are served over HTTP, by name. */
-final class HostedTypes {
+public final class HostedTypes {
   private final SortedMap<String, HostedType<?, ?, ?>> types;
   private final Map<String, Levels> levels;
   private final boolean hasKeysPerCaller;
 
-  HostedTypes(Collection<HostedType<?, ?, ?>> types) {
+  public HostedTypes(Collection<HostedType<?, ?, ?>> types) {
     this(types, Map.of());
   }
 
-  HostedTypes(Collection<HostedType<?, ?, ?>> types, Map<String, Levels> levels) {
+  public HostedTypes(Collection<HostedType<?, ?, ?>> types, Map<String, Levels> levels) {
     this(types, levels, false);
   }
 
@@ -32,7 +32,7 @@ final class HostedTypes {
    *     none
    * @throws IllegalArgumentException if a type with levels is not there
    */
-  HostedTypes(
+  public HostedTypes(
       Collection<HostedType<?, ?, ?>> types, Map<String, Levels> levels, boolean hasKeysPerCaller) {
     this.hasKeysPerCaller = hasKeysPerCaller;
     this.levels = Map.copyOf(levels);
@@ -51,31 +51,31 @@ final class HostedTypes {
   }
 
   /** Returns the levels of a type. */
-  Levels levels(HostedType<?, ?, ?> type) {
+  public Levels levels(HostedType<?, ?, ?> type) {
     return levels.getOrDefault(type.type().name(), Levels.LOCAL);
   }
 
   /** Returns whether each caller has its own idempotency keys for an entity. */
-  boolean hasKeysPerCaller() {
+  public boolean hasKeysPerCaller() {
     return hasKeysPerCaller;
   }
 
   /** Returns the type names, sorted. */
-  Set<String> names() {
+  public Set<String> names() {
     return types.keySet();
   }
 
-  Optional<HostedType<?, ?, ?>> find(String name) {
+  public Optional<HostedType<?, ?, ?>> find(String name) {
     return Optional.ofNullable(types.get(name));
   }
 
   /** Returns the type that the path names. */
-  HostedType<?, ?, ?> of(Call call) {
+  public HostedType<?, ?, ?> of(Call call) {
     return named(call.path().getOrDefault("type", ""));
   }
 
   /** Returns the type of that name. */
-  HostedType<?, ?, ?> named(String name) {
+  public HostedType<?, ?, ?> named(String name) {
     return find(name)
         .orElseThrow(
             () ->

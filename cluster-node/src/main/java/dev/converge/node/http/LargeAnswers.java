@@ -11,9 +11,9 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * Documents as responses to a GET. A large one is rendered twice, piece by piece: for its length
  * and its {@code ETag}, then as fast as the client reads.
  */
-final class LargeAnswers {
+public final class LargeAnswers {
   /** The largest document, in characters, that is built in one piece. */
-  static final long WHOLE = 256 << 10;
+  public static final long WHOLE = 256 << 10;
 
   private LargeAnswers() {}
 
@@ -23,7 +23,7 @@ final class LargeAnswers {
    *
    * @param heap the bytes that the document holds before it is rendered
    */
-  static CompletionStage<HttpResponse> of(Call call, LazyJson document, long heap) {
+  public static CompletionStage<HttpResponse> of(Call call, LazyJson document, long heap) {
     return document.fits(WHOLE)
         ? CompletableFuture.completedFuture(Answers.json(document.tree()))
         : call.allowance().render(() -> inPieces(call, document, heap));

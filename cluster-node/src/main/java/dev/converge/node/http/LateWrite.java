@@ -8,13 +8,13 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
  * A write that stands at this node, and was not at as many as it asked for in time: a problem, or,
  * for who says {@code ?late=accept}, an answer that says so.
  */
-final class LateWrite {
-  static final String PARAMETER = "late";
+public final class LateWrite {
+  public static final String PARAMETER = "late";
 
   private LateWrite() {}
 
   /** Returns whether the client accepts a write that missed its level. */
-  static boolean isAccepted(Call call) {
+  public static boolean isAccepted(Call call) {
     String wanted = call.query(PARAMETER, "");
     if (!wanted.isEmpty() && !wanted.equals("accept")) {
       throw Problem.badParameter(
@@ -24,12 +24,12 @@ final class LateWrite {
   }
 
   /** Returns a copy of the local result, marked as late. */
-  static ObjectNode marked(ObjectNode result) {
+  public static ObjectNode marked(ObjectNode result) {
     return result.deepCopy().put(PARAMETER, true);
   }
 
   /** Returns 202, with {@code result} if the client wants a body. */
-  static HttpResponse accepted(Call call, ObjectNode result) {
+  public static HttpResponse accepted(Call call, ObjectNode result) {
     HttpResponse answer = Answers.afterWrite(call, marked(result));
     return answer.withStatus(StatusCodes.ACCEPTED);
   }

@@ -7,7 +7,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * One run of the node, by name. Its {@link RequestMemory} ends with it: so whoever repeats an
+ * One run of the node, by name. Its {@code RequestMemory} ends with it: so whoever repeats an
  * operation of the store names the run that may have done it, and another run does nothing.
  */
 final class NodeRun {

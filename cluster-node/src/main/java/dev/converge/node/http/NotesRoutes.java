@@ -39,7 +39,7 @@ final class NotesRoutes {
   private static HttpResponse module(Call call) {
     call.onlyQuery();
     HttpResponse response =
-        (SyncRoutes.takesGzip(call.request()) ? PACKED : PLAIN)
+        (Accept.takesGzip(call.request()) ? PACKED : PLAIN)
             .answer(call, call.path().getOrDefault("file", ""))
             .addHeader(RawHeader.create("Vary", "Accept-Encoding"));
     boolean isPacked =

@@ -18,8 +18,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * {@code ?numbers=text}: all numbers in what users have written come as texts, for readers that
  * have 53 bits for a number, as JavaScript does. What the API itself counts stays a number.
  */
-final class NumbersAsText {
-  static final String PARAMETER = "numbers";
+public final class NumbersAsText {
+  public static final String PARAMETER = "numbers";
 
   /** The response fields that hold user data. */
   private static final Set<String> VALUES =
@@ -28,7 +28,7 @@ final class NumbersAsText {
   private NumbersAsText() {}
 
   /** Returns whether the client wants numbers as text; checked before the request is executed. */
-  static boolean isWanted(Call call) {
+  public static boolean isWanted(Call call) {
     String wanted = call.query().get(PARAMETER);
     if (wanted != null && !wanted.equals("text")) {
       throw Problem.badParameter(
@@ -55,12 +55,12 @@ final class NumbersAsText {
   }
 
   /** Converts an API message. */
-  static String converted(String json) {
+  public static String converted(String json) {
     return new String(Json.show(converted(Json.read(json.getBytes(UTF_8)))), UTF_8);
   }
 
   /** Converts an API document in place. */
-  static JsonNode converted(JsonNode node) {
+  public static JsonNode converted(JsonNode node) {
     if (node instanceof ObjectNode object) {
       for (Map.Entry<String, JsonNode> field : object.properties()) {
         field.setValue(

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param <K> subjects, told apart by their equality
  * @param <T> what is read
  */
-final class Outbox<K, T> {
+public final class Outbox<K, T> {
   /** Subjects are counted in steps, and the first step is free. */
   private static final int STEP = 100;
 
@@ -37,12 +37,12 @@ final class Outbox<K, T> {
   private boolean hasOverflowed;
   private int steps;
 
-  Outbox(CallerQuota.Holding memory) {
+  public Outbox(CallerQuota.Holding memory) {
     this.memory = memory;
   }
 
   /** Replaces the subject's pending message. */
-  void put(K subject, T value) {
+  public void put(K subject, T value) {
     change(
         () -> {
           if (!hasOverflowed) {
@@ -65,12 +65,12 @@ final class Outbox<K, T> {
   }
 
   /** Queues a message that must not be skipped, ahead of all subjects. */
-  void add(T value) {
+  public void add(T value) {
     change(() -> each.add(value));
   }
 
   /** Queues a final message after the pending messages of these subjects. O(subjects that wait). */
-  void addLast(Predicate<K> subjects, T value) {
+  public void addLast(Predicate<K> subjects, T value) {
     change(
         () -> {
           for (Iterator<Map.Entry<K, T>> all = newest.entrySet().iterator(); all.hasNext(); ) {
@@ -85,18 +85,18 @@ final class Outbox<K, T> {
   }
 
   /** Drops the pending messages of these subjects. O(subjects that wait). */
-  synchronized void drop(Predicate<K> subjects) {
+  public synchronized void drop(Predicate<K> subjects) {
     newest.keySet().removeIf(subjects);
     account();
   }
 
   /** Returns the number of pending {@linkplain #add added} messages. */
-  synchronized int waiting() {
+  public synchronized int waiting() {
     return each.size();
   }
 
   /** Ends the input; the reader still gets the pending messages. */
-  void close() {
+  public void close() {
     change(() -> closed = true);
   }
 
@@ -128,7 +128,7 @@ final class Outbox<K, T> {
   }
 
   /** Returns the next message once there is one; empty at the end. One reader at a time. */
-  synchronized CompletionStage<Optional<T>> next() {
+  public synchronized CompletionStage<Optional<T>> next() {
     if (hasOverflowed) {
       return CompletableFuture.failedFuture(
           Problem.tooMany(
@@ -145,7 +145,7 @@ final class Outbox<K, T> {
   }
 
   /** Returns all messages as a back-pressured source. */
-  Source<T, NotUsed> read() {
+  public Source<T, NotUsed> read() {
     return Source.unfoldAsync(
             this, from -> from.next().thenApply(next -> next.map(one -> Pair.create(from, one))))
         .watchTermination(

@@ -19,7 +19,7 @@ import org.apache.pekko.util.ByteString;
  * connection in pieces, which is the only way to learn when it has left the heap. Methods throw a
  * {@link Problem} 429 if it does not fit the caller's quota. Thread-safe.
  */
-final class Outflow {
+public final class Outflow {
   /** Data of up to this size is not counted; the limit on connections bounds it. */
   static final int SMALL = 16 << 10;
 
@@ -64,21 +64,21 @@ final class Outflow {
   }
 
   /** Returns a part of a stream. */
-  Source<ByteString, NotUsed> bytes(ByteString data) {
+  public Source<ByteString, NotUsed> bytes(ByteString data) {
     return data.size() <= SMALL ? Source.single(data) : held(data.size(), pieces(data));
   }
 
   /** Returns a part of a stream that is rendered as the client reads it. */
-  Source<ByteString, NotUsed> bytes(LazyJson document, boolean isNumbersAsText) {
+  public Source<ByteString, NotUsed> bytes(LazyJson document, boolean isNumbersAsText) {
     return held(document.size(Long.MAX_VALUE) / LAZY_RATIO, pieces(document, isNumbersAsText));
   }
 
-  Message binaryMessage(byte[] bytes) {
+  public Message binaryMessage(byte[] bytes) {
     ByteString data = ByteString.fromArrayUnsafe(bytes);
     return bytes.length <= SMALL ? BinaryMessage.create(data) : BinaryMessage.create(bytes(data));
   }
 
-  Message textMessage(String text) {
+  public Message textMessage(String text) {
     if (text.length() <= SMALL) {
       return TextMessage.create(text);
     }
@@ -90,13 +90,13 @@ final class Outflow {
   }
 
   /** Returns a message that is rendered as the client reads it. */
-  Message textMessage(LazyJson document, boolean isNumbersAsText) {
+  public Message textMessage(LazyJson document, boolean isNumbersAsText) {
     // A piece ends between two characters.
     return TextMessage.create(bytes(document, isNumbersAsText).map(ByteString::utf8String));
   }
 
   /** Releases what was never sent; called at the end of a stream. */
-  void close() {
+  public void close() {
     holding.close();
   }
 

@@ -21,7 +21,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * @param ifMatch the tags of the header, or {@code *} alone; empty if it is absent
  * @param ifNoneMatch likewise
  */
-record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
+public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
   private static final String IF_MATCH = "If-Match";
   private static final String IF_NONE_MATCH = "If-None-Match";
   private static final String IF_UNMODIFIED_SINCE = "If-Unmodified-Since";
@@ -34,7 +34,7 @@ record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
    *
    * @throws Problem 400 if one is malformed
    */
-  static Preconditions of(Call call) {
+  public static Preconditions of(Call call) {
     return new Preconditions(tags(call, IF_MATCH), tags(call, IF_NONE_MATCH));
   }
 
@@ -60,7 +60,7 @@ record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
     return tags;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return ifMatch.isEmpty() && ifNoneMatch.isEmpty();
   }
 
@@ -70,7 +70,7 @@ record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
    * @param entity its JSON, which this method changes
    * @param exists whether it has any event
    */
-  boolean holdFor(ObjectNode entity, boolean exists) {
+  public boolean holdFor(ObjectNode entity, boolean exists) {
     List<String> current = new ArrayList<>();
     // An entity becomes final without a write, and that must not invalidate the caller's tag.
     for (boolean isFinal : new boolean[] {false, true}) {
@@ -96,7 +96,7 @@ record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
   }
 
   /** Adds the tag of the entity in a command's response, for the caller's next precondition. */
-  static HttpResponse tagged(HttpResponse response) {
+  public static HttpResponse tagged(HttpResponse response) {
     return response.entity() instanceof HttpEntity.Strict body && !body.isKnownEmpty()
         ? response.addHeader(Caching.tag(DocumentId.of(body.getData().toArray())))
         : response;

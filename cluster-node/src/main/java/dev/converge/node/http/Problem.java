@@ -42,13 +42,13 @@ import org.slf4j.LoggerFactory;
  * An error as {@code application/problem+json} (RFC 9457), thrown by whoever finds it. Never
  * carries a stack trace.
  */
-final class Problem extends RuntimeException {
+public final class Problem extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private static final Logger LOG = LoggerFactory.getLogger(Problem.class);
 
   private static final HttpHeader RETRY_SOON = RawHeader.create("Retry-After", "1");
 
-  static final ContentType PROBLEM_JSON =
+  public static final ContentType PROBLEM_JSON =
       ContentTypes.create(
           MediaTypes.applicationWithFixedCharset("problem+json", HttpCharsets.UTF_8));
 
@@ -61,7 +61,7 @@ final class Problem extends RuntimeException {
 
   private final transient List<HttpHeader> headers = new ArrayList<>();
 
-  Problem(ProblemType type, String detail) {
+  public Problem(ProblemType type, String detail) {
     this(type.uri(), type.status(), type.title(), detail);
   }
 
@@ -78,13 +78,13 @@ final class Problem extends RuntimeException {
   }
 
   /** Adds a member to the document. */
-  Problem with(String name, JsonNode value) {
+  public Problem with(String name, JsonNode value) {
     extensions.set(name, value);
     return this;
   }
 
   /** Adds a header. */
-  Problem withHeader(HttpHeader header) {
+  public Problem withHeader(HttpHeader header) {
     headers.add(header);
     return this;
   }
@@ -97,29 +97,29 @@ final class Problem extends RuntimeException {
     return status;
   }
 
-  boolean is(ProblemType other) {
+  public boolean is(ProblemType other) {
     return type.equals(other.uri());
   }
 
-  static Problem badRequest(String detail) {
+  public static Problem badRequest(String detail) {
     return new Problem(ProblemType.BAD_REQUEST, detail);
   }
 
   /** Returns the problem for an invalid query parameter or path segment. */
-  static Problem badParameter(String name, String detail) {
+  public static Problem badParameter(String name, String detail) {
     return badRequest(detail).with("parameter", TextNode.valueOf(name));
   }
 
-  static Problem notFound(String detail) {
+  public static Problem notFound(String detail) {
     return new Problem(ProblemType.NOT_FOUND, detail);
   }
 
-  static Problem conflict(String detail) {
+  public static Problem conflict(String detail) {
     return new Problem(ProblemType.CONFLICT, detail);
   }
 
   /** Returns the problem for a failure that is worth retrying soon. */
-  static Problem unavailable(String detail) {
+  public static Problem unavailable(String detail) {
     return new Problem(ProblemType.UNAVAILABLE, detail).withHeader(RETRY_SOON);
   }
 
@@ -127,17 +127,17 @@ final class Problem extends RuntimeException {
    * Returns the problem for a write that took effect and will replicate, but reached fewer nodes
    * than requested. It has no retry time, since a retry would write twice.
    */
-  static Problem levelNotReached(String detail) {
+  public static Problem levelNotReached(String detail) {
     return new Problem(ProblemType.LEVEL_NOT_REACHED, detail).with("stands", BooleanNode.TRUE);
   }
 
   /** Returns the problem for a node that does not accept requests yet, or any more. */
-  static Problem starting(String detail) {
+  public static Problem starting(String detail) {
     return new Problem(ProblemType.STARTING, detail).withHeader(RETRY_SOON);
   }
 
   /** Returns the problem for a request rejected, without effect, because of overload. */
-  static Problem tooMany(String detail) {
+  public static Problem tooMany(String detail) {
     return new Problem(ProblemType.TOO_MANY_REQUESTS, detail).withHeader(RETRY_SOON);
   }
 
@@ -152,7 +152,7 @@ final class Problem extends RuntimeException {
   }
 
   /** Maps an error to the problem that the client sees. */
-  static Problem of(Throwable error) {
+  public static Problem of(Throwable error) {
     Throwable e = Failures.cause(error);
     Problem known = known(e);
     if (known != null) {
@@ -166,7 +166,7 @@ final class Problem extends RuntimeException {
    * Works like {@link #of} for the failure of a command, where an unknown exception is that of the
    * command handler. The entity has logged it.
    */
-  static Problem ofCommand(Throwable error) {
+  public static Problem ofCommand(Throwable error) {
     Throwable e = Failures.cause(error);
     Problem known = known(e);
     return known != null
@@ -203,7 +203,7 @@ final class Problem extends RuntimeException {
       Problem problem = new Problem(ProblemType.ERASED, String.valueOf(e.getMessage()));
       return erased
           .erasure()
-          .map(erasure -> problem.with("erased", EntityJson.erased(erasure)))
+          .map(erasure -> problem.with("erased", Answers.erased(erasure)))
           .orElse(problem);
     }
     if (e instanceof EntityUnavailableException
@@ -240,7 +240,7 @@ final class Problem extends RuntimeException {
     return null;
   }
 
-  ObjectNode json() {
+  public ObjectNode json() {
     return Json.object()
         .put("type", type)
         .put("title", title)
@@ -249,7 +249,7 @@ final class Problem extends RuntimeException {
         .setAll(extensions);
   }
 
-  HttpResponse response() {
+  public HttpResponse response() {
     StatusCode code = StatusCodes.get(status);
     return HttpResponse.create()
         .withStatus(code)

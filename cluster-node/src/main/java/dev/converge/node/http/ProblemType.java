@@ -6,7 +6,7 @@ import java.util.Locale;
  * The kinds of problem that a program can tell apart. A name is a promise: it is the {@code type}
  * of the document, {@code /problems/level-not-reached} for {@link #LEVEL_NOT_REACHED}.
  */
-enum ProblemType {
+public enum ProblemType {
   BAD_REQUEST(400, "Bad request"),
   /** The credentials are missing, invalid or no longer valid. */
   UNAUTHORIZED(401, "Unauthorized"),

@@ -3,10 +3,10 @@ package dev.converge.node.http;
 import java.util.Optional;
 
 /** The read level parameter: {@code ?read=}, or its alias {@code ?consistency=}. */
-final class ReadParameter {
+public final class ReadParameter {
   private ReadParameter() {}
 
-  static Optional<String> of(Call call) {
+  public static Optional<String> of(Call call) {
     String read = call.query().get("read");
     String consistency = call.query().get("consistency");
     if (read != null && consistency != null && !read.equals(consistency)) {
@@ -19,7 +19,7 @@ final class ReadParameter {
   }
 
   /** Returns the parameter name that this client uses. */
-  static String name(Call call) {
+  public static String name(Call call) {
     return call.query().containsKey("consistency") ? "consistency" : "read";
   }
 }

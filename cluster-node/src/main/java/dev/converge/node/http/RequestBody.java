@@ -28,7 +28,7 @@ import org.apache.pekko.util.ByteString;
  * read to its end as well, within bounds: a client that is still sending when the connection closes
  * would lose the answer.
  */
-final class RequestBody {
+public final class RequestBody {
   /** The time limit for receiving a body. */
   private static final Duration TIME = Duration.ofSeconds(10);
 
@@ -157,7 +157,7 @@ final class RequestBody {
    * Returns the size of a message once it is unpacked, as gzip's trailer claims it, so that it can
    * be refused before that work is done. A false claim fails the unpacking.
    */
-  static long claimedSize(byte[] message, long max) {
+  public static long claimedSize(byte[] message, long max) {
     if (!Compression.isPacked(message) || message.length < Integer.BYTES) {
       return message.length;
     }

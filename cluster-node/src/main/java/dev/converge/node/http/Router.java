@@ -18,9 +18,9 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * one decoded segment, which may contain slashes. A table, so that the routes can be listed and
  * compared with their documentation.
  */
-final class Router {
+public final class Router {
   /** Answers a call; may also throw what {@link Problem#of} understands. */
-  interface Handler {
+  public interface Handler {
     CompletionStage<HttpResponse> handle(Call call);
   }
 
@@ -33,7 +33,7 @@ final class Router {
    * @param handler what answers
    * @param showsValues whether the client may say how numbers are shown
    */
-  record Route(
+  public record Route(
       String method,
       String pattern,
       Access access,
@@ -110,7 +110,7 @@ final class Router {
    * with {@code {id}} an entity: whoever may not see it is kept off before the handler is called.
    * One that has them from elsewhere, or lists some, asks {@link ScopeCheck} itself.
    */
-  Router add(String method, String pattern, Access access, Handler handler) {
+  public Router add(String method, String pattern, Access access, Handler handler) {
     boolean showsValues =
         ApiTable.operations().stream()
             .filter(one -> one.method().equals(method) && one.path().equals(pattern))
@@ -120,14 +120,14 @@ final class Router {
   }
 
   /** Returns a route's access rule; empty if there is no such route. */
-  Optional<Access> access(String method, String pattern) {
+  public Optional<Access> access(String method, String pattern) {
     return routes().stream()
         .filter(route -> route.method().equals(method) && route.pattern().equals(pattern))
         .map(Route::access)
         .findFirst();
   }
 
-  List<Route> routes() {
+  public List<Route> routes() {
     return routes.stream().map(Parted::route).toList();
   }
 

@@ -9,18 +9,18 @@ import java.util.List;
  * Holds somebody to the data that his token is for. Each method throws a {@link Problem} 403 that
  * says who he is, what he may and what this was.
  */
-final class ScopeCheck {
+public final class ScopeCheck {
   private ScopeCheck() {}
 
   /** Lets him at a key of the store. */
-  static void key(Principal who, String key) {
+  public static void key(Principal who, String key) {
     if (!who.scopes().hasKey(key)) {
       throw refused(who, keys(who.scopes()), key);
     }
   }
 
   /** Lets him at all keys with a prefix. */
-  static void prefix(Principal who, String prefix) {
+  public static void prefix(Principal who, String prefix) {
     if (!who.scopes().hasKey(prefix)) {
       throw refused(
           who,
@@ -30,14 +30,14 @@ final class ScopeCheck {
   }
 
   /** Lets him at an entity. */
-  static void entity(Principal who, String type, String id) {
+  public static void entity(Principal who, String type, String id) {
     if (!who.scopes().hasEntity(type, id)) {
       throw refused(who, entities(who.scopes()), type + " " + id);
     }
   }
 
   /** Lets him do what is about all data. */
-  static void all(Principal who, String what) {
+  public static void all(Principal who, String what) {
     if (!who.scopes().isAll()) {
       throw new Problem(
           ProblemType.FORBIDDEN,

@@ -19,7 +19,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * The files of a web page, open to everybody. Browsers revalidate them by their ETag at each use,
  * so an upgraded node never runs with cached scripts of an older one.
  */
-final class StaticFiles {
+public final class StaticFiles {
   private static final Pattern NAME = Pattern.compile("[\\w-]{1,64}(\\.\\w{1,16}){1,2}");
   private static final Map<String, String> TYPES =
       Map.of(
@@ -37,7 +37,7 @@ final class StaticFiles {
    * @param contents finds a file by its name, which never contains a path
    * @param policy their {@code Content-Security-Policy}
    */
-  StaticFiles(Function<String, Optional<byte[]>> contents, String policy) {
+  public StaticFiles(Function<String, Optional<byte[]>> contents, String policy) {
     this.contents = contents;
     this.headers =
         List.of(
@@ -49,12 +49,12 @@ final class StaticFiles {
   }
 
   /** Serves one folder of the class path, relative to this package, without its subfolders. */
-  static StaticFiles in(String folder, String policy) {
+  public static StaticFiles in(String folder, String policy) {
     return new StaticFiles(name -> resource(folder + "/" + name), policy);
   }
 
   /** Returns a policy that allows the node's own files and API, and inline scripts by hash. */
-  static String ownOriginOnly(String... scriptHashes) {
+  public static String ownOriginOnly(String... scriptHashes) {
     return "default-src 'none'; "
         + ("script-src 'self' " + String.join(" ", scriptHashes)).strip()
         + "; style-src 'self'; connect-src 'self'; img-src 'self' data:; base-uri 'none';"
@@ -62,7 +62,7 @@ final class StaticFiles {
   }
 
   /** Reads a resource of the class path. */
-  static Optional<byte[]> resource(String path) {
+  public static Optional<byte[]> resource(String path) {
     try (InputStream file = StaticFiles.class.getResourceAsStream(path)) {
       return file == null ? Optional.empty() : Optional.of(file.readAllBytes());
     } catch (IOException e) {
@@ -71,7 +71,7 @@ final class StaticFiles {
   }
 
   /** Adds a route whose last segment is the name of a file, or {@code {file}} for any. */
-  void addTo(Router router, String pattern) {
+  public void addTo(Router router, String pattern) {
     String last = pattern.substring(pattern.lastIndexOf('/') + 1);
     router.add(
         "GET",
@@ -89,7 +89,7 @@ final class StaticFiles {
    *
    * @throws Problem 404 if there is no such file
    */
-  HttpResponse answer(Call call, String name) {
+  public HttpResponse answer(Call call, String name) {
     String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
     if (type == null || !NAME.matcher(name).matches()) {
       throw missing(name);

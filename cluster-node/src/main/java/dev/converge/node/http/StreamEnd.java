@@ -3,7 +3,7 @@ package dev.converge.node.http;
 import java.util.concurrent.CompletionStage;
 
 /** The clean-up at the end of a stream. */
-final class StreamEnd {
+public final class StreamEnd {
   private StreamEnd() {}
 
   /**
@@ -11,7 +11,7 @@ final class StreamEnd {
    * Scala's would hand it to the JDK's pool, which on two processors starts a thread for each task:
    * thousands when a fleet disconnects.
    */
-  static void then(CompletionStage<?> ended, Runnable action) {
+  public static void then(CompletionStage<?> ended, Runnable action) {
     ended.whenCompleteAsync((done, error) -> action.run(), Runnable::run);
   }
 }

@@ -18,7 +18,7 @@ import org.apache.pekko.stream.javadsl.Keep;
  * Ends a stream soon after who follows it may not any more: his token has ended, was taken out, or
  * is for something else now. Who connects anew is told why. Thread-safe.
  */
-final class StreamWatch {
+public final class StreamWatch {
   private final AccessGuard access;
   private final Set<Watched> open = ConcurrentHashMap.newKeySet();
 
@@ -53,7 +53,7 @@ final class StreamWatch {
    * @param request by which it began
    * @param reason is told why it ends, before it does
    */
-  <I, O> Flow<I, O, NotUsed> whileAllowed(
+  public <I, O> Flow<I, O, NotUsed> whileAllowed(
       Flow<I, O, NotUsed> flow, HttpRequest request, Principal who, Consumer<String> reason) {
     if (!access.knowsSome()) {
       return flow;

@@ -16,11 +16,11 @@ import java.util.Map;
  * Each type's input as JSON Schema, made from the code that reads it: for {@code /v1/types} as it
  * is, and for {@code /v1/openapi.json} under names that generated clients have for classes.
  */
-final class TypeForms {
+public final class TypeForms {
   private TypeForms() {}
 
   /** Returns the operations of a type of the store, by name. */
-  static Map<String, ObjectNode> operations(StoreType<?> type) {
+  public static Map<String, ObjectNode> operations(StoreType<?> type) {
     Map<String, ObjectNode> schemas = new LinkedHashMap<>();
     type.operations()
         .forEach((op, form) -> schemas.put(op, form.schema(named("type", type.name(), "op", op))));
@@ -28,7 +28,7 @@ final class TypeForms {
   }
 
   /** Returns the commands of a type of entities, by name. */
-  static Map<String, ObjectNode> commands(HostedType<?, ?, ?> type) {
+  public static Map<String, ObjectNode> commands(HostedType<?, ?, ?> type) {
     Map<String, ObjectNode> schemas = new LinkedHashMap<>();
     for (String name : type.commands()) {
       Form form = Form.of(fields -> type.command(name, fields));

@@ -27,13 +27,13 @@ enum Workload {
     if (access == Access.NODE || pattern.startsWith("/health/")) {
       return VITAL;
     }
-    if (pattern.equals(MetricsRoutes.PATH)) {
+    if (pattern.equals(RoutePaths.METRICS)) {
       return METRICS;
     }
     if (access == Access.OPERATE) {
       return OPERATOR;
     }
-    if (pattern.equals(SyncRoutes.PATH)) {
+    if (pattern.equals(RoutePaths.SYNC)) {
       return SYNC;
     }
     if (pattern.equals("/v1/feed") || pattern.startsWith("/v1/telemetry/")) {

@@ -55,7 +55,7 @@ class AdmissionControlTest {
             .add("POST", QUICK, Access.WRITE, quick)
             .add("GET", QUICK + "/changes", Access.READ, quick)
             .add("POST", QUICK + "/erase", Access.OPERATE, quick)
-            .add("POST", SyncRoutes.PATH, Access.WRITE, quick)
+            .add("POST", RoutePaths.SYNC, Access.WRITE, quick)
             .add("GET", "/v1/internal/topology", Access.NODE, quick)
             .add("GET", "/metrics", Access.READ, quick)
             .add("GET", "/health/ready", Access.OPEN, quick);
@@ -127,7 +127,7 @@ class AdmissionControlTest {
       assertThat(server.send("GET", path, "").statusCode()).as(path).isEqualTo(200);
     }
     assertThat(post(QUICK + "/erase", 2).statusCode()).isEqualTo(200);
-    assertThat(post(SyncRoutes.PATH, 2).statusCode()).isEqualTo(200);
+    assertThat(post(RoutePaths.SYNC, 2).statusCode()).isEqualTo(200);
 
     queue(-5_000);
     assertThat(post(QUICK, 2).statusCode()).isEqualTo(200);

@@ -7,14 +7,14 @@ import java.util.Locale;
 import java.util.Map;
 
 /** An OpenAPI document, and whether answers are as it says; knows the part of it that is used. */
-final class Described {
+public final class Described {
   private final JsonNode document;
 
-  Described(JsonNode document) {
+  public Described(JsonNode document) {
     this.document = document;
   }
 
-  void check(String method, String path, int status, JsonNode answer) {
+  public void check(String method, String path, int status, JsonNode answer) {
     JsonNode responses =
         document.get("paths").get(path).get(method.toLowerCase(Locale.ROOT)).get("responses");
     JsonNode response = responses.path(status < 400 ? String.valueOf(status) : "default");

@@ -25,14 +25,14 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** The HTTP server alone, on a socket, over routes of a test. */
-final class Listening implements AutoCloseable {
+public final class Listening implements AutoCloseable {
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
   /** The connections that fit the heap; more than any test opens. */
   static final int FITTING = 100_000;
 
-  final URI url;
-  final Connections connections;
+  public final URI url;
+  public final Connections connections;
   final Backlog backlog = new Backlog();
 
   /** The clock of admission control. */
@@ -47,17 +47,17 @@ final class Listening implements AutoCloseable {
    *
    * @param settings HOCON that wins over {@code converge-http.conf}
    */
-  Listening(Router router, HttpAccess http, String settings) throws Exception {
+  public Listening(Router router, HttpAccess http, String settings) throws Exception {
     this(router, http, AccessGuard.NONE, settings);
   }
 
   /** Starts a server guarded by {@code access}. */
-  Listening(Router router, HttpAccess http, AccessGuard access, String settings) throws Exception {
+  public Listening(Router router, HttpAccess http, AccessGuard access, String settings) throws Exception {
     this(router, http, access, new Audit(AuditLevel.NONE), settings);
   }
 
   /** Starts a server guarded by {@code access} and logged by {@code audit}. */
-  Listening(Router router, HttpAccess http, AccessGuard access, Audit audit, String settings)
+  public Listening(Router router, HttpAccess http, AccessGuard access, Audit audit, String settings)
       throws Exception {
     int port = FreePorts.row(1, new Random());
     url = URI.create("http://127.0.0.1:" + port);
@@ -92,7 +92,7 @@ final class Listening implements AutoCloseable {
    *
    * @param headers names and values, in turn
    */
-  HttpResponse<String> send(String method, String path, String body, String... headers)
+  public HttpResponse<String> send(String method, String path, String body, String... headers)
       throws Exception {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(url.resolve(path))
@@ -105,7 +105,7 @@ final class Listening implements AutoCloseable {
   }
 
   /** Sends a GET whose body is read as it comes. */
-  HttpResponse<InputStream> open(String path) throws Exception {
+  public HttpResponse<InputStream> open(String path) throws Exception {
     return CLIENT.send(
         HttpRequest.newBuilder(url.resolve(path)).build(), BodyHandlers.ofInputStream());
   }

@@ -26,12 +26,12 @@ import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
 import org.apache.pekko.util.ByteString;
 
 /** Sends requests to routes as the HTTP server does, without a socket. */
-final class Requests implements AutoCloseable {
+public final class Requests implements AutoCloseable {
   private final ActorSystem system = ActorSystem.create("routes");
   private final Router router;
 
   /** The caller of the requests. */
-  Principal who = Principal.anybody(Role.OPERATE);
+  public Principal who = Principal.anybody(Role.OPERATE);
 
   /**
    * A response.
@@ -40,17 +40,17 @@ final class Requests implements AutoCloseable {
    * @param headers by name
    * @param body the body; an empty object without one
    */
-  record Answer(int status, Map<String, String> headers, JsonNode body) {
-    String text() {
+  public record Answer(int status, Map<String, String> headers, JsonNode body) {
+    public String text() {
       return body.toString();
     }
 
-    String detail() {
+    public String detail() {
       return body.get("detail").textValue();
     }
   }
 
-  Requests(Router router) {
+  public Requests(Router router) {
     this.router = router;
   }
 
@@ -61,7 +61,7 @@ final class Requests implements AutoCloseable {
    * @param body JSON, in which ' stands for "
    * @param headers names and values, in turn
    */
-  Answer call(String method, String uri, String body, String... headers) throws Exception {
+  public Answer call(String method, String uri, String body, String... headers) throws Exception {
     HttpResponse response = respond(method, uri, body, headers);
     ByteString bytes = bytes(response);
     Map<String, String> said = new HashMap<>();
@@ -73,7 +73,7 @@ final class Requests implements AutoCloseable {
   }
 
   /** Returns the body of a GET that is no JSON document. */
-  String text(String uri) throws Exception {
+  public String text(String uri) throws Exception {
     return bytes(respond("GET", uri, "")).utf8String();
   }
 
@@ -117,7 +117,7 @@ final class Requests implements AutoCloseable {
   }
 
   /** Returns the Server-Sent Events of a GET, to be read with {@link #next}. */
-  SinkQueueWithCancel<ByteString> events(String uri, String... headers) {
+  public SinkQueueWithCancel<ByteString> events(String uri, String... headers) {
     HttpResponse response = respond("GET", uri, "", headers);
     if (!response.entity().getContentType().toString().startsWith("text/event-stream")) {
       throw new AssertionError("no events: " + response);
@@ -125,7 +125,7 @@ final class Requests implements AutoCloseable {
     return response.entity().getDataBytes().toMat(Sink.queue(), Keep.right()).run(system);
   }
 
-  static String next(SinkQueueWithCancel<ByteString> events) throws Exception {
+  public static String next(SinkQueueWithCancel<ByteString> events) throws Exception {
     return events
         .pull()
         .toCompletableFuture()

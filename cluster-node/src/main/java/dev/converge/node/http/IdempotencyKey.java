@@ -1,0 +1,41 @@
+package dev.converge.node.http;
+
+import com.typesafe.config.Config;
+import dev.converge.edge.protocol.WriteName;
+import dev.converge.engine.event.OriginId;
+import java.util.Optional;
+
+/** The key under which a client repeats a write to an entity or to the store. */
+public final class IdempotencyKey {
+  public static final String PER_CALLER = "converge.security.idempotency-per-caller";
+
+  private static final String HEADER = "Idempotency-Key";
+
+  private IdempotencyKey() {}
+
+  /** Returns whether each caller has its own keys for an entity. */
+  static boolean isPerCaller(Config settings) {
+    return settings.hasPath(PER_CALLER) && settings.getBoolean(PER_CALLER);
+  }
+
+  /** Returns the request's {@code Idempotency-Key}, if it has one. */
+  public static Optional<OriginId> of(Call call) {
+    return call.header(HEADER).map(key -> parse("header '" + HEADER + "'", key));
+  }
+
+  /** Parses an idempotency key; the quoted form of a structured field means the same key. */
+  public static OriginId parse(String where, String key) {
+    boolean quoted = key.length() >= 2 && key.startsWith("\"") && key.endsWith("\"");
+    String name = quoted ? key.substring(1, key.length() - 1) : key;
+    if (name.startsWith(WriteName.MARK)) {
+      // Whoever reads a history could use up the next names of a device.
+      throw Problem.badRequest(
+          where + ": keys that start with " + WriteName.MARK + " are reserved for devices");
+    }
+    try {
+      return new OriginId(name);
+    } catch (IllegalArgumentException e) {
+      throw Problem.badRequest(where + ": " + e.getMessage());
+    }
+  }
+}

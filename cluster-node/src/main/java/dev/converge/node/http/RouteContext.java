@@ -1,0 +1,24 @@
+package dev.converge.node.http;
+
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.load.ByteLimit;
+import java.util.concurrent.Executor;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * What the server shares with each {@link RouteGroup}.
+ *
+ * @param system the node's own actor system
+ * @param watch ends a stream when its caller loses access
+ * @param bytes the memory for request bodies
+ * @param blocking for work that blocks on the database
+ */
+public record RouteContext(
+    ActorSystem<?> system,
+    NodeConfig config,
+    HostedTypes types,
+    AccessGuard access,
+    Connections connections,
+    StreamWatch watch,
+    ByteLimit bytes,
+    Executor blocking) {}

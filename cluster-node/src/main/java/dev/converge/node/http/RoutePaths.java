@@ -1,0 +1,9 @@
+package dev.converge.node.http;
+
+/** The paths that the server itself treats specially, in its guards and limits. */
+public final class RoutePaths {
+  public static final String SYNC = "/v1/sync";
+  public static final String METRICS = "/metrics";
+
+  private RoutePaths() {}
+}

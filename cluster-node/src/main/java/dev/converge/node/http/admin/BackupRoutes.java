@@ -1,0 +1,98 @@
+package dev.converge.node.http.admin;
+
+import dev.converge.node.backup.NodeBackup;
+import dev.converge.node.http.Access;
+import dev.converge.node.http.Call;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.Router;
+import dev.converge.pekko.threads.Daemon;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.stream.javadsl.StreamConverters;
+import org.apache.pekko.util.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * {@code GET /v1/backup}: all that the node has, in the form of {@link NodeBackup}, as fast as the
+ * client takes it. With {@code complete=true} the node first gets what others have that it can
+ * reach.
+ */
+final class BackupRoutes {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupRoutes.class);
+
+  /** Shorter than the journal waits with compaction for whoever reads all of it. */
+  private static final Duration SLOWEST = Duration.ofMinutes(2);
+
+  /** The number of chunks of {@link #PIECE_BYTES} buffered for the client. */
+  private static final int PIECES = 4;
+
+  private static final int PIECE_BYTES = 256 << 10;
+
+  private final NodeBackup backup;
+  private final ReplicaHost replicas;
+
+  BackupRoutes(NodeBackup backup, ReplicaHost replicas) {
+    this.backup = backup;
+    this.replicas = replicas;
+  }
+
+  void addTo(Router router) {
+    router.add("GET", "/v1/backup", Access.OPERATE, this::get);
+  }
+
+  private CompletionStage<HttpResponse> get(Call call) {
+    call.onlyQuery("complete", "timeout");
+    boolean isComplete = call.query("complete", "false").equals("true");
+    Duration limit = call.duration("timeout", Duration.ofSeconds(30));
+    if (backup.isUnderWay()) {
+      throw Problem.tooMany("a backup of this node is already in progress");
+    }
+    return replicas
+        .status()
+        .thenCompose(
+            status -> {
+              if (status.phase().equals("joining")) {
+                throw Problem.unavailable(
+                    "this node is still joining and does not have all data yet; retry later or"
+                        + " back up another node");
+              }
+              return isComplete
+                  ? replicas.catchUp(limit).thenApply(done -> status)
+                  : CompletableFuture.completedFuture(status);
+            })
+        .thenApply(
+            ready ->
+                HttpResponse.create()
+                    .withEntity(
+                        HttpEntities.createChunked(
+                            ContentTypes.APPLICATION_OCTET_STREAM, written())));
+  }
+
+  private Source<ByteString, ?> written() {
+    return StreamConverters.asOutputStream(SLOWEST)
+        .addAttributes(Attributes.inputBuffer(PIECES, PIECES))
+        .mapMaterializedValue(
+            out -> {
+              Daemon.thread("backup", () -> write(out)).start();
+              return out;
+            });
+  }
+
+  private void write(OutputStream out) {
+    try (OutputStream pieces = new BufferedOutputStream(out, PIECE_BYTES)) {
+      backup.write(pieces);
+    } catch (IOException e) {
+      LOG.debug("the client stopped reading the backup", e);
+    }
+  }
+}

@@ -1,0 +1,199 @@
+package dev.converge.node.http.admin;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.node.cluster.ClusterRuntime;
+import dev.converge.node.cluster.ClusterView;
+import dev.converge.node.cluster.Faults;
+import dev.converge.node.cluster.TopologyEndpoint;
+import dev.converge.node.health.Cause;
+import dev.converge.node.health.Health;
+import dev.converge.node.http.Access;
+import dev.converge.node.http.Answers;
+import dev.converge.node.http.Call;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.Router;
+import dev.converge.node.json.BadInputException;
+import dev.converge.node.json.Fields;
+import dev.converge.node.json.Json;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/** The routes about the node itself: cluster, faults, health, and its peers' probe. */
+final class NodeRoutes {
+  private final ClusterRuntime cluster;
+  private final List<String> types;
+  private final Supplier<Health> health;
+  private final Runnable drain;
+
+  /**
+   * Routes about a node.
+   *
+   * @param types the names of the entity types that it serves
+   * @param drain begins to stop it
+   */
+  NodeRoutes(
+      ClusterRuntime cluster, Collection<String> types, Supplier<Health> health, Runnable drain) {
+    this.cluster = cluster;
+    this.types = List.copyOf(types);
+    this.health = health;
+    this.drain = drain;
+  }
+
+  /**
+   * Adds the routes.
+   *
+   * @param faults whether those that inject faults are among them
+   */
+  void addTo(Router router, boolean faults) {
+    Console.addTo(router);
+    router
+        .add(
+            "GET",
+            "/",
+            Access.OPEN,
+            plain(call -> Console.isWanted(call) ? Console.page(call) : index(router)))
+        .add("GET", "/v1/cluster", Access.READ, plain(this::view))
+        .add("GET", "/health/live", Access.OPEN, call -> status("live"))
+        .add("GET", "/health/ready", Access.OPEN, call -> ready())
+        .add("POST", "/v1/drain", Access.OPERATE, plain(this::drain))
+        .add("GET", TopologyEndpoint.PATH, Access.NODE, this::topology);
+    if (faults) {
+      router
+          .add("GET", "/v1/faults", Access.READ, plain(call -> cut(cluster.faults())))
+          .add("POST", "/v1/faults/partition", Access.OPERATE, plain(this::partition))
+          .add("POST", "/v1/faults/remove", Access.OPERATE, plain(this::remove))
+          .add("DELETE", "/v1/faults", Access.OPERATE, plain(call -> heal()))
+          .add("DELETE", "/v1/faults/partition/{peer}", Access.OPERATE, plain(this::healLink))
+          .add("DELETE", "/v1/faults/partition", Access.OPERATE, plain(call -> heal()));
+    }
+  }
+
+  /** Wraps a handler to reject query parameters. */
+  private static Router.Handler plain(Router.Handler handler) {
+    return call -> {
+      call.onlyQuery();
+      return handler.handle(call);
+    };
+  }
+
+  private CompletionStage<HttpResponse> index(Router router) {
+    ObjectNode node = Json.object().put("node", cluster.view().self());
+    ArrayNode routes = node.putArray("routes");
+    router.routes().stream()
+        .filter(route -> !route.pattern().startsWith("/v1/internal"))
+        .forEach(route -> routes.add(route.method() + " " + route.pattern()));
+    node.set("types", Json.tree(types));
+    return done(Answers.json(node).addHeader(RawHeader.create("Vary", "Accept")));
+  }
+
+  private CompletionStage<HttpResponse> view(Call call) {
+    ClusterView view = cluster.view();
+    ObjectNode node = Json.object().put("self", view.self());
+    ArrayNode members = node.putArray("members");
+    for (ClusterView.MemberView member : view.members()) {
+      members
+          .addObject()
+          .put("replica", member.name())
+          .put("address", member.address())
+          .put("status", member.status())
+          .put("reachable", member.reachable());
+    }
+    node.put("leader", view.leader().orElse(null));
+    node.set("absent", Json.tree(view.absent()));
+    return done(
+        Answers.json(
+            node.put("clusterId", view.clusterId() == null ? null : view.clusterId().toString())));
+  }
+
+  private CompletionStage<HttpResponse> ready() {
+    Cause cause = health.get().cause().orElse(null);
+    if (cause != null) {
+      throw Problem.starting(cause.summary()).with("cause", Json.text(cause.code()));
+    }
+    return status("ready");
+  }
+
+  /** Answers at once; the health check says no from now on, and the node ends by itself. */
+  private CompletionStage<HttpResponse> drain(Call call) {
+    if (call.body().length > 0) {
+      call.fields().end();
+    }
+    drain.run();
+    return done(
+        Answers.json(Json.object().put("status", "draining")).withStatus(StatusCodes.ACCEPTED));
+  }
+
+  private static CompletionStage<HttpResponse> status(String status) {
+    return done(Answers.json(Json.object().put("status", status)));
+  }
+
+  private CompletionStage<HttpResponse> topology(Call call) {
+    String from = call.header(TopologyEndpoint.FROM_HEADER).orElse(null);
+    TopologyEndpoint.Answer answer = cluster.endpoint().answer(from);
+    return done(
+        HttpResponse.create()
+            .withStatus(answer.status())
+            .withEntity(
+                ContentTypes.APPLICATION_JSON, answer.body().getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private CompletionStage<HttpResponse> partition(Call call) {
+    Fields fields = call.fields();
+    Set<String> names = new TreeSet<>(fields.texts("from"));
+    fields.end();
+    if (names.isEmpty()) {
+      throw new BadInputException(
+          "field 'from' must be a non-empty array of replica names, such as [\"node-3\"]");
+    }
+    try {
+      cluster.faults().cut(names);
+    } catch (IllegalArgumentException e) {
+      throw new BadInputException(String.valueOf(e.getMessage()));
+    }
+    return cut(cluster.faults());
+  }
+
+  /** Takes a node out of the membership though it may live: what an operator's mistake would do. */
+  private CompletionStage<HttpResponse> remove(Call call) {
+    Fields fields = call.fields();
+    String replica = fields.nonEmptyText("replica");
+    fields.end();
+    try {
+      cluster.remove(replica);
+    } catch (IllegalArgumentException e) {
+      throw new BadInputException(String.valueOf(e.getMessage()));
+    }
+    return done(Answers.noContent());
+  }
+
+  private CompletionStage<HttpResponse> heal() {
+    cluster.faults().heal();
+    return done(Answers.noContent());
+  }
+
+  private CompletionStage<HttpResponse> healLink(Call call) {
+    cluster.faults().heal(call.path().getOrDefault("peer", ""));
+    return cut(cluster.faults());
+  }
+
+  private static CompletionStage<HttpResponse> cut(Faults faults) {
+    ObjectNode node = Json.object();
+    node.set("from", Json.tree(new TreeSet<>(faults.cutOff())));
+    return done(Answers.json(node));
+  }
+
+  private static CompletionStage<HttpResponse> done(HttpResponse response) {
+    return CompletableFuture.completedFuture(response);
+  }
+}

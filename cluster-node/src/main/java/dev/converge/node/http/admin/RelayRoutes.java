@@ -1,0 +1,204 @@
+package dev.converge.node.http.admin;
+
+import dev.converge.node.cluster.PeerHttp;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.http.AccessGuard;
+import dev.converge.node.http.Answers;
+import dev.converge.node.http.ApiTable;
+import dev.converge.node.http.Call;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.Router;
+import dev.converge.pekko.threads.Failures;
+import java.net.URLEncoder;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.stream.StreamLimitReachedException;
+import org.apache.pekko.stream.javadsl.JavaFlowSupport;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code /v1/nodes/{node}/...}: some routes of another node, asked through this one. The console
+ * shows all nodes this way with one address, one certificate and one sign-in.
+ *
+ * <p>Only the routes that {@link ApiTable} lists below this path are relayed, and only to
+ * configured peers. Each takes the role and scopes of its original here, and the peer checks the
+ * caller's token again: this node lends no rights of its own. Thread-safe.
+ */
+final class RelayRoutes {
+  private static final String PREFIX = "/v1/nodes/{node}";
+  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(3);
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(15);
+  private static final long MAX_ANSWER_BYTES = 2 << 20;
+
+  /** Refused, as dropping them would break what they promise. */
+  private static final List<String> NOT_RELAYED =
+      List.of("Idempotency-Key", Answers.CONTEXT_HEADER);
+
+  private final ActorSystem<?> system;
+  private final NodeConfig config;
+  private final AccessGuard access;
+  private @Nullable PeerHttp http;
+
+  RelayRoutes(ActorSystem<?> system, NodeConfig config, AccessGuard access) {
+    this.system = system;
+    this.config = config;
+    this.access = access;
+  }
+
+  /** Adds the routes whose originals the router has by now. */
+  void addTo(Router router) {
+    for (Router.Route original : router.routes()) {
+      String pattern = original.pattern().replaceFirst("^/v1", PREFIX);
+      for (ApiTable.Operation relayed : ApiTable.operations()) {
+        if (pattern.startsWith(PREFIX)
+            && relayed.path().equals(pattern)
+            && relayed.method().equals(original.method())) {
+          router.add(
+              original.method(),
+              pattern,
+              original.access(),
+              call -> relay(call, original, relayed));
+        }
+      }
+    }
+  }
+
+  private CompletionStage<HttpResponse> relay(
+      Call call, Router.Route original, ApiTable.Operation relayed) {
+    call.onlyQuery(relayed.query().toArray(String[]::new));
+    String node = call.path().getOrDefault("node", "");
+    for (String header : NOT_RELAYED) {
+      if (call.header(header).isPresent()) {
+        throw Problem.badRequest(
+            "the header "
+                + header
+                + " cannot be relayed; send the request directly to the target node");
+      }
+    }
+    if (node.equals(config.name())) {
+      return original.handler().handle(call);
+    }
+    Peer peer = peer(node);
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(http().uri(peer.http(), target(call, original)))
+            .timeout(ANSWER_LIMIT)
+            .header("Content-Type", "application/json")
+            .method(original.method(), BodyPublishers.ofByteArray(call.body()));
+    access
+        .shown(call.request())
+        .filter(token -> token.matches("[!-~]+")) // The client would quote any other in its error.
+        .ifPresent(it -> request.header("Authorization", "Bearer " + it));
+    return http()
+        .client()
+        .sendAsync(request.build(), BodyHandlers.ofPublisher())
+        .thenCompose(this::read)
+        .exceptionally(
+            error -> {
+              throw failure(peer, original, error);
+            })
+        .thenApply(response -> explained(call, peer, response));
+  }
+
+  /** Replaces the peer's 401 to a caller with a certificate, which the peer has not seen. */
+  private HttpResponse explained(Call call, Peer peer, HttpResponse response) {
+    boolean hasCertificate = !call.who().isAnybody() && access.shown(call.request()).isEmpty();
+    if (hasCertificate && response.status().equals(StatusCodes.UNAUTHORIZED)) {
+      throw new Problem(
+              ProblemType.UNAUTHORIZED,
+              "a client certificate cannot be relayed; send a token, or connect to %s directly at %s"
+                  .formatted(peer.name(), peer.http()))
+          .withHeader(RawHeader.create("WWW-Authenticate", "Bearer"));
+    }
+    return response;
+  }
+
+  private Peer peer(String name) {
+    return config.peers().stream()
+        .filter(peer -> peer.name().equals(name))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                Problem.notFound(
+                    config.name()
+                        + " has no address for node '"
+                        + name
+                        + "'; add it to converge.peers"));
+  }
+
+  /** Makes the client at first use: it has a thread, and most nodes never relay. */
+  private synchronized PeerHttp http() {
+    if (http == null) {
+      http = PeerHttp.of(config, CONNECT_LIMIT);
+    }
+    return http;
+  }
+
+  private static String target(Call call, Router.Route original) {
+    String path = original.pattern();
+    for (Map.Entry<String, String> part : call.path().entrySet()) {
+      if (part.getValue().matches("\\.{0,2}")) {
+        // The peer would shorten the path, and come to another route.
+        throw Problem.badParameter(
+            part.getKey(), "'" + part.getValue() + "' is not a valid path segment");
+      }
+      path = path.replace("{" + part.getKey() + "}", encoded(part.getValue()));
+    }
+    String query =
+        call.query().entrySet().stream()
+            .map(one -> one.getKey() + "=" + encoded(one.getValue()))
+            .collect(Collectors.joining("&"));
+    return query.isEmpty() ? path : path + "?" + query;
+  }
+
+  private static String encoded(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+
+  private Problem failure(Peer peer, Router.Route route, Throwable error) {
+    if (Failures.cause(error) instanceof StreamLimitReachedException) {
+      return new Problem(
+          ProblemType.VALUE_TOO_LARGE,
+          peer.name()
+              + " executed the request, but the response is too large to relay; read from"
+              + " that node directly");
+    }
+    String detail = peer.name() + " is unreachable from " + config.name() + " at " + peer.http();
+    return route.method().equals("GET")
+        ? new Problem(ProblemType.UNAVAILABLE, detail)
+        : new Problem(
+            ProblemType.NO_ANSWER,
+            detail + "; the request may have been executed, so check its outcome before you retry");
+  }
+
+  private CompletionStage<HttpResponse> read(
+      java.net.http.HttpResponse<Flow.Publisher<List<ByteBuffer>>> answer) {
+    HttpResponse response = HttpResponse.create().withStatus(answer.statusCode());
+    ContentType type =
+        response.status().isSuccess() ? ContentTypes.APPLICATION_JSON : Problem.PROBLEM_JSON;
+    return JavaFlowSupport.Source.fromPublisher(answer.body())
+        .mapConcat(buffers -> buffers)
+        .map(ByteString::fromByteBuffer)
+        .limitWeighted(MAX_ANSWER_BYTES, part -> (long) part.size())
+        .completionTimeout(ANSWER_LIMIT)
+        .runFold(ByteString.emptyByteString(), ByteString::concat, system)
+        .thenApplyAsync(body -> response.withEntity(type, body), system.executionContext());
+  }
+}

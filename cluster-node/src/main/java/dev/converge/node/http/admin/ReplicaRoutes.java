@@ -1,0 +1,196 @@
+package dev.converge.node.http.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.cluster.PeerHttp;
+import dev.converge.node.http.Access;
+import dev.converge.node.http.Answers;
+import dev.converge.node.http.Call;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.Router;
+import dev.converge.node.json.Fields;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.ReplicaNames;
+import dev.converge.pekko.connection.Secret;
+import dev.converge.pekko.membership.ReplicasStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+
+/** {@code /v1/replicas}: who the replicas are, how far they are, and what an operator does. */
+final class ReplicaRoutes {
+  private static final Duration DEFAULT_LIMIT = Duration.ofSeconds(15);
+
+  private final ReplicaHost replicas;
+  private final ReplicaNames names;
+  private final Secret secret;
+
+  ReplicaRoutes(ReplicaHost replicas, ReplicaNames names, Secret secret) {
+    this.secret = secret;
+    this.replicas = replicas;
+    this.names = names;
+  }
+
+  void addTo(Router router) {
+    router
+        .add("GET", "/v1/replicas", Access.READ, this::view)
+        .add("POST", "/v1/replicas/introduce", Access.NODE, this::introduce)
+        .add("POST", "/v1/replicas/retire", Access.OPERATE, this::retire)
+        .add("POST", "/v1/replicas/restore", Access.OPERATE, this::restore);
+  }
+
+  private CompletionStage<HttpResponse> view(Call call) {
+    call.onlyQuery();
+    return view();
+  }
+
+  private CompletionStage<HttpResponse> view() {
+    return replicas.status().thenApply(status -> Answers.json(shown(status, names)));
+  }
+
+  /** Registers the address of a node that is not configured here, so that it can join. */
+  private CompletionStage<HttpResponse> introduce(Call call) {
+    call.onlyQuery();
+    Fields fields = call.fields();
+    String name = fields.text("name");
+    String remote = fields.text("remote");
+    fields.end();
+    if (!name.matches("[A-Za-z0-9._-]{1,64}") || !remote.matches("[^\\s/]{1,255}:\\d{1,5}")) {
+      throw Problem.badRequest(
+          "field 'name' must be a valid node name, and field 'remote' must be host:port");
+    }
+    if (!secret.accepts(name + " " + remote, call.header(PeerHttp.SIGNATURE_HEADER).orElse(""))) {
+      throw new Problem(
+          ProblemType.NODES_ONLY,
+          "the join request from '"
+              + name
+              + "' is not signed with this node's converge.link.secret");
+    }
+    replicas.introduce(name, remote);
+    return view();
+  }
+
+  private CompletionStage<HttpResponse> retire(Call call) {
+    call.onlyQuery("timeout");
+    Duration limit = call.duration("timeout", DEFAULT_LIMIT);
+    Fields fields = call.fields();
+    List<String> wanted = fields.texts("replicas");
+    boolean force = fields.flag("force", false);
+    fields.end();
+    if (wanted.isEmpty()) {
+      throw Problem.badRequest("field 'replicas' must name at least one replica");
+    }
+    return replicas
+        .status()
+        .thenCompose(status -> replicas.retire(members(status, wanted), force, limit))
+        .thenCompose(set -> view());
+  }
+
+  /** Returns the ids of members, which were named as they are shown, or as they are configured. */
+  private Set<String> members(ReplicasStatus status, List<String> wanted) {
+    Set<String> found = new TreeSet<>();
+    for (String name : wanted) {
+      ReplicaId member = member(status, name);
+      if (member.equals(status.self())) {
+        throw Problem.conflict(
+            "a replica cannot retire itself; use one of the remaining nodes to retire " + name);
+      }
+      found.add(member.toString());
+    }
+    return found;
+  }
+
+  private ReplicaId member(ReplicasStatus status, String name) {
+    List<ReplicaId> byConfiguredName = new ArrayList<>();
+    for (ReplicasStatus.Member member : status.members()) {
+      if (names.display(member.replica()).equals(name)) {
+        return member.replica();
+      }
+      if (member.replica().name().equals(name)) {
+        byConfiguredName.add(member.replica());
+      }
+    }
+    if (byConfiguredName.size() == 1) {
+      return byConfiguredName.get(0);
+    }
+    throw Problem.notFound(
+        "replica '"
+            + name
+            + "' not found in the current replica set; members: "
+            + status.members().stream().map(each -> names.display(each.replica())).toList());
+  }
+
+  /** Answers once it has begun: the node goes on under a new name after that. */
+  private CompletionStage<HttpResponse> restore(Call call) {
+    call.onlyQuery();
+    if (call.body().length > 0) {
+      call.fields().end();
+    }
+    return replicas
+        .restored()
+        .thenApply(
+            begun ->
+                Answers.json(
+                        Json.object()
+                            .put(
+                                "detail",
+                                "the local data is now treated as an outdated backup: this node rejoins as"
+                                    + " a new incarnation and fetches all data from its peers; GET /v1/replicas"
+                                    + " shows the progress"))
+                    .withStatus(StatusCodes.ACCEPTED));
+  }
+
+  static ObjectNode shown(ReplicasStatus status, ReplicaNames names) {
+    ObjectNode node =
+        Json.object()
+            .put("self", names.display(status.self()))
+            .put("epoch", status.epoch())
+            .put("phase", status.phase())
+            .put("refusesWrites", status.refusesWrites());
+    ArrayNode members = node.putArray("members");
+    for (ReplicasStatus.Member member : status.members()) {
+      ObjectNode shown =
+          members
+              .addObject()
+              .put("replica", names.display(member.replica()))
+              .put("id", member.replica().toString())
+              .put("reachable", member.reachable());
+      ObjectNode lag = shown.putObject("lag");
+      member.lagRows().entrySet().stream()
+          .sorted(Map.Entry.comparingByKey())
+          .forEach(row -> lag.put(names.display(row.getKey()), row.getValue()));
+      shown.put(
+          "promiseAgeMillis", member.promiseAgeMillis() < 0 ? null : member.promiseAgeMillis());
+    }
+    node.put("finalTime", status.finalTime().toString())
+        .put("finalityLagMillis", status.finalityLagMillis());
+    node.set("heldBackBy", shown(status.heldBackBy(), names));
+    node.set("fenced", shown(status.fenced(), names));
+    node.set("proposals", Json.tree(status.open()));
+    node.set("notes", Json.tree(status.notes()));
+    ReplicasStatus.Forms forms = status.forms();
+    ObjectNode read =
+        node.putObject("forms")
+            .put("written", forms.written())
+            .put("held", forms.isHeld())
+            .putObject("read");
+    forms.read().entrySet().stream()
+        .sorted(Map.Entry.comparingByKey())
+        .forEach(each -> read.put(names.display(each.getKey()), each.getValue()));
+    return node;
+  }
+
+  private static JsonNode shown(Collection<ReplicaId> ids, ReplicaNames names) {
+    return Json.tree(ids.stream().map(names::display).toList());
+  }
+}

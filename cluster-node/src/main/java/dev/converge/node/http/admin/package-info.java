@@ -1,0 +1,5 @@
+/** Routes for operators: health, status, replicas, backup, faults, the relay and the console. */
+@NullMarked
+package dev.converge.node.http.admin;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,170 @@
+package dev.converge.node.http.edge;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.node.http.Call;
+import dev.converge.node.http.EventStream;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.StreamEnd;
+import dev.converge.node.metrics.SyncMetrics;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.Role;
+import dev.converge.node.sync.DeviceRegistry;
+import dev.converge.node.sync.Gateway;
+import dev.converge.node.sync.SyncLink;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Live states as Server-Sent Events. The node asks in the reader's place each time the reader has
+ * taken an event, so a slow reader gets the newest states and nothing piles up.
+ */
+final class SyncEvents {
+  private static final long DELAY = 50_000;
+
+  private final Gateway gateway;
+  private final SyncMetrics metrics;
+
+  SyncEvents(Gateway gateway, SyncMetrics metrics) {
+    this.gateway = gateway;
+    this.metrics = metrics;
+  }
+
+  CompletionStage<HttpResponse> open(Call call) {
+    Optional<String> session = Optional.ofNullable(call.query().get("session"));
+    call.onlyQuery("session", "type", "prefix", "from");
+    if (session.isPresent()) {
+      call.onlyQuery("session", "from"); // its hello has named the entities
+    } else if (!call.query().containsKey("type")) {
+      throw Problem.badParameter(
+          "type",
+          "query parameter 'type' or 'session' is required, for example"
+              + " ?type=note&prefix=north/; alternatively, connect with a WebSocket");
+    }
+    String from = call.header("Last-Event-ID").orElse(call.query("from", ""));
+    SyncLink link =
+        gateway.link(session, session.isPresent() ? call.who() : reader(call.who()), "sse");
+    CompletionStage<?> greeted =
+        session.isPresent() ? CompletableFuture.allOf() : greet(link, call);
+    return greeted
+        .thenCompose(
+            done -> link.answer(new Frame.Got(0, from.isEmpty() ? null : from, List.of(), 0)))
+        .thenApply(
+            first ->
+                EventStream.encoded(
+                    call,
+                    messages(link, checked(first)),
+                    (message, outflow) -> outflow.bytes(event(message))))
+        .whenComplete(
+            (response, error) -> {
+              if (error != null) {
+                link.close();
+              }
+            });
+  }
+
+  /** Only a caller that cannot write may share the readers' name with an enrolled device. */
+  private static Principal reader(Principal who) {
+    return who.device().isPresent()
+        ? who
+        : new Principal(who.name(), Role.READ, who.scopes(), who.until());
+  }
+
+  private static CompletionStage<?> greet(SyncLink link, Call call) {
+    String type = call.query("type", "");
+    Frame hello =
+        new Frame.Hello(
+            Frame.PROTOCOL,
+            Frame.PROTOCOL,
+            call.who().device().orElse(DeviceRegistry.READER),
+            "0",
+            call.header("User-Agent").orElse(""),
+            Map.of(),
+            List.of(Filter.all(type, call.query("prefix", ""))),
+            new TreeSet<>(),
+            System.currentTimeMillis(),
+            0,
+            0,
+            0);
+    return link.answer(hello)
+        .thenAccept(
+            answer -> {
+              Frame.Welcome welcome = (Frame.Welcome) checked(answer).get(0);
+              if (!welcome.denied().isEmpty()) {
+                throw new Problem(
+                    ProblemType.FORBIDDEN,
+                    "the token does not grant access to "
+                        + type
+                        + " "
+                        + call.query("prefix", "")
+                        + "...");
+              }
+              if (!welcome.types().containsKey(type)) {
+                throw Problem.badParameter("type", "entity type '" + type + "' not found");
+              }
+            });
+  }
+
+  /** Turns a problem into a status while the stream has not begun. */
+  private static List<Frame> checked(List<Frame> answer) {
+    if (answer.get(answer.size() - 1) instanceof Frame.Problem problem) {
+      ProblemType type =
+          switch (problem.code()) {
+            case Frame.Problem.NOT_ALLOWED, Frame.Problem.REVOKED -> ProblemType.FORBIDDEN;
+            case Frame.Problem.HELLO_FIRST -> ProblemType.NOT_FOUND;
+            case Frame.Problem.BAD_FRAME -> ProblemType.BAD_REQUEST;
+            default -> ProblemType.UNAVAILABLE;
+          };
+      throw new Problem(type, problem.detail());
+    }
+    return answer;
+  }
+
+  private Source<List<Frame>, NotUsed> messages(SyncLink link, List<Frame> first) {
+    Source<List<Frame>, NotUsed> later =
+        Source.unfoldAsync(
+            checkpoint(first),
+            from ->
+                from.isEmpty()
+                    ? completedFuture(Optional.empty())
+                    : link.answer(new Frame.Got(0, from.get(), List.of(), DELAY))
+                        .thenApply(answer -> Optional.of(Pair.create(checkpoint(answer), answer))));
+    return Source.single(first)
+        .concat(later)
+        .merge(SyncSocket.pushes(link), true)
+        .watchTermination(
+            (none, ended) -> {
+              StreamEnd.then(ended, link::close);
+              return none;
+            });
+  }
+
+  private static Optional<String> checkpoint(List<Frame> message) {
+    return message.get(message.size() - 1) instanceof Frame.Changes changes
+        ? Optional.of(changes.from())
+        : Optional.empty();
+  }
+
+  private ByteString event(List<Frame> message) {
+    String id = checkpoint(message).map(from -> "id: " + from + "\n").orElse("");
+    ByteString event =
+        ByteString.fromString(
+            id + "data: " + new String(FrameCodec.write(message), UTF_8) + "\n\n");
+    metrics.sent(event.size(), event.size());
+    return event;
+  }
+}

@@ -1,0 +1,114 @@
+package dev.converge.node.http.edge;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.edge.protocol.Compression;
+import dev.converge.node.http.Accept;
+import dev.converge.node.http.Access;
+import dev.converge.node.http.Call;
+import dev.converge.node.http.Connections;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.RoutePaths;
+import dev.converge.node.http.Router;
+import dev.converge.node.load.ByteLimit;
+import dev.converge.node.metrics.SyncMetrics;
+import dev.converge.node.sync.Gateway;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.ContentEncoding;
+import org.apache.pekko.http.javadsl.model.headers.HttpEncodings;
+
+/**
+ * {@code /v1/sync}: messages of devices by POST, over a WebSocket, or as Server-Sent Events; see
+ * {@code docs/sync-protocol.md}. Whoever has no token could take the name of any device, so then
+ * only programs on the same machine are served.
+ */
+final class SyncRoutes {
+  private static final String SESSION = "X-Session-Id";
+
+  private final Gateway gateway;
+  private final Connections connections;
+  private final int maxConnections;
+  private final SyncMetrics metrics;
+  private final SyncSocket sockets;
+  private final SyncEvents events;
+
+  SyncRoutes(
+      Gateway gateway,
+      Connections connections,
+      int maxConnections,
+      ByteLimit bytes,
+      SyncMetrics metrics,
+      ActorSystem<?> system) {
+    this.gateway = gateway;
+    this.connections = connections;
+    this.maxConnections = maxConnections;
+    this.metrics = metrics;
+    this.sockets = new SyncSocket(gateway, connections, bytes, metrics, system);
+    this.events = new SyncEvents(gateway, metrics);
+  }
+
+  void addTo(Router router) {
+    // The gateway refuses a reader's writes one by one.
+    router.add("POST", RoutePaths.SYNC, Access.READ, this::answer);
+    router.add("GET", RoutePaths.SYNC, Access.READ, this::follow);
+  }
+
+  private CompletionStage<HttpResponse> answer(Call call) {
+    call.onlyQuery();
+    admit(call);
+    metrics.bytes(
+        "up", "sent", call.request().entity().getContentLengthOption().orElse(call.body().length));
+    boolean takesGzip = Accept.takesGzip(call.request());
+    return connections
+        .deviceRequest(gateway.answer(call.header(SESSION), call.who(), call.body()))
+        .thenApply(
+            message -> {
+              byte[] sent = takesGzip ? Compression.pack(message) : message;
+              metrics.sent(message.length, sent.length);
+              HttpResponse response =
+                  HttpResponse.create().withEntity(ContentTypes.APPLICATION_JSON, sent);
+              return Compression.isPacked(sent)
+                  ? response.addHeader(ContentEncoding.create(HttpEncodings.GZIP))
+                  : response;
+            });
+  }
+
+  private CompletionStage<HttpResponse> follow(Call call) {
+    admit(call);
+    connections.checkRoom(call.allowance().caller());
+    return call.request()
+        .getAttribute(AttributeKeys.webSocketUpgrade)
+        .<CompletionStage<HttpResponse>>map(
+            upgrade -> completedFuture(sockets.accept(call, upgrade)))
+        .orElseGet(() -> events.open(call));
+  }
+
+  private void admit(Call call) {
+    if (call.who().isAnybody() && !isFromHere(call.request())) {
+      throw new Problem(
+          ProblemType.LOCAL_ONLY,
+          "syncing from another machine requires a token; create one with ./converge token create");
+    }
+    int limit = connections.limitFor(call.allowance().caller(), maxConnections);
+    if (connections.devices() >= limit) {
+      throw Problem.tooMany(
+          limit
+              + " devices are already connected to this node; use another node or raise"
+              + " converge.edge.max-connections");
+    }
+  }
+
+  static boolean isFromHere(HttpRequest request) {
+    return request
+        .getAttribute(AttributeKeys.remoteAddress)
+        .flatMap(address -> address.getAddress())
+        .filter(address -> address.isLoopbackAddress())
+        .isPresent();
+  }
+}

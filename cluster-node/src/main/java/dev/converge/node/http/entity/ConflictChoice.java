@@ -1,0 +1,80 @@
+package dev.converge.node.http.entity;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.crdt.clock.Dot;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.http.Problem;
+import dev.converge.node.json.Fields;
+import dev.converge.node.sync.Conflicts;
+import dev.converge.pekko.Choice;
+import dev.converge.pekko.OpenConflict;
+import java.util.ArrayList;
+import java.util.List;
+
+/** {@code choose} of a decision, as {@link ConflictRoutes} has it. */
+final class ConflictChoice {
+  private static final String AS_IT_IS = "as-it-is";
+
+  private ConflictChoice() {}
+
+  /**
+   * Parses the choice made by a person or by a device's rule.
+   *
+   * @throws Problem 400 if that is no choice here
+   */
+  static <C, E> Choice<C> of(
+      HostedType<C, E, ?> type, JsonNode choose, OpenConflict<E> conflict, EntityJson json) {
+    if (choose.isObject()) {
+      Fields fields = Fields.of("'choose'", choose);
+      C command = type.command(fields.text("command"), fields);
+      fields.end();
+      return new Choice.Instead<>(command);
+    }
+    if (AS_IT_IS.equals(choose.textValue())) {
+      return new Choice.AsItIs<>();
+    }
+    List<String> sides = new ArrayList<>();
+    for (Dot side : conflict.escalation().sides()) {
+      sides.add(json.sideName(side));
+      if (json.sideName(side).equals(choose.textValue())) {
+        return new Choice.Side<>(side);
+      }
+    }
+    throw Problem.badRequest(
+        "field 'choose' must be one of "
+            + sides
+            + ", \""
+            + AS_IT_IS
+            + "\", or an object with a replacement command, not "
+            + choose);
+  }
+
+  /** Returns the conflict naming and choice parsing for devices. */
+  static Conflicts forDevices(EntityJson json) {
+    return new Conflicts() {
+      @Override
+      public String name(String type, String id, Dot event) {
+        return new ConflictId(type, id, event).text();
+      }
+
+      @Override
+      public Dot event(String name) {
+        try {
+          return ConflictId.parse(name).dot();
+        } catch (Problem e) {
+          throw new IllegalArgumentException(e.getMessage(), e);
+        }
+      }
+
+      @Override
+      public <C, E> Choice<C> choice(
+          HostedType<C, E, ?> type, JsonNode choose, OpenConflict<E> conflict) {
+        try {
+          return of(type, choose, conflict, json);
+        } catch (Problem e) {
+          throw new IllegalArgumentException(e.getMessage(), e);
+        }
+      }
+    };
+  }
+}

@@ -1,0 +1,191 @@
+package dev.converge.node.http.entity;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.crdt.clock.Dot;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.http.Access;
+import dev.converge.node.http.Answers;
+import dev.converge.node.http.Call;
+import dev.converge.node.http.HostedTypes;
+import dev.converge.node.http.IdempotencyKey;
+import dev.converge.node.http.LateWrite;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.Router;
+import dev.converge.node.http.ScopeCheck;
+import dev.converge.node.json.Fields;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.Choice;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityKey;
+import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.OpenConflict;
+import dev.converge.pekko.RunOptions;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * {@code /v1/conflicts}: what waits for a person, and the person's decisions.
+ *
+ * <p>{@code choose} is the name of a side ({@code "node-1:3"}), {@code "as-it-is"}, or an object
+ * with a command that shall stand in place of all sides.
+ */
+public final class ConflictRoutes {
+  private static final int MAX_PAGE = 1_000;
+
+  /** The number of entities that are read together, and so can exceed a page's size. */
+  private static final int AT_ONCE = 8;
+
+  private final EntityHost entities;
+  private final HostedTypes types;
+  private final EntityJson json;
+  private final EntityWrites writes;
+
+  public ConflictRoutes(EntityHost entities, HostedTypes types) {
+    this.entities = entities;
+    this.types = types;
+    this.json = new EntityJson(entities.names());
+    this.writes = new EntityWrites(entities, types, json);
+  }
+
+  public void addTo(Router router) {
+    router
+        .add("GET", "/v1/conflicts", Access.READ, this::list)
+        .add("GET", "/v1/entities/{type}/{id}/conflicts", Access.READ, this::ofEntity)
+        .add("POST", "/v1/conflicts/{id}", Access.WRITE, this::decide);
+  }
+
+  /**
+   * Returns a page of whole entities; those of types without an HTTP form, or outside the caller's
+   * scopes, are left out.
+   */
+  private CompletionStage<HttpResponse> list(Call call) {
+    call.onlyQuery("after", "limit");
+    int limit = call.number("limit", 100, 1, MAX_PAGE);
+    EntityKey after = EntityKey.of(call.query("after", ""));
+    List<EntityKey> page =
+        entities.conflicted().stream()
+            .filter(key -> key.compareTo(after) > 0)
+            .filter(key -> types.find(key.type()).isPresent())
+            .filter(key -> call.who().scopes().hasEntity(key.type(), key.id()))
+            .limit(limit)
+            .toList();
+    ObjectNode body = Json.object();
+    return fill(body.putArray("conflicts"), page, 0, new PageBudget())
+        .thenApply(
+            count -> {
+              boolean isLast = count == page.size() && count < limit;
+              return Answers.json(body.put("next", isLast ? null : page.get(count - 1).toString()));
+            });
+  }
+
+  /** Adds the conflicts of entities until the budget is spent; returns the number of entities. */
+  private CompletionStage<Integer> fill(
+      ArrayNode conflicts, List<EntityKey> keys, int from, PageBudget budget) {
+    if (from == keys.size() || budget.isSpent()) {
+      return CompletableFuture.completedFuture(from);
+    }
+    List<CompletableFuture<ArrayNode>> asked =
+        keys.subList(from, Math.min(keys.size(), from + AT_ONCE)).stream()
+            .map(key -> of(types.find(key.type()).orElseThrow(), key.id()).toCompletableFuture())
+            .toList();
+    return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+        .thenCompose(
+            done -> {
+              asked.forEach(each -> conflicts.addAll(budget.spend(each.join())));
+              return fill(conflicts, keys, from + asked.size(), budget);
+            });
+  }
+
+  private CompletionStage<HttpResponse> ofEntity(Call call) {
+    call.onlyQuery();
+    return of(types.of(call), call.key("id"))
+        .thenApply(open -> Answers.json(Json.object().putNull("next").set("conflicts", open)));
+  }
+
+  private <C, E, S> CompletionStage<ArrayNode> of(HostedType<C, E, S> type, String id) {
+    return entities
+        .get(type.type(), id)
+        .conflicts()
+        .thenApply(
+            open -> {
+              ArrayNode shown = Json.array();
+              open.forEach(conflict -> shown.add(json.conflict(type, conflict)));
+              return shown;
+            })
+        .exceptionallyCompose(
+            error ->
+                entities.isErased(type.type(), id)
+                    ? CompletableFuture.completedFuture(Json.array())
+                    : CompletableFuture.failedFuture(error));
+  }
+
+  private CompletionStage<HttpResponse> decide(Call call) {
+    call.onlyQuery("write", "timeout", LateWrite.PARAMETER);
+    boolean unused = LateWrite.isAccepted(call);
+    ConflictId id = ConflictId.parse(call.path().getOrDefault("id", ""));
+    ScopeCheck.entity(call.who(), id.type(), id.entity());
+    HostedType<?, ?, ?> type =
+        types
+            .find(id.type())
+            .orElseThrow(() -> Problem.notFound("entity type '" + id.type() + "' not found"));
+    Fields fields = call.fields();
+    JsonNode choose = fields.any("choose");
+    fields.end();
+    return decide(call, type, id, choose);
+  }
+
+  private <C, E, S> CompletionStage<HttpResponse> decide(
+      Call call, HostedType<C, E, S> type, ConflictId id, JsonNode choose) {
+    RunOptions options =
+        EntityLevels.named(
+            EntityLevels.write(call, types.levels(type)),
+            IdempotencyKey.of(call),
+            Json.object().put("conflict", id.text()).set("choose", choose),
+            types.hasKeysPerCaller());
+    RunOptions seen = EntityLevels.session(call).map(options::withSeen).orElse(options);
+    EntityRef<C, E, S> ref = entities.get(type.type(), id.entity());
+    return writes.answered(
+        call,
+        type,
+        ref.conflicts()
+            .thenCompose(
+                open ->
+                    decide(
+                        ref, open, id, seen, one -> ConflictChoice.of(type, choose, one, json))));
+  }
+
+  private static <C, E, S> CompletionStage<EntityAnswer<S>> decide(
+      EntityRef<C, E, S> ref,
+      List<OpenConflict<E>> open,
+      ConflictId id,
+      RunOptions options,
+      Function<OpenConflict<E>, Choice<C>> choice) {
+    for (OpenConflict<E> conflict : open) {
+      if (conflict.escalation().id().equals(id.dot())) {
+        return ref.decide(id.dot(), choice.apply(conflict), options);
+      }
+    }
+    Problem settled =
+        Problem.conflict(
+            "the conflict is not open: it has been resolved, or its events have not"
+                + " reached this node yet");
+    if (options.request() == null) {
+      throw settled;
+    }
+    // It may be this request that has settled it, and comes again: then it gets its answer. If not,
+    // a side that there is none of is refused.
+    return ref.decide(
+            id.dot(), new Choice.Side<>(Dot.of(id.dot().replica(), Long.MAX_VALUE)), options)
+        .exceptionally(
+            error -> {
+              Problem problem = Problem.of(error);
+              throw problem.is(ProblemType.REFUSED) ? settled : problem;
+            });
+  }
+}

@@ -1,0 +1,39 @@
+package dev.converge.node.http.entity;
+
+import dev.converge.node.http.HostedTypes;
+import dev.converge.node.http.RouteContext;
+import dev.converge.node.http.RouteGroup;
+import dev.converge.node.http.Router;
+import dev.converge.node.sync.Conflicts;
+import dev.converge.pekko.Entities;
+import dev.converge.pekko.journal.ReplicaLog;
+import java.util.Optional;
+
+/** The routes of entities, their conflicts, hooks, feed and types. */
+public final class EntityApi implements RouteGroup {
+  private final Entities entities;
+  private final ReplicaLog log;
+
+  /** Serves {@code entities}, and exports their histories from {@code log}. */
+  public EntityApi(Entities entities, ReplicaLog log) {
+    this.entities = entities;
+    this.log = log;
+  }
+
+  /** Returns conflicts and decisions in the form of this API, for devices. */
+  public static Conflicts conflicts(Entities entities) {
+    return ConflictChoice.forDevices(new EntityJson(entities.names()));
+  }
+
+  @Override
+  public void addTo(Router router, RouteContext context) {
+    EntityHost host = EntityHost.of(entities);
+    HostedTypes types = context.types();
+    HistoryExport export = new HistoryExport(log::entityRows, context.blocking());
+    new EntityRoutes(host, types, Optional.of(export), context.blocking()).addTo(router);
+    new ConflictRoutes(host, types).addTo(router);
+    new HookRoutes(entities.hooks(), entities.names()).addTo(router);
+    new FeedRoutes(FeedHost.of(entities), types, entities.names()).addTo(router);
+    new TypeRoutes(types).addTo(router);
+  }
+}

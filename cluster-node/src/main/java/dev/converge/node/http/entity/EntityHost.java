@@ -1,0 +1,85 @@
+package dev.converge.node.http.entity;
+
+import dev.converge.pekko.Entities;
+import dev.converge.pekko.EntityKey;
+import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.Erasure;
+import dev.converge.pekko.RepairReport;
+import dev.converge.pekko.ReplicaNames;
+import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.threads.Backlog;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The routes' view of a node's entities: in a node, {@link Entities}. */
+public interface EntityHost {
+  <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id);
+
+  /** Blocks on the database. */
+  List<String> ids(EntityType<?, ?, ?> type, String prefix, String after, int limit);
+
+  ReplicaNames names();
+
+  /** Returns the entities with a conflict that awaits a human decision, sorted. */
+  List<EntityKey> conflicted();
+
+  /** Repairs an entity, with the state of the node {@code from} if that is given. */
+  CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id, Optional<String> from);
+
+  CompletionStage<Erasure> erase(
+      EntityType<?, ?, ?> type, String id, String reason, RunOptions options);
+
+  /** Returns whether an entity is erased, without accessing the database. */
+  boolean isErased(EntityType<?, ?, ?> type, String id);
+
+  /** Returns the node's unfinished work. */
+  Backlog backlog();
+
+  static EntityHost of(Entities entities) {
+    return new EntityHost() {
+      @Override
+      public <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id) {
+        return entities.get(type, id);
+      }
+
+      @Override
+      public List<String> ids(EntityType<?, ?, ?> type, String prefix, String after, int limit) {
+        return entities.ids(type, prefix, after, limit);
+      }
+
+      @Override
+      public Backlog backlog() {
+        return entities.backlog();
+      }
+
+      @Override
+      public ReplicaNames names() {
+        return entities.names();
+      }
+
+      @Override
+      public List<EntityKey> conflicted() {
+        return entities.conflicted();
+      }
+
+      @Override
+      public CompletionStage<RepairReport> repair(
+          EntityType<?, ?, ?> type, String id, Optional<String> from) {
+        return entities.repair(type, id, from.orElse(entities.self().name()));
+      }
+
+      @Override
+      public CompletionStage<Erasure> erase(
+          EntityType<?, ?, ?> type, String id, String reason, RunOptions options) {
+        return entities.erase(type, id, reason, options);
+      }
+
+      @Override
+      public boolean isErased(EntityType<?, ?, ?> type, String id) {
+        return entities.isErased(type, id);
+      }
+    };
+  }
+}

@@ -1,0 +1,140 @@
+package dev.converge.node.http.entity;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.engine.event.OriginId;
+import dev.converge.node.config.EntitiesConfig.Levels;
+import dev.converge.node.history.Author;
+import dev.converge.node.http.Answers;
+import dev.converge.node.http.Call;
+import dev.converge.node.http.ClientContext;
+import dev.converge.node.http.IdempotencyKey;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.ReadParameter;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.ReadLevel;
+import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.WriteLevel;
+import dev.converge.pekko.entity.CallerKeys;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options of an entity request: the levels {@code ?write=} and {@code ?consistency=}, or those
+ * that the configuration has for the type, {@code ?timeout=}, the session in {@code
+ * Converge-Context}, and the {@code Idempotency-Key}.
+ */
+final class EntityLevels {
+  private EntityLevels() {}
+
+  /** Returns a command's options and author, without the author's context. */
+  static RunOptions write(Call call, Levels defaults) {
+    RunOptions options =
+        RunOptions.DEFAULT
+            .withLevel(writeLevel(call.query("write", defaults.write())))
+            .by(Author.of(call.who()));
+    Optional<Duration> limit = call.duration("timeout");
+    return limit.isPresent() ? options.withLimit(limit.get()) : options;
+  }
+
+  /**
+   * Adds the client's idempotency key, if any, so that a different command under that key is
+   * refused. Commands are compared in canonical form.
+   *
+   * @param command as the client sent it
+   * @param isPerCaller whether the key belongs to the options' author, if they have one
+   */
+  static RunOptions named(
+      RunOptions options, Optional<OriginId> key, JsonNode command, boolean isPerCaller) {
+    String author = options.author();
+    return key.map(it -> isPerCaller && author != null ? ofCaller(it, author) : it)
+        .map(name -> options.withRequest(name, Json.canonical(command)))
+        .orElse(options);
+  }
+
+  private static OriginId ofCaller(OriginId key, String author) {
+    if (key.isPart() || key.value().length() > CallerKeys.MAX_KEY) {
+      throw Problem.badRequest(
+          "an idempotency key must have at most %d characters and no U+001F when %s is on"
+              .formatted(CallerKeys.MAX_KEY, IdempotencyKey.PER_CALLER));
+    }
+    return CallerKeys.of(key, author);
+  }
+
+  private static WriteLevel writeLevel(String level) {
+    if (level.equals("local")) {
+      return WriteLevel.local();
+    }
+    if (level.equals("majority")) {
+      return WriteLevel.majority();
+    }
+    try {
+      return WriteLevel.replicas(Integer.parseInt(level));
+    } catch (IllegalArgumentException e) {
+      throw Problem.badParameter(
+          "write",
+          "query parameter 'write' must be local, majority, or a positive number of replicas, not '"
+              + level
+              + "'");
+    }
+  }
+
+  static ReadLevel read(Call call, Levels defaults) {
+    Optional<String> wanted = ReadParameter.of(call);
+    String level = wanted.orElseGet(defaults::read);
+    if (wanted.isEmpty() && level.equals("session")) {
+      return session(call).map(ReadLevel::session).orElseGet(ReadLevel::local);
+    }
+    String name = ReadParameter.name(call);
+    return switch (level) {
+      case "local" -> ReadLevel.local();
+      case "majority" -> ReadLevel.majority();
+      case "session" ->
+          ReadLevel.session(
+              session(call)
+                  .orElseThrow(
+                      () ->
+                          Problem.badRequest(
+                              "'"
+                                  + name
+                                  + "=session' requires the request header '"
+                                  + Answers.CONTEXT_HEADER
+                                  + "' with the value from an earlier response")));
+      default ->
+          throw Problem.badParameter(
+              "consistency",
+              "query parameter 'consistency' must be local, session or majority, not '"
+                  + level
+                  + "'");
+    };
+  }
+
+  static @Nullable Duration limit(Call call) {
+    return call.duration("timeout").orElse(null);
+  }
+
+  /** Returns the client's entity session, if it sent a context. */
+  static Optional<SessionToken> session(Call call) {
+    return ClientContext.of(call).map(ClientContext::entities);
+  }
+
+  /**
+   * Returns whether the command is to count as made by somebody who had seen what the session names
+   * and no more: what came since is concurrent with it.
+   */
+  static boolean seesOnlySession(Call call) {
+    String seen = call.query("seen", "all");
+    if (!seen.equals("all") && !seen.equals("context")) {
+      throw Problem.badParameter(
+          "seen", "query parameter 'seen' must be all or context, not '" + seen + "'");
+    }
+    if (seen.equals("context") && call.header(Answers.CONTEXT_HEADER).isEmpty()) {
+      throw Problem.badRequest(
+          "'seen=context' requires the request header '"
+              + Answers.CONTEXT_HEADER
+              + "' with the value from the response that the command is based on");
+    }
+    return seen.equals("context");
+  }
+}

@@ -1,0 +1,241 @@
+package dev.converge.node.http.entity;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.http.Access;
+import dev.converge.node.http.Answers;
+import dev.converge.node.http.Call;
+import dev.converge.node.http.EventStream;
+import dev.converge.node.http.HostedTypes;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.Router;
+import dev.converge.node.json.BadInputException;
+import dev.converge.node.json.Fields;
+import dev.converge.node.json.Json;
+import dev.converge.node.security.access.Scopes;
+import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.Erasure;
+import dev.converge.pekko.ReadLevel;
+import dev.converge.pekko.RepairReport;
+import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.SessionToken;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.javadsl.JavaFlowSupport;
+
+/** {@code /v1/entities}: commands, states, histories, changes and lists of replicated entities. */
+public final class EntityRoutes {
+  private static final int MAX_PAGE = 10_000;
+
+  /** The stored size of a page of history, which is several times larger once decoded. */
+  private static final long PAGE_BYTES = PageBudget.MAX_CHARS / 2;
+
+  private final EntityHost entities;
+  private final HostedTypes types;
+  private final Optional<HistoryExport> export;
+  private final Executor blocking;
+  private final EntityJson json;
+  private final EntityWrites writes;
+
+  /**
+   * Routes over {@code entities}.
+   *
+   * @param export without it there is no route for it
+   * @param blocking where calls to the database may block
+   */
+  public EntityRoutes(
+      EntityHost entities, HostedTypes types, Optional<HistoryExport> export, Executor blocking) {
+    this.entities = entities;
+    this.types = types;
+    this.export = export;
+    this.blocking = blocking;
+    this.json = new EntityJson(entities.names());
+    this.writes = new EntityWrites(entities, types, json);
+  }
+
+  public void addTo(Router router) {
+    router
+        .add(
+            "POST",
+            "/v1/entities/{type}/{id}",
+            Access.WRITE,
+            call -> writes.run(call, types.of(call)))
+        .add("GET", "/v1/entities/{type}/{id}", Access.READ, call -> get(call, types.of(call)))
+        .add(
+            "GET",
+            "/v1/entities/{type}/{id}/history",
+            Access.READ,
+            call -> history(call, types.of(call)))
+        .add(
+            "GET",
+            "/v1/entities/{type}/{id}/changes",
+            Access.READ,
+            call -> changes(call, types.of(call)))
+        .add(
+            "POST",
+            "/v1/entities/{type}/{id}/repair",
+            Access.OPERATE,
+            call -> repair(call, types.of(call)))
+        .add(
+            "POST",
+            "/v1/entities/{type}/{id}/erase",
+            Access.OPERATE,
+            call -> erase(call, types.of(call)))
+        .add(
+            "POST", "/v1/entities/{type}", Access.WRITE, call -> writes.batch(call, types.of(call)))
+        .add("GET", "/v1/entities/{type}", Access.READ, call -> ids(call, types.of(call)));
+    export.ifPresent(
+        to ->
+            router.add(
+                "GET",
+                "/v1/entities/{type}/{id}/export",
+                Access.OPERATE,
+                call -> export(call, types.of(call), to)));
+  }
+
+  private <C, E, S> CompletionStage<HttpResponse> get(Call call, HostedType<C, E, S> type) {
+    call.onlyQuery("read", "consistency", "timeout");
+    return ref(type, call.key("id"))
+        .get(EntityLevels.read(call, types.levels(type)), EntityLevels.limit(call))
+        .thenApply(
+            answer -> Answers.seen(call, Answers.json(json.answer(type, answer)), answer.token()));
+  }
+
+  private <C, E, S> CompletionStage<HttpResponse> history(Call call, HostedType<C, E, S> type) {
+    call.onlyQuery("from", "limit");
+    int from = call.number("from", 0, -MAX_PAGE, Integer.MAX_VALUE);
+    int limit = call.number("limit", 1_000, 1, MAX_PAGE);
+    EntityRef<C, E, S> ref = ref(type, call.key("id"));
+    if (from < 0) {
+      // Where the history begins is not asked for: that can cost a look at all of it.
+      return ref.history(Integer.MAX_VALUE, 1)
+          .thenCompose(end -> ref.history(Math.max(0, end.total() + from), limit, PAGE_BYTES))
+          .thenApply(page -> Answers.json(json.history(type, page)));
+    }
+    return ref.history(from, limit, PAGE_BYTES)
+        .thenCompose(
+            page ->
+                (from == 0 ? CompletableFuture.completedFuture(page) : ref.history(0, 1))
+                    .thenApply(
+                        first ->
+                            Answers.json(
+                                json.history(type, page).put("truncatedBefore", first.from()))));
+  }
+
+  /**
+   * Streams an entity's changes, starting with a state that covers the client's session; a slow
+   * client gets only the newest. An erased entity is refused up front, since a browser would take
+   * an error in the stream for a disconnect and retry for ever.
+   */
+  private <C, E, S> CompletionStage<HttpResponse> changes(Call call, HostedType<C, E, S> type) {
+    call.onlyQuery("timeout");
+    EntityRef<C, E, S> ref = ref(type, call.key("id"));
+    Optional<SessionToken> session = EntityLevels.session(call);
+    CompletionStage<?> seen =
+        session.isPresent() || entities.isErased(type.type(), ref.id())
+            ? ref.get(
+                session.map(ReadLevel::session).orElseGet(ReadLevel::local),
+                EntityLevels.limit(call))
+            : CompletableFuture.completedFuture(null);
+    return seen.thenApply(
+        here ->
+            EventStream.of(
+                call,
+                JavaFlowSupport.Source.fromPublisher(ref.changes())
+                    .map(answer -> () -> json.streamed(type, answer))));
+  }
+
+  private CompletionStage<HttpResponse> repair(Call call, HostedType<?, ?, ?> type) {
+    call.onlyQuery();
+    Optional<String> from = Optional.empty();
+    if (call.body().length > 0) {
+      Fields fields = call.fields();
+      from = fields.has("from") ? Optional.of(fields.nonEmptyText("from")) : from;
+      fields.end();
+    }
+    return entities.repair(type.type(), call.key("id"), from).thenApply(EntityRoutes::repaired);
+  }
+
+  private static HttpResponse repaired(RepairReport report) {
+    if (report.isWhole()) {
+      return Answers.json(EntityJson.repair(report));
+    }
+    throw Problem.conflict(
+            report.lost().size()
+                + " damaged rows were not found on any reachable peer, so nothing was"
+                + " changed; start the unreachable peers and retry")
+        .with("lost", Json.tree(report.lost()));
+  }
+
+  /** Says the same however often it is asked for: the first erasure stands. */
+  private CompletionStage<HttpResponse> erase(Call call, HostedType<?, ?, ?> type) {
+    call.onlyQuery("write", "timeout");
+    RunOptions options = EntityLevels.write(call, types.levels(type));
+    String id = call.key("id");
+    Fields fields = call.fields();
+    String reason = fields.nonEmptyText("reason");
+    fields.end();
+    try {
+      Erasure.checkReason(reason);
+    } catch (IllegalArgumentException e) {
+      throw new BadInputException("field 'reason': " + e.getMessage(), "reason");
+    }
+    return entities
+        .erase(type.type(), id, reason, options)
+        .thenApply(
+            erasure -> {
+              ObjectNode node = Json.object().put("id", id).put("type", type.type().name());
+              node.set("erased", Answers.erased(erasure));
+              return Answers.json(node);
+            })
+        .exceptionally(
+            error -> {
+              Problem problem = Problem.of(error);
+              throw problem.is(ProblemType.UNAVAILABLE) && entities.isErased(type.type(), id)
+                  ? Problem.levelNotReached(String.valueOf(problem.getMessage()))
+                  : problem;
+            });
+  }
+
+  private CompletionStage<HttpResponse> export(
+      Call call, HostedType<?, ?, ?> type, HistoryExport export) {
+    call.onlyQuery();
+    String id = call.key("id");
+    if (entities.isErased(type.type(), id)) {
+      // Says when, where and why.
+      return ref(type, id).get().thenApply(none -> Answers.json(Json.object()));
+    }
+    return export.of(type.type().name(), id, type.type().key(id));
+  }
+
+  private CompletionStage<HttpResponse> ids(Call call, HostedType<?, ?, ?> type) {
+    call.onlyQuery("prefix", "after", "limit");
+    int limit = call.number("limit", 1_000, 1, MAX_PAGE);
+    return CompletableFuture.supplyAsync(
+        () -> {
+          List<String> ids = new ArrayList<>();
+          Scopes scopes = call.who().scopes();
+          for (String part : scopes.idsWithin(type.type().name(), call.query("prefix", ""))) {
+            if (ids.size() < limit) {
+              ids.addAll(
+                  entities.ids(type.type(), part, call.query("after", ""), limit - ids.size()));
+            }
+          }
+          ObjectNode node = Json.object();
+          node.set("ids", Json.tree(ids));
+          node.put("next", ids.size() < limit ? null : ids.get(limit - 1));
+          return Answers.json(node);
+        },
+        blocking);
+  }
+
+  private <C, E, S> EntityRef<C, E, S> ref(HostedType<C, E, S> type, String id) {
+    return entities.get(type.type(), id);
+  }
+}

@@ -1,0 +1,282 @@
+package dev.converge.node.http.entity;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.engine.event.OriginId;
+import dev.converge.engine.fold.UserCodeException;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.http.Answers;
+import dev.converge.node.http.Batches;
+import dev.converge.node.http.Call;
+import dev.converge.node.http.HostedTypes;
+import dev.converge.node.http.IdempotencyKey;
+import dev.converge.node.http.LateWrite;
+import dev.converge.node.http.Preconditions;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.ScopeCheck;
+import dev.converge.node.json.Fields;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.ReadLevel;
+import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.WriteLevel;
+import dev.converge.pekko.WriteLevelNotReachedException;
+import dev.converge.pekko.threads.Failures;
+import io.opentelemetry.context.Context;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.jspecify.annotations.Nullable;
+
+/** Commands to entities: one, or a batch of them. */
+final class EntityWrites {
+  private static final int MAX_BATCH = 1_000;
+
+  /** The number of a batch's commands to one entity that may share a commit. */
+  private static final int PIPELINE_DEPTH = 100;
+
+  /** Few batches are pipelined at a time, so that they cannot fill an entity's queue of 1,000. */
+  private final Semaphore pipelines = new Semaphore(4);
+
+  private final EntityHost entities;
+  private final HostedTypes types;
+  private final EntityJson json;
+
+  EntityWrites(EntityHost entities, HostedTypes types, EntityJson json) {
+    this.entities = entities;
+    this.types = types;
+    this.json = json;
+  }
+
+  /**
+   * The result of a command.
+   *
+   * @param shown renders the entity, or the problem; not called if the caller wants no body
+   * @param token of the entity; null for a problem by which nothing was done
+   * @param late whether the command stands and is at too few replicas so far
+   */
+  private record Done(Supplier<ObjectNode> shown, @Nullable SessionToken token, boolean late) {}
+
+  /** The options for running a request's commands. */
+  private record How(RunOptions options, Optional<SessionToken> session, boolean seesOnlySession) {
+    /** Runs a command with either the full local context or only its author's. */
+    <S> CompletionStage<EntityAnswer<S>> run(
+        EntityRef<?, ?, S> ref,
+        Function<RunOptions, CompletionStage<EntityAnswer<S>>> command,
+        RunOptions named) {
+      if (session.isEmpty()) {
+        return command.apply(named);
+      }
+      // What the client has seen is here first; then the command sees all that is here.
+      return seesOnlySession
+          ? command.apply(named.withSeen(session.get()))
+          : ref.get(ReadLevel.session(session.get()), named.limit())
+              .thenCompose(Context.current().wrapFunction(seen -> command.apply(named)));
+    }
+  }
+
+  private How how(Call call, HostedType<?, ?, ?> type) {
+    call.onlyQuery("write", "timeout", "seen", LateWrite.PARAMETER);
+    boolean unused = LateWrite.isAccepted(call);
+    return new How(
+        EntityLevels.write(call, types.levels(type)),
+        EntityLevels.session(call),
+        EntityLevels.seesOnlySession(call));
+  }
+
+  <C, E, S> CompletionStage<HttpResponse> run(Call call, HostedType<C, E, S> type) {
+    How how = how(call, type);
+    String id = Call.checkNewKey("id", call.key("id"));
+    JsonNode body = call.json();
+    C command = command(type, "the body", body);
+    RunOptions options =
+        EntityLevels.named(
+            how.options(), IdempotencyKey.of(call), body, types.hasKeysPerCaller());
+    EntityRef<C, E, S> ref = entities.get(type.type(), id);
+    Preconditions conditions = Preconditions.of(call);
+    if (conditions.isEmpty()) {
+      return answered(call, type, how.run(ref, given -> ref.run(command, given), options));
+    }
+    Predicate<EntityAnswer<S>> holds =
+        now ->
+            conditions.holdFor(
+                json.answer(type, now), !now.version().isEmpty() || now.parked() > 0);
+    return answered(call, type, how.run(ref, given -> ref.runIf(holds, command, given), options))
+        .thenApply(Preconditions::tagged);
+  }
+
+  private static <C> C command(HostedType<C, ?, ?> type, String where, JsonNode node) {
+    Fields fields = Fields.of(where, node);
+    C command = type.command(fields.text("command"), fields);
+    fields.end();
+    return command;
+  }
+
+  /** Converts the result of a command or decision to a response. */
+  <S> CompletionStage<HttpResponse> answered(
+      Call call, HostedType<?, ?, S> type, CompletionStage<EntityAnswer<S>> written) {
+    return written.handle(
+        (answer, error) -> {
+          if (error == null) {
+            return Answers.seen(
+                call, Answers.afterWrite(call, json.answer(type, answer)), answer.token());
+          }
+          EntityAnswer<S> late = late(error);
+          if (late == null || !LateWrite.isAccepted(call)) {
+            throw Problem.ofCommand(error);
+          }
+          return Answers.seen(
+              call, LateWrite.accepted(call, json.answer(type, late)), late.token());
+        });
+  }
+
+  /**
+   * Returns the local result of a command that reached too few replicas; null for other failures.
+   */
+  @SuppressWarnings("unchecked") // the failure is that of a command to this type
+  private static <S> @Nullable EntityAnswer<S> late(Throwable error) {
+    Throwable cause = Failures.cause(error);
+    return cause instanceof WriteLevelNotReachedException late
+        ? (EntityAnswer<S>) late.answer()
+        : null;
+  }
+
+  /**
+   * Runs a batch of commands, each with its own idempotency key: in order for one entity, in
+   * parallel across entities. A failure does not stop later commands.
+   */
+  <C, E, S> CompletionStage<HttpResponse> batch(Call call, HostedType<C, E, S> type) {
+    How how = how(call, type);
+    if (IdempotencyKey.of(call).isPresent()) {
+      throw Problem.badRequest(
+          "the header 'Idempotency-Key' is not supported for a batch; set the field"
+              + " 'key' of each command instead");
+    }
+    boolean isLocal = how.options().level() instanceof WriteLevel.Local && how.session().isEmpty();
+    Iterable<JsonNode> commands = Batches.of(call, "commands", MAX_BATCH);
+    // Others wait for rows or replicas before they reach the entity, and could change places.
+    boolean isPipelined = isLocal && pipelines.tryAcquire();
+    Map<String, Pipeline> byId = new HashMap<>();
+    List<CompletableFuture<Done>> results = new ArrayList<>();
+    PageBudget budget = new PageBudget();
+    for (JsonNode each : commands) {
+      String where = "command " + results.size();
+      Pipeline pipeline =
+          byId.computeIfAbsent(
+              each.path("id").asText(), id -> new Pipeline(isPipelined ? PIPELINE_DEPTH : 1));
+      // A command behind another to its entity is queued work that the entity does not see yet.
+      boolean isQueued = isLocal && pipeline.wouldWait();
+      if (isQueued) {
+        entities.backlog().add(1);
+      }
+      results.add(
+          pipeline.add(
+              Context.current()
+                  .wrapSupplier(
+                      () -> {
+                        if (isQueued) {
+                          entities.backlog().handOver(1);
+                        }
+                        return one(call, type, how, budget, where, each);
+                      })));
+    }
+    return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
+        .whenComplete((done, error) -> pipelines.release(isPipelined ? 1 : 0))
+        .thenApply(done -> together(call, results.stream().map(CompletableFuture::join).toList()));
+  }
+
+  private <C, E, S> CompletionStage<Done> one(
+      Call call,
+      HostedType<C, E, S> type,
+      How how,
+      PageBudget budget,
+      String where,
+      JsonNode node) {
+    CompletionStage<EntityAnswer<S>> written;
+    try {
+      Fields fields = Fields.of(where, node);
+      String id = Call.checkNewKey("id", fields.text("id"));
+      ScopeCheck.entity(call.who(), type.type().name(), id);
+      Optional<OriginId> key =
+          fields.has("key")
+              ? Optional.of(IdempotencyKey.parse("field 'key' of " + where, fields.text("key")))
+              : Optional.empty();
+      JsonNode body = fields.any("body");
+      fields.end();
+      C command = command(type, "'body' of " + where, body);
+      EntityRef<C, E, S> ref = entities.get(type.type(), id);
+      written =
+          how.run(
+              ref,
+              given -> ref.run(command, given),
+              EntityLevels.named(how.options(), key, body, types.hasKeysPerCaller()));
+    } catch (RuntimeException e) {
+      written = CompletableFuture.failedFuture(e);
+    }
+    return written.handle(
+        (answer, error) -> {
+          if (error == null) {
+            return new Done(shown(type, answer, budget), answer.token(), false);
+          }
+          EntityAnswer<S> late = late(error);
+          if (late != null && LateWrite.isAccepted(call)) {
+            Supplier<ObjectNode> shown = shown(type, late, budget);
+            return new Done(() -> LateWrite.marked(shown.get()), late.token(), true);
+          }
+          ObjectNode problem = Problem.ofCommand(error).json();
+          return new Done(() -> problem, late == null ? null : late.token(), late != null);
+        });
+  }
+
+  /**
+   * Returns how an answer is rendered, with its own context token, since the header covers the
+   * whole batch. A state that does not fit the response is released at once.
+   */
+  private <S> Supplier<ObjectNode> shown(
+      HostedType<?, ?, S> type, EntityAnswer<S> answer, PageBudget budget) {
+    if (budget.isSpent()) {
+      ObjectNode omitted = json.withoutState(type, answer).put("context", answer.token().text());
+      return () -> omitted;
+    }
+    try {
+      budget.spend(type.state(answer.state()));
+    } catch (UserCodeException e) {
+      // Reported when the answer is rendered, if the caller wants it at all.
+    }
+    return () -> json.answer(type, answer).put("context", answer.token().text());
+  }
+
+  /**
+   * Builds the batch response. If it contains a problem, the body is sent even to a client that
+   * wants none.
+   */
+  private static HttpResponse together(Call call, List<Done> results) {
+    ObjectNode body = Json.object();
+    ArrayNode shown = body.putArray("results");
+    SessionToken seen = SessionToken.EMPTY;
+    boolean isWhole = true;
+    for (Done done : results) {
+      isWhole &= done.token() != null && !done.late();
+      if (done.token() != null) {
+        seen = seen.merge(done.token());
+      }
+    }
+    if (!isWhole || !call.wantsMinimal()) {
+      results.forEach(done -> shown.add(done.shown().get()));
+    }
+    HttpResponse answer = isWhole ? Answers.afterWrite(call, body) : Answers.json(body);
+    return seen.equals(SessionToken.EMPTY) ? answer : Answers.seen(call, answer, seen);
+  }
+}

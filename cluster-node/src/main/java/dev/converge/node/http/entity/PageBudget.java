@@ -1,0 +1,41 @@
+package dev.converge.node.http.entity;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The room that is left in one response made of many items. Thread-safe. */
+final class PageBudget {
+  /** The approximate characters of a response; its tree takes several times as much heap. */
+  static final long MAX_CHARS =
+      Math.min(16 << 20, Math.max(4 << 20, Runtime.getRuntime().maxMemory() / 64));
+
+  private final AtomicLong left = new AtomicLong(MAX_CHARS);
+
+  /** Counts an item, which may exceed the room so that every response makes progress. */
+  <T extends JsonNode> T spend(T item) {
+    left.addAndGet(-size(item));
+    return item;
+  }
+
+  boolean isSpent() {
+    return left.get() <= 0;
+  }
+
+  private static long size(JsonNode node) {
+    if (node.isTextual()) {
+      return node.textValue().length() + 3L;
+    }
+    long size = 4;
+    if (node.isObject()) {
+      for (Map.Entry<String, JsonNode> field : node.properties()) {
+        size += field.getKey().length() + 3 + size(field.getValue());
+      }
+    } else {
+      for (JsonNode element : node) {
+        size += size(element);
+      }
+    }
+    return node.isBigInteger() || node.isBigDecimal() ? node.asText().length() : size;
+  }
+}

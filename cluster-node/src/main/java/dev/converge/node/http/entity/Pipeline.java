@@ -1,0 +1,45 @@
+package dev.converge.node.http.entity;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Starts tasks in order, in groups: a group starts when every task of the one before has ended.
+ * Tasks are added by one thread.
+ */
+final class Pipeline {
+  private static final CompletableFuture<?> NOW = CompletableFuture.completedFuture(null);
+
+  private final int depth;
+  private final List<CompletableFuture<?>> group = new ArrayList<>(1);
+
+  /** Completes when the next task may start. */
+  private CompletableFuture<?> turn = NOW;
+
+  /** Creates a pipeline with groups of {@code depth} tasks. */
+  Pipeline(int depth) {
+    this.depth = depth;
+  }
+
+  /** Returns whether a task that is added now may have to wait. */
+  boolean wouldWait() {
+    return !turn.isDone();
+  }
+
+  /** Starts a task in its turn, and returns its result. The task must neither throw nor fail. */
+  <T> CompletableFuture<T> add(Supplier<CompletionStage<T>> task) {
+    CompletableFuture<CompletionStage<T>> started = turn.thenApply(before -> task.get());
+    CompletableFuture<T> result = started.thenCompose(Function.identity());
+    group.add(result);
+    turn = started;
+    if (group.size() == depth) {
+      turn = CompletableFuture.allOf(group.toArray(CompletableFuture[]::new));
+      group.clear();
+    }
+    return result;
+  }
+}

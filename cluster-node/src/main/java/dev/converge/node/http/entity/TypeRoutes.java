@@ -1,0 +1,68 @@
+package dev.converge.node.http.entity;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.node.http.Access;
+import dev.converge.node.http.Answers;
+import dev.converge.node.http.Call;
+import dev.converge.node.http.HostedTypes;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.Router;
+import dev.converge.node.http.TypeForms;
+import dev.converge.node.json.Json;
+import dev.converge.node.store.StoreType;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** {@code /v1/types}: what can be asked of each type, with its fields. */
+public final class TypeRoutes {
+  private final HostedTypes types;
+
+  public TypeRoutes(HostedTypes types) {
+    this.types = types;
+  }
+
+  public void addTo(Router router) {
+    router
+        .add("GET", "/v1/types", Access.READ, this::names)
+        .add("GET", "/v1/types/{type}", Access.READ, this::type);
+  }
+
+  private CompletionStage<HttpResponse> names(Call call) {
+    call.onlyQuery();
+    ObjectNode node = Json.object();
+    node.set("entities", Json.tree(types.names()));
+    node.set("store", Json.tree(StoreType.names()));
+    return CompletableFuture.completedFuture(Answers.json(node));
+  }
+
+  /** Describes a type; the name may denote both an entity type and a store type. */
+  private CompletionStage<HttpResponse> type(Call call) {
+    call.onlyQuery();
+    String name = call.path().getOrDefault("type", "");
+    ObjectNode node = Json.object().put("type", name);
+    types
+        .find(name)
+        .ifPresent(
+            type -> {
+              node.putObject("commands").setAll(TypeForms.commands(type));
+              node.set("state", type.stateSchema());
+            });
+    StoreType.find(name)
+        .ifPresent(
+            type -> {
+              node.putObject("operations").setAll(TypeForms.operations(type));
+              node.set("value", type.schema());
+            });
+    if (node.size() == 1) {
+      throw Problem.notFound(
+          "type '"
+              + name
+              + "' not found; entity types: "
+              + types.names()
+              + ", store types: "
+              + StoreType.names());
+    }
+    return CompletableFuture.completedFuture(Answers.json(node));
+  }
+}

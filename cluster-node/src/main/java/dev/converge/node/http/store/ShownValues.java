@@ -1,0 +1,76 @@
+package dev.converge.node.http.store;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.node.http.Call;
+import dev.converge.node.json.LazyJson;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * The selection of values in a write response: the value after each write, while they are short
+ * together; else the last one of each key; else none. So an answer, and what it takes to make it,
+ * is bounded, however large the values are.
+ */
+final class ShownValues {
+  /** Stands in a result whose value is left out, as {@code true}. */
+  static final String OMITTED = "valueOmitted";
+
+  /** The approximate character limit for all values in a response. */
+  static final long MOST = 1 << 20;
+
+  private ShownValues() {}
+
+  /** Returns each write's result, with the selected values. O({@link #MOST} + writes). */
+  static List<ObjectNode> results(Call call, List<WriteDone> all) {
+    if (call.wantsMinimal()) {
+      return all.stream().map(WriteDone::result).toList();
+    }
+    Set<Integer> shown = shown(all);
+    List<ObjectNode> results = new ArrayList<>(all.size());
+    for (int i = 0; i < all.size(); i++) {
+      ObjectNode result = all.get(i).result();
+      LazyJson value = all.get(i).value();
+      results.add(
+          value == null
+              ? result
+              : shown.contains(i)
+                  ? result.deepCopy().set("value", value.tree())
+                  : result.deepCopy().put(OMITTED, true));
+    }
+    return results;
+  }
+
+  /** Returns the places of the writes whose values are shown. */
+  private static Set<Integer> shown(List<WriteDone> all) {
+    Set<Integer> each = new HashSet<>(IntStream.range(0, all.size()).boxed().toList());
+    if (areShort(all, each)) {
+      return each;
+    }
+    Map<String, Integer> last = new HashMap<>();
+    for (int i = 0; i < all.size(); i++) {
+      String key = all.get(i).key();
+      if (key != null) {
+        last.put(key, i);
+      }
+    }
+    Set<Integer> lasts = Set.copyOf(last.values());
+    return lasts.size() < all.size() && areShort(all, lasts) ? lasts : Set.of();
+  }
+
+  private static boolean areShort(List<WriteDone> all, Iterable<Integer> places) {
+    long left = MOST;
+    for (int i : places) {
+      LazyJson value = all.get(i).value();
+      left -= value == null ? 0 : value.size(left);
+      if (left < 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,243 @@
+package dev.converge.node.http.store;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.crdt.causal.CausalCrdt;
+import dev.converge.node.http.Access;
+import dev.converge.node.http.Answers;
+import dev.converge.node.http.Call;
+import dev.converge.node.http.ClientContext;
+import dev.converge.node.http.EventStream;
+import dev.converge.node.http.LargeAnswers;
+import dev.converge.node.http.NumbersAsText;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.ReadParameter;
+import dev.converge.node.http.Router;
+import dev.converge.node.http.ScopeCheck;
+import dev.converge.node.json.Json;
+import dev.converge.node.json.LazyJson;
+import dev.converge.node.store.Consistency;
+import dev.converge.node.store.DistributedData;
+import dev.converge.node.store.Entry;
+import dev.converge.node.store.StoreType;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** {@code /v1/data}: the store of CRDTs. */
+public final class StoreRoutes {
+  private static final int MAX_PAGE = 10_000;
+
+  /** A page with values ends before the one that would go beyond this, unless it is the first. */
+  private static final int MAX_PAGE_CHARS = 4 << 20;
+
+  /** The heap of a listed entry, without its value, which the store holds anyway. */
+  private static final long ENTRY_BYTES = 80;
+
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(2);
+
+  private final DistributedData store;
+  private final StoreWrites writes;
+  private final StoreChanges changes;
+  private final RequestMemory requests;
+
+  /**
+   * Routes over {@code store}.
+   *
+   * @param requests what requests with an {@code Idempotency-Key} came to
+   */
+  public StoreRoutes(DistributedData store, RequestMemory requests) {
+    this.store = store;
+    this.writes = new StoreWrites(store);
+    this.changes = new StoreChanges(store);
+    this.requests = requests;
+  }
+
+  public void addTo(Router router) {
+    router
+        .add(
+            "POST",
+            "/v1/data/{key}",
+            Access.WRITE,
+            call -> requests.once(call, () -> writes.post(call)))
+        .add("GET", "/v1/data/{key}", Access.READ, this::get)
+        .add(
+            "DELETE",
+            "/v1/data/{key}",
+            Access.WRITE,
+            call -> requests.once(call, () -> writes.delete(call)))
+        .add(
+            "DELETE",
+            "/v1/data",
+            Access.WRITE,
+            call -> requests.once(call, () -> writes.deleteNamed(call)))
+        .add("GET", "/v1/data/{key}/changes", Access.READ, this::changes)
+        .add(
+            "POST", "/v1/data", Access.WRITE, call -> requests.once(call, () -> writes.batch(call)))
+        .add("GET", "/v1/data", Access.READ, this::keys);
+  }
+
+  private CompletionStage<HttpResponse> get(Call call) {
+    call.onlyQuery("read", "consistency", "timeout", NumbersAsText.PARAMETER);
+    String key = call.key("key");
+    String level = ReadParameter.of(call).orElse("local");
+    if (level.equals("session")) {
+      return inSession(call, key);
+    }
+    return store
+        .find(key, consistency(call, ReadParameter.name(call), level))
+        .handle(StoreProblems.orElse(entry -> answer(call, key, entry)))
+        .thenCompose(Function.identity())
+        .thenApply(response -> Answers.seen(call, response, store.seen(key)));
+  }
+
+  private CompletionStage<HttpResponse> inSession(Call call, String key) {
+    ClientContext seen =
+        ClientContext.of(call)
+            .orElseThrow(
+                () ->
+                    Problem.badRequest(
+                        "'read=session' requires the request header '"
+                            + Answers.CONTEXT_HEADER
+                            + "' with the value from an earlier response"));
+    return store
+        .find(key, seen.store(), timeout(call))
+        .handle(StoreProblems.orElse(entry -> answer(call, key, entry)))
+        .thenCompose(Function.identity())
+        .thenApply(response -> Answers.caughtUp(call, response, store.seen(key)));
+  }
+
+  private static CompletionStage<HttpResponse> answer(
+      Call call, String key, Optional<Entry> entry) {
+    return LargeAnswers.of(call, shown(entry.orElseThrow(() -> StoreProblems.noKey(key))), 0);
+  }
+
+  /** Streams changes; the first value covers the client's session, if it sent one. */
+  private CompletionStage<HttpResponse> changes(Call call) {
+    call.onlyQuery("timeout");
+    String key = call.key("key");
+    Optional<ClientContext> seen = ClientContext.of(call);
+    return seen.isEmpty()
+        ? CompletableFuture.completedFuture(changes.of(call, key))
+        : store
+            .find(key, seen.get().store(), timeout(call))
+            .handle(StoreProblems.orElse(here -> changes.of(call, key)));
+  }
+
+  private CompletionStage<HttpResponse> keys(Call call) {
+    if (EventStream.isWanted(call)) {
+      call.onlyQuery("prefix");
+      String prefix = call.query("prefix", "");
+      ScopeCheck.prefix(call.who(), prefix);
+      return CompletableFuture.completedFuture(changes.ofPrefix(call, prefix));
+    }
+    call.onlyQuery("prefix", "after", "limit", "values", NumbersAsText.PARAMETER);
+    boolean values = call.query("values", "false").equals("true");
+    int limit = call.number("limit", 1_000, 1, MAX_PAGE);
+    List<Entry> entries = new ArrayList<>();
+    for (String part : call.who().scopes().keysWithin(call.query("prefix", ""))) {
+      if (entries.size() < limit) {
+        entries.addAll(store.keys(part, call.query("after", ""), limit - entries.size()));
+      }
+    }
+    List<Entry> page = values ? fitting(entries) : entries;
+    boolean isLast = page.size() == entries.size() && entries.size() < limit;
+    JsonNode next = isLast ? NullNode.instance : Json.text(page.get(page.size() - 1).key());
+    Map<String, LazyJson> body = new LinkedHashMap<>();
+    // Each form is made when it is written, as it takes several times the heap of its entry.
+    body.put(
+        "keys",
+        LazyJson.array(page, null, entry -> values ? StoreChanges.shown(entry) : listed(entry)));
+    body.put("next", LazyJson.of(next));
+    return LargeAnswers.of(call, LazyJson.object(body), ENTRY_BYTES * entries.size());
+  }
+
+  /** Returns the first entries whose values fit a page; at least one. */
+  private static List<Entry> fitting(List<Entry> entries) {
+    long left = MAX_PAGE_CHARS;
+    for (int i = 0; i < entries.size(); i++) {
+      left -= StoreChanges.shown(entries.get(i)).size(left);
+      if (left < 0) {
+        return entries.subList(0, Math.max(1, i));
+      }
+    }
+    return entries;
+  }
+
+  private static LazyJson listed(Entry entry) {
+    return LazyJson.of(entry.key().length() + entry.type().length() + 20L, () -> named(entry));
+  }
+
+  private static ObjectNode named(Entry entry) {
+    return Json.object().put("key", entry.key()).put("type", entry.type());
+  }
+
+  /** Returns how long to wait for other nodes. */
+  static Duration timeout(Call call) {
+    return call.duration("timeout", DEFAULT_TIMEOUT);
+  }
+
+  /** Returns the level that {@code parameter} says. */
+  static Consistency consistency(Call call, String parameter, String level) {
+    Duration timeout = timeout(call);
+    return switch (level) {
+      case "local" -> Consistency.LOCAL;
+      case "majority" -> Consistency.majority(timeout);
+      case "all" -> Consistency.all(timeout);
+      default ->
+          throw Problem.badParameter(
+              parameter,
+              "query parameter '"
+                  + parameter
+                  + "' must be local, "
+                  + (parameter.equals("write") ? "" : "session, ")
+                  + "majority or all, not '"
+                  + level
+                  + "'");
+    };
+  }
+
+  /**
+   * Renders {@code {"key","type","value"}}, and {@code "shadowed"} by type where the key was
+   * created with several.
+   */
+  public static LazyJson shown(Entry entry) {
+    Map<String, LazyJson> fields = new LinkedHashMap<>();
+    fields.put("key", LazyJson.of(Json.text(entry.key())));
+    fields.put("type", LazyJson.of(Json.text(entry.type())));
+    fields.put("value", value(entry, entry.type()));
+    if (!entry.shadowed().isEmpty()) {
+      Map<String, LazyJson> shadowed = new LinkedHashMap<>();
+      entry.shadowed().forEach(type -> shadowed.put(type, value(entry, type)));
+      fields.put("shadowed", LazyJson.object(shadowed));
+    }
+    return LazyJson.object(fields);
+  }
+
+  private static LazyJson value(Entry entry, String type) {
+    return StoreType.find(type)
+        .map(known -> value(entry, known))
+        .orElseThrow(
+            () ->
+                new Problem(
+                    ProblemType.NOT_IMPLEMENTED,
+                    "'"
+                        + entry.key()
+                        + "' has the unknown type "
+                        + type
+                        + ", written by a newer version; upgrade this node"));
+  }
+
+  private static <V extends CausalCrdt<V>> LazyJson value(Entry entry, StoreType<V> type) {
+    return type.lazyJson(entry.get(type).orElseGet(type.causal()::empty));
+  }
+}

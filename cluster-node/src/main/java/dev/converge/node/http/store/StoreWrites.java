@@ -1,0 +1,242 @@
+package dev.converge.node.http.store;
+
+import static java.lang.Boolean.TRUE;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.crdt.causal.CausalCrdt;
+import dev.converge.node.http.Answers;
+import dev.converge.node.http.Batches;
+import dev.converge.node.http.Call;
+import dev.converge.node.http.LateWrite;
+import dev.converge.node.http.NumbersAsText;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.ScopeCheck;
+import dev.converge.node.json.BadInputException;
+import dev.converge.node.json.Fields;
+import dev.converge.node.json.Json;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.store.Consistency;
+import dev.converge.node.store.DistributedData;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.Mutation;
+import dev.converge.node.store.QuorumNotReachedException;
+import dev.converge.node.store.StoreSession;
+import dev.converge.node.store.StoreType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** Operations on the store: one, a removal, or a batch of them. */
+final class StoreWrites {
+  private static final int MAX_BATCH = 1_000;
+  private static final String DELETED = "deleted";
+
+  private final DistributedData store;
+
+  StoreWrites(DistributedData store) {
+    this.store = store;
+  }
+
+  private static Consistency level(Call call) {
+    call.onlyQuery("write", "timeout", LateWrite.PARAMETER, NumbersAsText.PARAMETER);
+    return asked(call);
+  }
+
+  private static Consistency asked(Call call) {
+    boolean unused = LateWrite.isAccepted(call);
+    return StoreRoutes.consistency(call, "write", call.query("write", "local"));
+  }
+
+  CompletionStage<Outcome> post(Call call) {
+    Consistency consistency = level(call);
+    return operation(call.key("key"), call.fields())
+        .run(store, consistency)
+        .thenApply(done -> answer(call, done));
+  }
+
+  CompletionStage<Outcome> delete(Call call) {
+    Consistency consistency = level(call);
+    return delete(call.key("key"), consistency).thenApply(done -> answer(call, done));
+  }
+
+  /**
+   * Deletes a key named in the query, for keys that others may have created and that no path can
+   * express.
+   */
+  CompletionStage<Outcome> deleteNamed(Call call) {
+    call.onlyQuery("key", "write", "timeout", LateWrite.PARAMETER, NumbersAsText.PARAMETER);
+    Consistency consistency = asked(call);
+    String key = call.query("key", "");
+    if (key.isEmpty()) {
+      throw Problem.badParameter(
+          "key", "query parameter 'key' is required and must name the key to delete");
+    }
+    ScopeCheck.key(call.who(), key);
+    return delete(key, consistency).thenApply(done -> answer(call, done));
+  }
+
+  private CompletionStage<WriteDone> delete(String key, Consistency consistency) {
+    return store
+        .delete(key, consistency)
+        .handle(
+            (wasThere, error) -> {
+              QuorumNotReachedException late = StoreProblems.late(error);
+              if (late == null ? !wasThere : late.result().filter(TRUE::equals).isEmpty()) {
+                throw StoreProblems.noKey(key);
+              }
+              return new WriteDone(
+                  key, Json.object().put("key", key).put(DELETED, true), null, late);
+            });
+  }
+
+  private Outcome answer(Call call, WriteDone done) {
+    StoreSession seen = store.seen(String.valueOf(done.key()));
+    ObjectNode result = ShownValues.results(call, List.of(done)).get(0);
+    if (done.late() == null) {
+      HttpResponse answer =
+          result.has(DELETED) ? Answers.noContent() : Answers.afterWrite(call, result);
+      return Outcome.done(Answers.seen(call, answer, seen));
+    }
+    HttpResponse answer =
+        isAccepted(call, done.late())
+            ? LateWrite.accepted(call, result)
+            : StoreProblems.of(done.late()).response();
+    return new Outcome(
+        Answers.seen(call, answer, seen),
+        next -> done.again(next).thenApply(it -> answer(next, it)));
+  }
+
+  /** A write that is not saved is never acknowledged, whatever the client accepts. */
+  private static boolean isAccepted(Call call, QuorumNotReachedException late) {
+    return late.stands() && LateWrite.isAccepted(call);
+  }
+
+  /**
+   * Runs operations in order; a failure does not stop later ones. An operation that waits for other
+   * nodes finishes before the next starts; the others are saved together, since a transaction each
+   * would dominate the time.
+   */
+  CompletionStage<Outcome> batch(Call call) {
+    Consistency consistency = level(call);
+    boolean isLocal = consistency.equals(Consistency.LOCAL);
+    List<CompletableFuture<WriteDone>> results = new ArrayList<>();
+    CompletionStage<?> last = CompletableFuture.completedFuture(null);
+    List<JsonNode> operations = Batches.of(call, "operations", MAX_BATCH);
+    for (int i = 0; i < operations.size(); i++) {
+      String where = "operation " + i;
+      JsonNode each = operations.get(i);
+      CompletableFuture<WriteDone> done =
+          last.thenCompose(before -> one(call.who(), where, each, consistency))
+              .toCompletableFuture();
+      results.add(done);
+      last = isLocal ? last : done;
+    }
+    return all(results).thenApply(done -> answer(call, done));
+  }
+
+  private static CompletionStage<List<WriteDone>> all(List<CompletableFuture<WriteDone>> results) {
+    return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
+        .thenApply(done -> results.stream().map(CompletableFuture::join).toList());
+  }
+
+  private CompletionStage<WriteDone> one(
+      Principal who, String where, JsonNode node, Consistency consistency) {
+    CompletionStage<WriteDone> result;
+    try {
+      Fields fields = Fields.of(where, node);
+      String key = fields.text("key");
+      ScopeCheck.key(who, key);
+      if (fields.flag("delete", false)) {
+        fields.end();
+        result = delete(key, consistency);
+      } else {
+        result = operation(key, fields).run(store, consistency);
+      }
+    } catch (RuntimeException e) {
+      result = CompletableFuture.failedFuture(e);
+    }
+    return result.exceptionally(error -> WriteDone.problem(StoreProblems.of(error)));
+  }
+
+  /**
+   * Builds the batch response. If it contains a problem, the body is sent even to a client that
+   * wants none.
+   */
+  private Outcome answer(Call call, List<WriteDone> results) {
+    ObjectNode body = Json.object();
+    ArrayNode shown = body.putArray("results");
+    StoreSession here = StoreSession.EMPTY;
+    boolean isLate = false;
+    boolean isWhole = true;
+    List<ObjectNode> withValues = ShownValues.results(call, results);
+    for (int i = 0; i < results.size(); i++) {
+      WriteDone done = results.get(i);
+      boolean isProblem =
+          done.key() == null || (done.late() != null && !isAccepted(call, done.late()));
+      isLate |= done.late() != null;
+      isWhole &= !isProblem;
+      shown.add(shown(done, withValues.get(i), isProblem));
+      if (done.key() != null) {
+        here = here.merge(store.seen(done.key()));
+      }
+    }
+    HttpResponse answer = isWhole ? Answers.afterWrite(call, body) : Answers.json(body);
+    return new Outcome(
+        here.isEmpty() ? answer : Answers.seen(call, answer, here),
+        isLate ? next -> again(next, results).thenApply(them -> answer(next, them)) : null);
+  }
+
+  private static JsonNode shown(WriteDone done, ObjectNode result, boolean isProblem) {
+    if (done.late() == null) {
+      return result;
+    }
+    return isProblem ? StoreProblems.of(done.late()).json() : LateWrite.marked(result);
+  }
+
+  /** Waits again for all writes in parallel, since their order is already fixed. */
+  private static CompletionStage<List<WriteDone>> again(Call call, List<WriteDone> results) {
+    return all(results.stream().map(done -> done.again(call).toCompletableFuture()).toList());
+  }
+
+  private record Operation<V extends CausalCrdt<V>>(Key<V> key, Mutation<V> mutation) {
+    /** Fails if nothing was done. */
+    CompletionStage<WriteDone> run(DistributedData store, Consistency consistency) {
+      return store
+          .update(key, mutation, consistency)
+          .handle(
+              (value, error) -> {
+                QuorumNotReachedException late = StoreProblems.late(error);
+                V written = late == null ? value : written(late);
+                return new WriteDone(
+                    key.name(),
+                    Json.object().put("key", key.name()).put("type", key.type().name()),
+                    key.type().lazyJson(written),
+                    late);
+              });
+    }
+
+    @SuppressWarnings("unchecked") // an update of this key came to it
+    private V written(QuorumNotReachedException late) {
+      return (V) late.result().orElseThrow();
+    }
+  }
+
+  private static Operation<?> operation(String key, Fields fields) {
+    return operation(key, StoreType.named(fields.text("type")), fields);
+  }
+
+  private static <V extends CausalCrdt<V>> Operation<V> operation(
+      String key, StoreType<V> type, Fields fields) {
+    try {
+      return new Operation<>(Key.of(key, type), type.operation(fields.text("op"), fields));
+    } catch (BadInputException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      throw StoreProblems.of(e);
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package dev.converge.node.http.store;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.node.http.Call;
+import dev.converge.node.http.Problem;
+import dev.converge.node.json.LazyJson;
+import dev.converge.node.store.QuorumNotReachedException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A write to the store that was tried.
+ *
+ * @param key where; null if nothing was done
+ * @param result what it came to, without the value, or the problem
+ * @param value what stood there then; null if nothing did
+ * @param late if too few nodes have had it in time
+ */
+record WriteDone(
+    @Nullable String key,
+    ObjectNode result,
+    @Nullable LazyJson value,
+    @Nullable QuorumNotReachedException late) {
+  static WriteDone problem(Problem problem) {
+    return new WriteDone(null, problem.json(), null, null);
+  }
+
+  /** Waits again for what is late. */
+  CompletionStage<WriteDone> again(Call call) {
+    return late == null
+        ? CompletableFuture.completedFuture(this)
+        : late.again(StoreRoutes.timeout(call))
+            .handle((done, error) -> new WriteDone(key, result, value, StoreProblems.late(error)));
+  }
+}

@@ -1,0 +1,5 @@
+/** Routes of the store. */
+@NullMarked
+package dev.converge.node.http.store;
+
+import org.jspecify.annotations.NullMarked;

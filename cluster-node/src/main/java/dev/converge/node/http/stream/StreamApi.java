@@ -1,0 +1,28 @@
+package dev.converge.node.http.stream;
+
+import dev.converge.node.http.RouteContext;
+import dev.converge.node.http.RouteGroup;
+import dev.converge.node.http.Router;
+import dev.converge.node.http.entity.EntityHost;
+import dev.converge.node.store.DistributedData;
+import dev.converge.pekko.Entities;
+import org.apache.pekko.stream.Materializer;
+
+/** The route that subscribes to entities and store keys. */
+public final class StreamApi implements RouteGroup {
+  private final Entities entities;
+  private final DistributedData store;
+
+  public StreamApi(Entities entities, DistributedData store) {
+    this.entities = entities;
+    this.store = store;
+  }
+
+  @Override
+  public void addTo(Router router, RouteContext context) {
+    Materializer materializer = Materializer.matFromSystem(context.system().classicSystem());
+    EntityHost host = EntityHost.of(entities);
+    new StreamRoutes(store, host, context.types(), context.connections(), materializer)
+        .addTo(router);
+  }
+}
