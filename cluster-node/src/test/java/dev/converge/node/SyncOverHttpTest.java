@@ -230,6 +230,45 @@ class SyncOverHttpTest {
   }
 
   @Test
+  void a_forged_number_neither_replaces_nor_blocks_any_write() throws Exception {
+    String increment = "{'command':'increment'}";
+    Phone honest = new Phone("phone-s");
+    Phone forger = new Phone("phone-t");
+    WriteItem first = honest.item("counter", "forged", increment, "");
+    WriteItem genuine = forger.item("counter", "forged", increment, "");
+    WriteItem other = forger.item("counter", "forged", "{'command':'increment','by':100}", "");
+    assertThat(genuine.name()).isEqualTo(first.name());
+
+    WriteItem farAhead = numbered(genuine, 1_000_000_000_000L);
+    assertThat(forger.write(at, farAhead).get(0).is()).isEqualTo(Is.APPLIED);
+    assertThat(forger.write(at, genuine).get(0).is()).as("a lower number").isEqualTo(Is.APPLIED);
+    assertThat(honest.write(at, first).get(0).is()).as("another device").isEqualTo(Is.APPLIED);
+    assertThat(forger.write(at, numbered(other, genuine.name().number())).get(0).is())
+        .as("a used number with another command")
+        .isEqualTo(Is.RENAMED);
+
+    Frame.Answer answer =
+        (Frame.Answer) honest.say(at, new Frame.Read(1, "counter", "forged", false, null)).get(0);
+    EntityState counter = Objects.requireNonNull(answer.item());
+    assertThat(Objects.requireNonNull(counter.state()).path("value").asInt()).isEqualTo(3);
+  }
+
+  private static WriteItem numbered(WriteItem item, long number) {
+    return new WriteItem(
+        new WriteName(item.name().run(), number),
+        item.type(),
+        item.id(),
+        item.command(),
+        item.seen(),
+        item.own(),
+        item.at(),
+        item.how(),
+        item.schema(),
+        item.tried(),
+        item.sum());
+  }
+
+  @Test
   void a_long_list_comes_in_parts_and_goes_on_where_it_was() throws Exception {
     TreeSet<String> ids = new TreeSet<>();
     Phone writer = new Phone("phone-f");

@@ -2,7 +2,10 @@ package dev.converge.crdt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import dev.converge.crdt.clock.ReplicaId;
+import java.lang.management.ManagementFactory;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Operations and deltas do not walk the state: counted in looks at elements, not in time. */
@@ -59,6 +62,26 @@ class CostTest {
     assertThat(looksOf(() -> other.merge(removal))).isLessThan(50);
     assertThat(looksOf(() -> other.merge(add))).isLessThan(50);
     assertThat(looksOf(() -> add.merge(other))).isLessThan(50);
+  }
+
+  @Test
+  void aSetIsReadWithoutBeingCopied() {
+    ORSet<Element> set = setOf(A, SIZE);
+    Element one = new Element(4_711);
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    // The first read loads classes, which allocates.
+    assertThat(set.elements().contains(one)).isTrue();
+
+    long before = threads.getCurrentThreadAllocatedBytes();
+    Set<Element> elements = set.elements();
+    boolean found = elements.contains(one);
+    int size = elements.size();
+    long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+
+    assertThat(found).isTrue();
+    assertThat(size).isEqualTo(SIZE);
+    assertThat(before).as("this JVM counts allocated bytes").isPositive();
+    assertThat(allocated).as("a copy takes at least four bytes per element").isLessThan(SIZE);
   }
 
   @Test

@@ -86,7 +86,7 @@ class TypesTest {
   }
 
   @Test
-  void aSetIsReadWithoutBeingCopied() {
+  void aSetIsReadThroughAnUnmodifiableViewAndNeverChanges() {
     ORSet<String> set = ORSet.empty();
     set = set.merge(set.add(A, "x"));
     set = set.merge(set.add(A, "y"));

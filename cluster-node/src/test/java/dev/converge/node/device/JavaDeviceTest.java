@@ -93,6 +93,11 @@ class JavaDeviceTest {
             .containsExactlyInAnyOrder("ada", "bob");
         assertThat(device.value("orset", "merge").value()).hasSize(2);
       }
+      assertThat(bob.text("merge").text()).isEqualTo(ada.text("merge").text());
+      assertThat(bob.list("merge").elements())
+          .containsExactlyElementsOf(ada.list("merge").elements());
+      assertThat(bob.value("orset", "merge").value())
+          .containsExactlyInAnyOrderElementsOf(ada.value("orset", "merge").value());
     }
   }
 

@@ -27,7 +27,7 @@ class DeviceModulesTest {
             "java.util.function",
             "java.util.regex",
             "java.util.stream",
-            "java.io", // the exceptions of Jackson
+            "java.io", // restricted below
             "java.math",
             "java.nio",
             "java.nio.charset",
@@ -44,6 +44,10 @@ class DeviceModulesTest {
         .that()
         .resideInAnyPackage("dev.converge.edge.protocol", "dev.converge.edge.client.core")
         .should()
+        .dependOnClassesThat()
+        .haveNameMatching(
+            "java\\.io\\.(\\w*File\\w*|Print\\w+|Console)|java\\.lang\\.(Thread|Process\\w*)")
+        .orShould()
         .callMethod(System.class, "currentTimeMillis")
         .orShould()
         .callMethod(System.class, "nanoTime")

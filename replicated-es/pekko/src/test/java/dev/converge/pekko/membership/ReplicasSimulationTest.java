@@ -3,6 +3,8 @@ package dev.converge.pekko.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Whole nodes' sets of replicas over simulated journals, links and time: they crash at any point,
@@ -10,20 +12,11 @@ import org.junit.jupiter.api.Test;
  * {@code -Dconverge.seeds=N} so many.
  */
 class ReplicasSimulationTest {
-
-  @Test
-  void aReplicaThatLostPowerDoesNotWaitForRowsOfALogThatItHasClosed() {
-    new SimRun(32, SimFault.NONE).run();
-  }
-
-  @Test
-  void aSponsorThatLosesItsDiskBeforeTheJoinerBeginsStopsNobody() {
-    new SimRun(72, SimFault.NONE).run();
-  }
-
-  @Test
-  void whoIsReplacedLeavesWithWhoIsRetiredAsNeitherWillAnswer() {
-    new SimRun(850, SimFault.NONE).run();
+  /** {@link MembershipScenariosTest} scripts the deadlocks that these seeds found. */
+  @ParameterizedTest
+  @ValueSource(longs = {32, 72, 850})
+  void seedsThatOnceFailedConverge(long seed) {
+    new SimRun(seed, SimFault.NONE).run();
   }
 
   @Test

@@ -21,9 +21,12 @@ final class SimFaults {
   private long lastFault;
 
   SimFaults(SimWorld world, boolean hasAbsences) {
+    this(world, hasAbsences, 3 + world.random().nextInt(3));
+  }
+
+  SimFaults(SimWorld world, boolean hasAbsences, int count) {
     this.hasAbsences = hasAbsences;
     this.world = world;
-    int count = 3 + world.random().nextInt(3);
     for (int i = 1; i <= count; i++) {
       names.add("n" + i);
     }
@@ -210,7 +213,8 @@ final class SimFaults {
     }
   }
 
-  private void useSpare() {
+  /** Starts the spare node, which the operator then introduces. */
+  void useSpare() {
     if (!spareUsed && world.books().latest() != null) {
       spareUsed = true;
       world.node(SPARE).start();

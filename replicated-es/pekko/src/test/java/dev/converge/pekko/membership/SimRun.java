@@ -44,29 +44,39 @@ record SimRun(long seed, SimFault fault, boolean isAtServers, boolean hasAbsence
       faults.start();
       world.runUntil(CHAOS_MS);
       world.calm();
-      faults.inUse().forEach(SimNode::start);
-      String trouble = "";
-      for (long at = CHAOS_MS; at < CHAOS_MS + HEALING_MS; at += 200) {
-        world.runUntil(at);
-        faults.inUse().forEach(SimNode::start);
-        trouble = trouble(world, faults);
-        if (trouble == null) {
-          break;
-        }
-      }
-      if (trouble != null) {
-        throw new AssertionError("it does not heal: " + trouble);
-      }
-      for (SimNode node : faults.inUse()) {
-        world.books().check(node.disk());
-        world.books().same(node.disk(), faults.inUse().get(0).disk());
-      }
+      converge(world, faults);
     } catch (AssertionError | RuntimeException e) {
       String trace = String.join("\n", world.trace());
       throw new AssertionError(
           "with -Dconverge.seed=" + seed + " " + this + ": " + e.getMessage() + "\n" + trace, e);
     }
     return world.books();
+  }
+
+  /**
+   * Restarts all nodes that are down, waits until they agree, and checks that nothing was lost.
+   *
+   * @throws AssertionError if they do not agree in time, or an invariant is violated
+   */
+  static void converge(SimWorld world, SimFaults faults) {
+    faults.inUse().forEach(SimNode::start);
+    String trouble = "";
+    long start = world.now() / SimWorld.MS;
+    for (long at = start; at < start + HEALING_MS; at += 200) {
+      world.runUntil(at);
+      faults.inUse().forEach(SimNode::start);
+      trouble = trouble(world, faults);
+      if (trouble == null) {
+        break;
+      }
+    }
+    if (trouble != null) {
+      throw new AssertionError("it does not heal: " + trouble);
+    }
+    for (SimNode node : faults.inUse()) {
+      world.books().check(node.disk());
+      world.books().same(node.disk(), faults.inUse().get(0).disk());
+    }
   }
 
   /** Describes what is still wrong; null if nothing is. */
