@@ -26,6 +26,25 @@
     <dependency>
       <groupId>dev.converge</groupId>
       <artifactId>converge-pekko</artifactId>
+      <exclusions>
+        <!-- Only nodes that use these databases need their drivers. -->
+        <exclusion>
+          <groupId>com.h2database</groupId>
+          <artifactId>h2</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.postgresql</groupId>
+          <artifactId>postgresql</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.converge</groupId>
@@ -34,6 +53,10 @@
     <dependency>
       <groupId>dev.converge</groupId>
       <artifactId>converge-edge-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.converge</groupId>
+      <artifactId>converge-client</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>

@@ -5,6 +5,7 @@ import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.binary.DecodingException;
 import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.pekko.journal.Tables;
+import dev.converge.pekko.sql.ColumnTypes;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -22,10 +23,6 @@ import java.util.Map;
  * told of before a crash, and counts as changed at the start. Not thread-safe.
  */
 final class IdleTable {
-  public static final String TABLE =
-      "CREATE TABLE IF NOT EXISTS \"store_idle\" (\"number\" BIGINT PRIMARY KEY, \"counted\" BIGINT"
-          + " NOT NULL, \"known_to\" BIGINT NOT NULL, \"body\" BLOB NOT NULL)";
-
   private static final int ROW_BYTES = 256 << 10;
 
   private final Tables tables;
@@ -33,6 +30,15 @@ final class IdleTable {
 
   public IdleTable(Tables tables) {
     this.tables = tables;
+  }
+
+  /** Returns the definition of {@code store_idle}. */
+  static String table(ColumnTypes types) {
+    return "CREATE TABLE IF NOT EXISTS \"store_idle\" (\"number\" "
+        + types.rowKey()
+        + " PRIMARY KEY, \"counted\" BIGINT NOT NULL, \"known_to\" BIGINT NOT NULL, \"body\" "
+        + types.binary()
+        + " NOT NULL)";
   }
 
   /**

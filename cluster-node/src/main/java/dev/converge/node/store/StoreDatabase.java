@@ -137,9 +137,13 @@ public final class StoreDatabase implements AutoCloseable {
       Tables tables =
           Tables.open(
               address,
-              isLogging
-                  ? List.of(StoreRows.PARTS, IdleTable.TABLE, StoreRows.LOG)
-                  : List.of(StoreRows.PARTS, IdleTable.TABLE));
+              types ->
+                  isLogging
+                      ? List.of(
+                          StoreRows.partTable(types),
+                          IdleTable.table(types),
+                          StoreRows.logTable(types))
+                      : List.of(StoreRows.partTable(types), IdleTable.table(types)));
       StoreDatabase database = new StoreDatabase(tables, isLogging);
       if (isLogging) {
         database.mark();

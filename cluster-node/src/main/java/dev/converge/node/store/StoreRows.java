@@ -1,7 +1,7 @@
 package dev.converge.node.store;
 
 import dev.converge.node.store.disk.LogWindow;
-import dev.converge.pekko.journal.Tables;
+import dev.converge.pekko.sql.ColumnTypes;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -16,16 +16,6 @@ import org.jspecify.annotations.Nullable;
  * begins with a row of its own kind, and all rows of its bucket with lower numbers are in it.
  */
 final class StoreRows {
-  public static final String PARTS =
-      "CREATE TABLE IF NOT EXISTS \"store_part\" (\"bucket\" INT NOT NULL, \"number\" BIGINT"
-          + " NOT NULL, \"kind\" INT NOT NULL, \"body\" BLOB NOT NULL, PRIMARY KEY"
-          + " (\"bucket\", \"number\"))"
-          + Tables.BY_KEY;
-
-  public static final String LOG =
-      "CREATE TABLE IF NOT EXISTS \"store_log\" (\"number\" BIGINT PRIMARY KEY, \"bucket\" INT"
-          + " NOT NULL, \"kind\" INT NOT NULL, \"body\" BLOB NOT NULL)";
-
   /** A delta, to be joined. */
   public static final int DELTA = 0;
 
@@ -45,6 +35,24 @@ final class StoreRows {
   private static final int FETCHED_ROWS = 32;
 
   private StoreRows() {}
+
+  /** Returns the definition of {@code store_part}. */
+  static String partTable(ColumnTypes types) {
+    return "CREATE TABLE IF NOT EXISTS \"store_part\" (\"bucket\" INT NOT NULL, \"number\" BIGINT"
+        + " NOT NULL, \"kind\" INT NOT NULL, \"body\" "
+        + types.binary()
+        + " NOT NULL, PRIMARY KEY (\"bucket\", \"number\"))"
+        + types.byKey();
+  }
+
+  /** Returns the definition of {@code store_log}. */
+  static String logTable(ColumnTypes types) {
+    return "CREATE TABLE IF NOT EXISTS \"store_log\" (\"number\" "
+        + types.rowKey()
+        + " PRIMARY KEY, \"bucket\" INT NOT NULL, \"kind\" INT NOT NULL, \"body\" "
+        + types.binary()
+        + " NOT NULL)";
+  }
 
   /** A row that was read. */
   public record Row(int bucket, long number, int kind, ByteString body) {}

@@ -6,6 +6,7 @@ import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.journal.DatabaseFile;
 import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.Tables;
+import dev.converge.pekko.sql.ColumnTypes;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.nio.file.Path;
@@ -33,12 +34,6 @@ final class ScopeIndex implements AutoCloseable {
   private static final int BATCH = 5_000;
   private static final long BATCH_BYTES = 8 << 20;
 
-  private static final List<String> TABLES =
-      List.of(
-          "CREATE TABLE IF NOT EXISTS latest (origin TEXT NOT NULL, entity TEXT NOT NULL, lsn BIGINT NOT NULL, PRIMARY KEY (origin, entity))"
-              + Tables.BY_KEY,
-          "CREATE TABLE IF NOT EXISTS progress (replica TEXT PRIMARY KEY, since TEXT NOT NULL, up_to TEXT NOT NULL)");
-
   /** The journal's rows, as {@code ReplicaLog.log} gives them: without those compacted away. */
   interface Rows {
     List<LogRow> log(ReplicaId origin, long after, int maxRows, long maxBytes);
@@ -56,11 +51,18 @@ final class ScopeIndex implements AutoCloseable {
     return new DatabaseFile(Dialect.SQLITE, folder, "scope-index");
   }
 
+  private static List<String> definitions(ColumnTypes types) {
+    return List.of(
+        "CREATE TABLE IF NOT EXISTS latest (origin TEXT NOT NULL, entity TEXT NOT NULL, lsn BIGINT NOT NULL, PRIMARY KEY (origin, entity))"
+            + types.byKey(),
+        "CREATE TABLE IF NOT EXISTS progress (replica TEXT PRIMARY KEY, since TEXT NOT NULL, up_to TEXT NOT NULL)");
+  }
+
   /** Opens the index, or begins one at {@code held} if there is none that fits this journal. */
   ScopeIndex(Path folder, ReplicaId self, VersionVector held, Rows rows) throws SQLException {
     this.self = self;
     this.rows = rows;
-    this.tables = Tables.open(file(folder).address(false), TABLES);
+    this.tables = Tables.open(file(folder).address(false), ScopeIndex::definitions);
     try {
       this.progress = tables.write(connection -> resume(connection, held));
     } catch (SQLException | RuntimeException e) {

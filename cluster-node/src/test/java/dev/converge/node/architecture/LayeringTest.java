@@ -94,6 +94,7 @@ class LayeringTest {
 
   @ParameterizedTest
   @CsvSource({
+    "org.h2.., pekko.journal.database.(H2Lock|CarriedRows)",
     "com.hivemq.., edge.mqtt.(BrokerClients|BrokerConnection|Publications)",
     "io.reactivex.., edge.mqtt.BrokerConnection",
     "org.bouncycastle.., node.security.(CertificateAuthority|KeyFiles)",

@@ -9,7 +9,6 @@ import dev.converge.pekko.journal.row.EntryForm;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.row.RowKind;
 import dev.converge.pekko.journal.row.Snapshot;
-import dev.converge.pekko.journal.row.StoredRow;
 import dev.converge.pekko.wire.ConvergeSerializer;
 import dev.converge.pekko.wire.EventHead;
 import dev.converge.pekko.wire.LogRow;

@@ -1,9 +1,15 @@
 package dev.converge.pekko.journal;
 
 import com.zaxxer.hikari.HikariConfig;
-import dev.converge.pekko.journal.database.CachingSqliteSource;
-import dev.converge.pekko.journal.database.WriteLock;
+import dev.converge.pekko.journal.database.Backend;
+import dev.converge.pekko.journal.database.FileBackend;
+import dev.converge.pekko.journal.database.H2Backend;
+import dev.converge.pekko.journal.database.PostgresqlBackend;
+import dev.converge.pekko.journal.database.SetupException;
+import dev.converge.pekko.journal.database.SqliteBackend;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 
 /**
@@ -25,11 +31,7 @@ public record DatabaseAddress(
   private static final int CONNECTIONS = 8;
 
   /** The size to which SQLite's write-ahead log is truncated after a larger transaction. */
-  public static final int LOG_BYTES = 32 << 20;
-
-  private static final int PAGE_BYTES = 4_096;
-
-  private static final String SQLITE = "jdbc:sqlite:";
+  public static final int LOG_BYTES = SqliteBackend.LOG_BYTES;
 
   /** Far below the time-outs of Pekko's circuit breakers around the journal. */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -50,31 +52,14 @@ public record DatabaseAddress(
   }
 
   /**
-   * Bytes of a value that H2 keeps in the row: all that there can be. Longer ones would go to
-   * tables of H2's own, which readers write to as well, outside of all transactions; see
-   * docs/how-it-works.md, "The journal".
-   */
-  private static final int IN_ROW = 1 << 30;
-
-  /**
    * Returns the address of the H2 database in {@code file}. Omit the file extension, which H2 adds.
    * Committed data survives a process crash at any moment, provided that all writes go through
-   * {@link WriteLock}, which also determines when space in the file is reused. The file is not
+   * Converge, which also determines when space in the file is reused. The file is not
    * compacted on close, because a crash at that moment would revert it to its state when it was
    * opened.
    */
   public static DatabaseAddress h2(Path file) {
-    return new DatabaseAddress(
-        Dialect.H2,
-        "jdbc:h2:file:"
-            + file.toAbsolutePath()
-            + ";WRITE_DELAY=0;MAX_COMPACT_TIME=0;REUSE_SPACE=FALSE;DB_CLOSE_ON_EXIT=FALSE"
-            + ";ANALYZE_AUTO=0"
-            + ";MAX_LENGTH_INPLACE_LOB="
-            + IN_ROW,
-        "converge",
-        "",
-        PATIENCE);
+    return inFile(Dialect.H2, H2Backend.INSTANCE, H2Backend.url(file));
   }
 
   /**
@@ -84,7 +69,11 @@ public record DatabaseAddress(
    * gradually.
    */
   public static DatabaseAddress sqlite(Path file) {
-    return new DatabaseAddress(Dialect.SQLITE, SQLITE + file.toAbsolutePath(), "", "", PATIENCE);
+    return inFile(Dialect.SQLITE, SqliteBackend.INSTANCE, SqliteBackend.url(file));
+  }
+
+  static DatabaseAddress inFile(Dialect dialect, FileBackend backend, String url) {
+    return new DatabaseAddress(dialect, url, backend.user(), "", PATIENCE);
   }
 
   /**
@@ -95,16 +84,8 @@ public record DatabaseAddress(
    *     jdbc:postgresql://a,b/name}, the primary is used
    */
   public static DatabaseAddress postgresql(String url, String user, String password) {
-    String separator = url.indexOf('?') < 0 ? "?" : "&";
-    boolean isOfMany = url.split("\\?", 2)[0].indexOf(',') >= 0;
-    String primary =
-        isOfMany && !url.contains("targetServerType=") ? "&targetServerType=primary" : "";
     return new DatabaseAddress(
-        Dialect.POSTGRESQL,
-        url + separator + "reWriteBatchedInserts=true&tcpKeepAlive=true&connectTimeout=5" + primary,
-        user,
-        password,
-        PATIENCE);
+        Dialect.POSTGRESQL, PostgresqlBackend.url(url), user, password, PATIENCE);
   }
 
   /**
@@ -112,10 +93,8 @@ public record DatabaseAddress(
    * 64 MiB per GiB of heap. Other databases' addresses are returned unchanged.
    */
   public DatabaseAddress caching(int kib) {
-    return dialect == Dialect.H2
-        ? new DatabaseAddress(
-            dialect, url + ";CACHE_SIZE=" + kib, user, password, patience, flushed)
-        : this;
+    return new DatabaseAddress(
+        dialect, backend().caching(url, kib), user, password, patience, flushed);
   }
 
   /** Returns the URL for display, without credentials and query options, which may be secret. */
@@ -131,7 +110,7 @@ public record DatabaseAddress(
 
   /** Returns the file of an SQLite database. */
   public Path file() {
-    return Path.of(url.substring(SQLITE.length()));
+    return SqliteBackend.file(url);
   }
 
   /** Returns a copy with another timeout, of at least 10 ms. */
@@ -139,9 +118,46 @@ public record DatabaseAddress(
     return new DatabaseAddress(dialect, url, user, password, other, flushed);
   }
 
+  Backend backend() {
+    return dialect.backend();
+  }
+
+  /**
+   * Prepares the database for its first pool.
+   *
+   * @throws JournalException if the driver is missing, or a file cannot be created or migrated
+   */
+  void prepare(Backend.Schema schema) {
+    try {
+      backend().prepare(url, schema);
+    } catch (SetupException e) {
+      throw failed(e);
+    }
+  }
+
+  /**
+   * Opens a connection that belongs to no pool.
+   *
+   * @throws JournalException if the driver is missing
+   */
+  Connection connect() throws SQLException {
+    try {
+      backend().requireDriver();
+    } catch (SetupException e) {
+      throw failed(e);
+    }
+    return backend().connect(url, user, password);
+  }
+
+  static JournalException failed(SetupException e) {
+    return new JournalException(String.valueOf(e.getMessage()), e.getCause());
+  }
+
   /** Returns the pool settings for reading. */
   HikariConfig readers() {
-    return pool("converge-readers", CONNECTIONS);
+    HikariConfig config = pool("converge-readers");
+    config.setMaximumPoolSize(CONNECTIONS);
+    return config;
   }
 
   /**
@@ -149,51 +165,21 @@ public record DatabaseAddress(
    * file only one transaction may write at a time, so there is one, and writers take turns.
    */
   HikariConfig writers() {
-    HikariConfig config = pool("converge-writer", dialect.isFile() ? 1 : 3);
-    if (dialect == Dialect.SQLITE) {
-      // Takes the lock when it begins: who has read already is refused it at once.
-      config.addDataSourceProperty("transaction_mode", "IMMEDIATE");
-      config.setConnectionInitSql("PRAGMA wal_autocheckpoint = " + LOG_BYTES / 2 / PAGE_BYTES);
-    }
+    HikariConfig config = pool("converge-writer");
+    backend().configureWriters(config);
     return config;
   }
 
-  private HikariConfig pool(String name, int size) {
+  private HikariConfig pool(String name) {
     HikariConfig config = new HikariConfig();
     config.setJdbcUrl(url);
     config.setUsername(user);
     config.setPassword(password);
-    config.setMaximumPoolSize(size);
     config.setMinimumIdle(1);
     config.setConnectionTimeout(CONNECT.toMillis());
     config.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
     config.setPoolName(name);
-    long millis = patience.toMillis();
-    if (dialect.isFile()) {
-      config.setMaxLifetime(0); // with its last connection a file is closed
-    }
-    if (dialect == Dialect.H2) {
-      config.setConnectionInitSql("SET LOCK_TIMEOUT " + millis);
-    } else if (dialect == Dialect.SQLITE) {
-      config.setDataSource(
-          new CachingSqliteSource(
-              url, url.substring(SQLITE.length()), config.getDataSourceProperties()));
-      // Otherwise the driver runs a query after each insert.
-      config.addDataSourceProperty("jdbc.get_generated_keys", "false");
-      config.addDataSourceProperty("journal_mode", "WAL");
-      config.addDataSourceProperty("synchronous", flushed ? "FULL" : "NORMAL");
-      config.addDataSourceProperty("secure_delete", "true");
-      config.addDataSourceProperty("busy_timeout", Long.toString(millis));
-      config.addDataSourceProperty("journal_size_limit", Integer.toString(LOG_BYTES));
-    } else {
-      config.setConnectionInitSql(
-          "SET lock_timeout = "
-              + millis
-              + "; SET idle_in_transaction_session_timeout = "
-              + millis * 4 / 5);
-      // A server that says nothing at all: seconds, above the wait for a lock.
-      config.addDataSourceProperty("socketTimeout", Long.toString(millis * 3 / 2 / 1_000 + 1));
-    }
+    backend().configure(config, patience, flushed);
     return config;
   }
 }

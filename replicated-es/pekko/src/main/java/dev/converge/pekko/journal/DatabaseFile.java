@@ -1,15 +1,11 @@
 package dev.converge.pekko.journal;
 
-import dev.converge.pekko.journal.database.CarriedFile;
-import dev.converge.pekko.journal.database.SqliteLibrary;
+import dev.converge.pekko.journal.database.FileBackend;
+import dev.converge.pekko.journal.database.SetupException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
-import java.sql.Statement;
 
 /**
  * A database in a file of the node's own.
@@ -39,7 +35,7 @@ public record DatabaseFile(Dialect dialect, Path folder, String name) {
    *     an H2 file would begin anew beside an SQLite one
    */
   public DatabaseAddress address(boolean isFlushed) {
-    char separator = dialect == Dialect.H2 ? ';' : '?';
+    char separator = backend().optionSeparator();
     if (folder.toAbsolutePath().toString().indexOf(separator) >= 0) {
       throw new JournalException(
           "the data directory path must not contain '" + separator + "': " + folder, null);
@@ -49,28 +45,25 @@ public record DatabaseFile(Dialect dialect, Path folder, String name) {
     } catch (IOException e) {
       throw new JournalException("cannot create the data directory " + folder + ": " + e, e);
     }
-    if (dialect == Dialect.H2) {
-      Path other = new DatabaseFile(Dialect.SQLITE, folder, name).path();
-      if (Files.exists(other) || CarriedFile.isCarried(other)) {
-        throw new JournalException(
-            "the data is in the SQLite file "
-                + other
-                + "; remove the setting converge.database.kind = h2",
-            null);
-      }
-      return DatabaseAddress.h2(folder.resolve(name)).flushing(isFlushed);
+    try {
+      return DatabaseAddress.inFile(dialect, backend(), backend().urlIn(folder, name))
+          .flushing(isFlushed);
+    } catch (SetupException e) {
+      throw DatabaseAddress.failed(e);
     }
-    SqliteLibrary.load(folder);
-    return DatabaseAddress.sqlite(path()).flushing(isFlushed);
+  }
+
+  private FileBackend backend() {
+    return (FileBackend) dialect.backend();
   }
 
   private Path path() {
-    return folder.resolve(name + (dialect == Dialect.H2 ? CarriedFile.H2_ENDING : ".db"));
+    return backend().path(folder, name);
   }
 
   /** Returns whether the file exists, or an H2 file that it will take over. */
   public boolean exists() {
-    return Files.exists(path()) || (dialect == Dialect.SQLITE && CarriedFile.isWaiting(path()));
+    return backend().exists(folder, name);
   }
 
   /**
@@ -79,26 +72,7 @@ public record DatabaseFile(Dialect dialect, Path folder, String name) {
    * @throws IOException if that is not possible
    */
   public void moveTo(DatabaseFile target) throws IOException {
-    if (dialect == Dialect.SQLITE) {
-      finish();
-    }
+    backend().finish(path());
     Files.move(path(), target.path(), StandardCopyOption.ATOMIC_MOVE);
-  }
-
-  /** Brings in what is in the log beside the file, as closing does unless it was cut short. */
-  private void finish() throws IOException {
-    Path log = folder.resolve(path().getFileName() + "-wal");
-    if (!Files.exists(log)) {
-      return;
-    }
-    try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + path());
-        Statement statement = connection.createStatement()) {
-      statement.execute("PRAGMA wal_checkpoint(TRUNCATE)");
-    } catch (SQLException e) {
-      throw new IOException("cannot finalize " + path() + ": " + e.getMessage(), e);
-    }
-    if (Files.exists(log) && Files.size(log) > 0) {
-      throw new IOException(path() + " is in use");
-    }
   }
 }

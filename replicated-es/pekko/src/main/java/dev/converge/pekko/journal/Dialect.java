@@ -1,11 +1,11 @@
 package dev.converge.pekko.journal;
 
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.util.Arrays;
-import java.util.stream.Collectors;
+import dev.converge.pekko.journal.database.Backend;
+import dev.converge.pekko.journal.database.H2Backend;
+import dev.converge.pekko.journal.database.PostgresqlBackend;
+import dev.converge.pekko.journal.database.SqliteBackend;
 
-/** The differences between the supported databases. */
+/** The supported databases. */
 public enum Dialect {
   /** H2, in a file that is private to the node. */
   H2 {
@@ -15,8 +15,8 @@ public enum Dialect {
     }
 
     @Override
-    void unlimited(Connection connection) {
-      // it has no limit
+    Backend backend() {
+      return H2Backend.INSTANCE;
     }
   },
   /** SQLite, in a file that is private to the node. */
@@ -33,25 +33,8 @@ public enum Dialect {
     }
 
     @Override
-    void unlimited(Connection connection) {
-      // it has no limit
-    }
-
-    @Override
-    String locking(String select) {
-      return select; // one transaction writes at a time
-    }
-
-    @Override
-    String among(String column) {
-      return column + " IN (SELECT value FROM json_each(?))";
-    }
-
-    @Override
-    Object array(Connection connection, long[] numbers) {
-      return Arrays.stream(numbers)
-          .mapToObj(Long::toString)
-          .collect(Collectors.joining(",", "[", "]"));
+    Backend backend() {
+      return SqliteBackend.INSTANCE;
     }
   },
   /** PostgreSQL, in a database that is dedicated to the node. */
@@ -65,39 +48,18 @@ public enum Dialect {
     }
 
     @Override
-    void unlimited(Connection connection) throws SQLException {
-      connection.setNetworkTimeout(Runnable::run, 0);
+    Backend backend() {
+      return PostgresqlBackend.INSTANCE;
     }
   };
 
   /** Returns whether the database is an embedded file that only this process has open. */
   public boolean isFile() {
-    return this != POSTGRESQL;
+    return backend().isFile();
   }
 
-  /** Translates a DDL statement written with H2's type names. */
+  /** Translates an application's DDL statement, written with H2's type names. */
   public abstract String ddl(String ofH2);
 
-  /**
-   * Lets a statement take as long as it does, until the connection goes back to its pool: a server
-   * that works says no more than one that is gone.
-   */
-  abstract void unlimited(Connection connection) throws SQLException;
-
-  /** Makes a query lock the rows that it finds until its transaction ends. */
-  String locking(String select) {
-    return select + " FOR UPDATE";
-  }
-
-  /**
-   * Returns the condition that a column is one of the numbers of one parameter, see {@link #array}.
-   */
-  String among(String column) {
-    return column + " = ANY(?)";
-  }
-
-  /** Packs numbers as one parameter. */
-  Object array(Connection connection, long[] numbers) throws SQLException {
-    return connection.createArrayOf("bigint", Arrays.stream(numbers).boxed().toArray());
-  }
+  abstract Backend backend();
 }

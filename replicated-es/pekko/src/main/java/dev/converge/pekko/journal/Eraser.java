@@ -3,7 +3,6 @@ package dev.converge.pekko.journal;
 import dev.converge.pekko.journal.ErasedEntities.Stage;
 import dev.converge.pekko.journal.database.FileScrubber;
 import dev.converge.pekko.journal.database.WriteAccess;
-import dev.converge.pekko.journal.row.StoredRow;
 import dev.converge.pekko.threads.Worker;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

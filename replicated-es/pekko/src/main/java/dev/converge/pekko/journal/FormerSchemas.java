@@ -5,7 +5,6 @@ import dev.converge.pekko.journal.database.JournalSchema;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -40,8 +39,7 @@ public final class FormerSchemas {
   }
 
   private <T> T transaction(String what, Work<T> work) {
-    try (Connection connection =
-        DriverManager.getConnection(address.url(), address.user(), address.password())) {
+    try (Connection connection = address.connect()) {
       connection.setAutoCommit(false);
       T result = work.run(connection, schema(connection));
       connection.commit();
@@ -89,7 +87,7 @@ public final class FormerSchemas {
           try (Statement statement = connection.createStatement()) {
             statement.execute("SET LOCAL lock_timeout = " + address.patience().toMillis());
             statement.execute("CREATE SCHEMA " + quoted(attic));
-            for (String table : JournalSchema.tables()) {
+            for (String table : JournalSchema.tables(address.backend().types())) {
               statement.execute(
                   "ALTER TABLE "
                       + quoted(schema)

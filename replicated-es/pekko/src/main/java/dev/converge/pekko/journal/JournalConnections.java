@@ -3,11 +3,10 @@ package dev.converge.pekko.journal;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.journal.database.CarriedFile;
+import dev.converge.pekko.journal.database.Backend;
 import dev.converge.pekko.journal.database.JournalSchema;
 import dev.converge.pekko.journal.database.Standby;
 import dev.converge.pekko.journal.database.WriteAccess;
-import dev.converge.pekko.journal.database.WriteLock;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.wire.SharedReplicaIds;
 import java.sql.Connection;
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * @param writers connections for writing, used through {@code writing}
  */
 record JournalConnections(
-    Dialect dialect, HikariDataSource pool, HikariDataSource writers, WriteAccess writing)
+    Backend backend, HikariDataSource pool, HikariDataSource writers, WriteAccess writing)
     implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalConnections.class);
 
@@ -44,8 +43,8 @@ record JournalConnections(
       String name,
       LongSupplier newIncarnation,
       Owner<T> owner) {
-    CarriedFile.prepare(
-        address, connection -> JournalSchema.createIfMissing(connection, address.dialect()));
+    Backend backend = address.backend();
+    address.prepare(connection -> JournalSchema.createIfMissing(connection, backend.types()));
     List<HikariDataSource> pools = new ArrayList<>();
     try {
       HikariDataSource pool = new HikariDataSource(address.readers());
@@ -54,17 +53,16 @@ record JournalConnections(
       ReplicaId self;
       // H2 uses no space again before the first turn of the writer below, so this needs none.
       try (Connection connection = pool.getConnection()) {
-        address.dialect().unlimited(connection);
-        JournalSchema.createIfMissing(connection, address.dialect());
+        backend.unlimited(connection);
+        JournalSchema.createIfMissing(connection, backend.types());
         replicas = ReplicaTable.read(connection);
       }
       HikariDataSource writers = new HikariDataSource(address.writers());
       pools.add(writers);
-      WriteAccess writing =
-          new WriteAccess(new WriteLock(address.dialect(), address.flushed()), writers);
+      WriteAccess writing = new WriteAccess(backend.newLock(address.flushed()), writers);
       self = identity(writing, replicas, name, newIncarnation);
       return owner.take(
-          new JournalConnections(address.dialect(), pool, writers, writing),
+          new JournalConnections(backend, pool, writers, writing),
           SharedReplicaIds.of(self),
           replicas);
     } catch (SQLException | RuntimeException e) {
@@ -108,11 +106,9 @@ record JournalConnections(
     } catch (SQLException e) {
       renew(pool);
       if (e instanceof SQLTransientException) {
-        if (dialect != Dialect.H2) {
+        if (!backend.canLockOutReaders()) {
           throw failed(what, e);
         }
-        // After a failure H2 can lose sight of a database that the writer has opened again, and
-        // then finds its file locked. It is opened for all once nobody has it.
         renew(writers);
       }
       return once(what, query);

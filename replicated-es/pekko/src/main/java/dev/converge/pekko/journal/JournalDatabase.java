@@ -8,6 +8,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.engine.frontier.Retention;
+import dev.converge.pekko.journal.database.Backend;
 import dev.converge.pekko.journal.database.FileScrubber;
 import dev.converge.pekko.journal.database.SpaceReturn;
 import dev.converge.pekko.journal.database.WriteAccess;
@@ -73,15 +74,15 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
 
   private JournalDatabase(JournalConnections connections, ReplicaId self, ReplicaTable replicas)
       throws SQLException {
-    Dialect dialect = connections.dialect();
+    Backend backend = connections.backend();
     HikariDataSource pool = connections.pool();
     WriteAccess writing = connections.writing();
     this.connections = connections;
     this.self = self;
     this.replicas = replicas;
     EntityIndex index = new EntityIndex();
-    this.reader = new LogReader(dialect, pool, replicas, index, erased);
-    this.times = new LogTimes(dialect, pool, replicas);
+    this.reader = new LogReader(backend, pool, replicas, index, erased);
+    this.times = new LogTimes(backend, pool, replicas);
     this.messages = new MessageRows(pool, writing);
     this.snapshots = new Snapshots(pool, writing);
     this.commits =

@@ -10,7 +10,6 @@ import dev.converge.pekko.journal.row.DependencyCodec;
 import dev.converge.pekko.journal.row.EntryForm;
 import dev.converge.pekko.journal.row.ExportCodec;
 import dev.converge.pekko.journal.row.ReplicaTable;
-import dev.converge.pekko.journal.row.StoredRow;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,7 +128,15 @@ final class LogExport {
       ReplicaId origin = row.origin();
       if (origin != null) {
         row.verify();
-        page.row(row, origin, afterForm.vector(row.after(), replicas::replicaOf));
+        page.row(
+            row.key(),
+            row.position(),
+            row.kind(),
+            origin,
+            row.lsn(),
+            row.time(),
+            afterForm.vector(row.after(), replicas::replicaOf),
+            row.payload());
       }
       if (page.size() >= maxBytes) {
         break;

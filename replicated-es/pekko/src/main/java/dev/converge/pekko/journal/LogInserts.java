@@ -8,7 +8,6 @@ import dev.converge.pekko.journal.row.Row;
 import dev.converge.pekko.journal.row.RowCheck;
 import dev.converge.pekko.journal.row.RowKind;
 import dev.converge.pekko.journal.row.Snapshot;
-import dev.converge.pekko.journal.row.StoredRow;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.journal.database.Backend;
 import dev.converge.pekko.journal.row.DependencyCodec;
 import dev.converge.pekko.journal.row.ReplicaTable;
-import dev.converge.pekko.journal.row.StoredRow;
 import dev.converge.pekko.wire.LogRow;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -59,7 +59,7 @@ final class LogReader {
   static final String LOG_ROWS =
       "\"origin\" = ? AND \"lsn\" > ? ORDER BY \"origin\", \"lsn\" LIMIT ?";
 
-  private final Dialect dialect;
+  private final Backend backend;
   private final DataSource source;
   private final ReplicaTable replicas;
   private final EntityIndex index;
@@ -67,12 +67,12 @@ final class LogReader {
   private final RecentRuns recent = new RecentRuns();
 
   LogReader(
-      Dialect dialect,
+      Backend backend,
       DataSource source,
       ReplicaTable replicas,
       EntityIndex index,
       ErasedEntities erased) {
-    this.dialect = dialect;
+    this.backend = backend;
     this.source = source;
     this.replicas = replicas;
     this.index = index;
@@ -129,7 +129,7 @@ final class LogReader {
    */
   Map<String, List<StoredRow>> rowsOfSmall(List<String> keys, long to) throws SQLException {
     Map<String, List<StoredRow>> small = new HashMap<>();
-    if (dialect == Dialect.H2 || keys.isEmpty()) {
+    if (!backend.sortsByCodePoint() || keys.isEmpty()) {
       return small;
     }
     // First what is in memory: it may become runs meanwhile, and would then be missed.
@@ -156,7 +156,7 @@ final class LogReader {
       long[] all = owners.keySet().stream().mapToLong(Long::longValue).toArray();
       try {
         for (StoredRow row :
-            query(connection, StoredRow.COLUMNS, at(dialect), dialect.array(connection, all))) {
+            query(connection, StoredRow.COLUMNS, at(backend), backend.array(connection, all))) {
           requireNonNull(small.get(owners.get(row.position()))).add(row);
         }
       } catch (SQLException e) {
@@ -175,7 +175,7 @@ final class LogReader {
         to,
         PAGE,
         (connection, positions) ->
-            query(connection, StoredRow.KEYS, at(dialect), dialect.array(connection, positions)));
+            query(connection, StoredRow.KEYS, at(backend), backend.array(connection, positions)));
   }
 
   /** Returns the rows at ascending positions that exist, up to the one that exceeds a size. */
@@ -185,16 +185,16 @@ final class LogReader {
     long last = positions[positions.length - 1];
     // If most rows in the range are this entity's, one walk is cheaper than a look-up for each.
     boolean isDense = last - first < DENSE * (long) positions.length;
-    String condition = isDense ? RANGE : at(dialect);
+    String condition = isDense ? RANGE : at(backend);
     Object[] values =
-        isDense ? new Object[] {first, last} : new Object[] {dialect.array(connection, positions)};
+        isDense ? new Object[] {first, last} : new Object[] {backend.array(connection, positions)};
     LongPredicate isWanted = position -> Arrays.binarySearch(positions, position) >= 0;
     return select(connection, isWanted, maxBytes, condition, values);
   }
 
   /** Returns the condition for rows at given positions, which are its one parameter. */
-  static String at(Dialect dialect) {
-    return dialect.among("\"position\"") + " ORDER BY \"position\"";
+  static String at(Backend backend) {
+    return backend.among("\"position\"") + " ORDER BY \"position\"";
   }
 
   /** Returns the positions of an entity in a range, ascending, at most {@code limit}. */
@@ -517,7 +517,7 @@ final class LogReader {
   /** See {@link PersistenceIds#list}. */
   List<String> persistenceIds(String prefix, String after, int limit) throws SQLException {
     try (Connection connection = source.getConnection()) {
-      return PersistenceIds.list(connection, dialect, index, prefix, after, limit);
+      return PersistenceIds.list(connection, backend, index, prefix, after, limit);
     }
   }
 }

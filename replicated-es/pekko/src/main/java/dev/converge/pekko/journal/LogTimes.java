@@ -2,6 +2,7 @@ package dev.converge.pekko.journal;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.journal.database.Backend;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.row.RowKind;
 import java.sql.Connection;
@@ -14,12 +15,12 @@ import javax.sql.DataSource;
 
 /** Queries on a log's rows that do not read their contents. Thread-safe; blocks. */
 final class LogTimes {
-  private final Dialect dialect;
+  private final Backend backend;
   private final DataSource source;
   private final ReplicaTable replicas;
 
-  LogTimes(Dialect dialect, DataSource source, ReplicaTable replicas) {
-    this.dialect = dialect;
+  LogTimes(Backend backend, DataSource source, ReplicaTable replicas) {
+    this.backend = backend;
     this.source = source;
     this.replicas = replicas;
   }
@@ -68,7 +69,7 @@ final class LogTimes {
             connection.prepareStatement(
                 "SELECT COUNT(*) FROM \"event_log\" WHERE \"origin\" = ?"
                     + " AND \"lsn\" > ? AND \"lsn\" < ?")) {
-      dialect.unlimited(connection);
+      backend.unlimited(connection);
       query.setInt(1, number);
       query.setLong(2, after);
       query.setLong(3, before);

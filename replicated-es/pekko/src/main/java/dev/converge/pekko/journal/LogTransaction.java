@@ -327,7 +327,7 @@ final class LogTransaction {
    * @param isNew whether the connection is, and may lead to another server
    */
   private LogHead lock(Connection connection, boolean isNew) throws SQLException {
-    try (PreparedStatement query = connection.prepareStatement(writing.dialect().locking(LOCK));
+    try (PreparedStatement query = connection.prepareStatement(writing.backend().locking(LOCK));
         ResultSet row = query.executeQuery()) {
       if (!row.next()) {
         throw lostRow();
@@ -388,7 +388,7 @@ final class LogTransaction {
   /** Takes the lock, so that it waits for a commit that the server is still about. */
   private boolean isCommitted(SQLException why) {
     try (Connection connection = writing.source().getConnection();
-        PreparedStatement query = connection.prepareStatement(writing.dialect().locking(LOCK));
+        PreparedStatement query = connection.prepareStatement(writing.backend().locking(LOCK));
         ResultSet row = query.executeQuery()) {
       boolean committed = row.next() && row.getLong(1) == owner && row.getLong(2) == commits + 1;
       doubtful = false;

@@ -1,7 +1,6 @@
 package dev.converge.pekko.journal;
 
 import dev.converge.pekko.journal.database.WriteAccess;
-import dev.converge.pekko.journal.row.StoredRow;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

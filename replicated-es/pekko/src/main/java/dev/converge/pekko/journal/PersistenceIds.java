@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.journal.database.Backend;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -28,7 +29,7 @@ final class PersistenceIds {
    */
   static List<String> list(
       Connection connection,
-      Dialect dialect,
+      Backend backend,
       EntityIndex index,
       String prefix,
       String after,
@@ -39,26 +40,22 @@ final class PersistenceIds {
     // First what is in memory: it may become runs meanwhile, and would then be missed.
     ids.addAll(index.keysFrom(prefix, from, limit));
     for (String table : List.of("entity_run", "snapshot", "message_log")) {
-      ids.addAll(distinct(connection, dialect, table, prefix, from, limit));
+      ids.addAll(distinct(connection, backend, table, prefix, from, limit));
     }
     return ids.stream().takeWhile(id -> id.startsWith(prefix)).limit(limit).toList();
   }
 
   private static List<String> distinct(
-      Connection connection, Dialect dialect, String table, String prefix, String from, int limit)
+      Connection connection, Backend backend, String table, String prefix, String from, int limit)
       throws SQLException {
     List<String> ids = new ArrayList<>();
     String next = from;
     while (ids.size() < limit) {
-      // H2 sorts by code unit, which takes a search for each id.
-      int size =
-          dialect == Dialect.H2
-              ? 1
-              : Math.min(ids.isEmpty() ? FIRST_PAGE : PAGE, limit - ids.size());
+      // An order by code unit takes a search for each id.
+      boolean isInOrder = backend.sortsByCodePoint();
+      int size = isInOrder ? Math.min(ids.isEmpty() ? FIRST_PAGE : PAGE, limit - ids.size()) : 1;
       List<String> page =
-          dialect == Dialect.H2
-              ? firstInH2(connection, table, next)
-              : page(connection, table, next, size);
+          isInOrder ? page(connection, table, next, size) : first(connection, table, next);
       page.stream().distinct().forEach(ids::add);
       if (page.size() < size || !page.get(size - 1).startsWith(prefix)) {
         break;
@@ -68,7 +65,7 @@ final class PersistenceIds {
     return ids;
   }
 
-  private static List<String> firstInH2(Connection connection, String table, String from)
+  private static List<String> first(Connection connection, String table, String from)
       throws SQLException {
     String first =
         IdOrder.firstFrom(

@@ -1,8 +1,6 @@
 package dev.converge.pekko.journal;
 
 import dev.converge.pekko.journal.row.Row;
-import dev.converge.pekko.journal.row.RowCodec;
-import dev.converge.pekko.journal.row.StoredRow;
 import dev.converge.pekko.threads.Failures;
 import java.sql.SQLException;
 import java.util.ArrayList;

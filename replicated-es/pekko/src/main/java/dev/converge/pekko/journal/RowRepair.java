@@ -7,7 +7,6 @@ import dev.converge.pekko.journal.row.EntryForm;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.row.RowCheck;
 import dev.converge.pekko.journal.row.RowKind;
-import dev.converge.pekko.journal.row.StoredRow;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;

@@ -2,13 +2,13 @@ package dev.converge.pekko.journal;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
-import dev.converge.pekko.journal.database.CarriedFile;
+import dev.converge.pekko.journal.database.Backend;
 import dev.converge.pekko.journal.database.FileScrubber;
 import dev.converge.pekko.journal.database.Rollback;
 import dev.converge.pekko.journal.database.SpaceReturn;
 import dev.converge.pekko.journal.database.Standby;
 import dev.converge.pekko.journal.database.WriteAccess;
-import dev.converge.pekko.journal.database.WriteLock;
+import dev.converge.pekko.sql.ColumnTypes;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -16,6 +16,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,23 +65,35 @@ public final class Tables implements AutoCloseable {
    * @throws JournalException if the database cannot be opened
    */
   public static Tables open(DatabaseAddress address, List<String> ddl) {
-    CarriedFile.prepare(address, connection -> create(connection, address.dialect(), ddl));
+    return openWith(address, ddl.stream().map(address.dialect()::ddl).toList());
+  }
+
+  /**
+   * Opens a database and creates tables that are defined with its own column types. Internal.
+   *
+   * @throws JournalException if the database cannot be opened
+   */
+  public static Tables open(DatabaseAddress address, Function<ColumnTypes, List<String>> ddl) {
+    return openWith(address, ddl.apply(address.backend().types()));
+  }
+
+  private static Tables openWith(DatabaseAddress address, List<String> ddl) {
+    Backend backend = address.backend();
+    address.prepare(connection -> create(connection, ddl));
     HikariDataSource pool;
     try {
       pool = new HikariDataSource(address.writers());
     } catch (RuntimeException e) {
       throw new JournalException("cannot open " + address + ": " + e.getMessage(), e);
     }
-    Tables tables =
-        new Tables(
-            pool, new WriteAccess(new WriteLock(address.dialect(), address.flushed()), pool));
+    Tables tables = new Tables(pool, new WriteAccess(backend.newLock(address.flushed()), pool));
     try {
       tables.writing.transaction(
           connection -> {
-            address.dialect().unlimited(connection);
-            create(connection, address.dialect(), ddl);
+            backend.unlimited(connection);
+            create(connection, ddl);
             if (tables.isAtServer()) {
-              create(connection, address.dialect(), List.of(TablesOwner.TABLE));
+              create(connection, List.of(TablesOwner.TABLE));
               tables.owner.claim(connection);
             }
             return ddl.size();
@@ -102,11 +115,10 @@ public final class Tables implements AutoCloseable {
     return new DatabaseFile(Dialect.H2, folder, name).address(isFlushed);
   }
 
-  private static void create(Connection connection, Dialect dialect, List<String> ddl)
-      throws SQLException {
+  private static void create(Connection connection, List<String> ddl) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       for (String each : ddl) {
-        statement.execute(dialect.ddl(each));
+        statement.execute(each);
       }
     }
   }
@@ -187,9 +199,7 @@ public final class Tables implements AutoCloseable {
   public <T> T readAll(Work<T> work) throws SQLException {
     return read(
         connection -> {
-          if (isAtServer()) {
-            Dialect.POSTGRESQL.unlimited(connection);
-          }
+          writing.backend().unlimited(connection);
           return work.run(connection);
         });
   }

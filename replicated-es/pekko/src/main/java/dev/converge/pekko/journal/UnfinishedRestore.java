@@ -2,7 +2,6 @@ package dev.converge.pekko.journal;
 
 import java.nio.file.Files;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -46,8 +45,7 @@ public final class UnfinishedRestore {
     if (address.dialect() == Dialect.SQLITE && !Files.exists(address.file())) {
       return false; // what is there waits to be carried over
     }
-    try (Connection connection =
-        DriverManager.getConnection(address.url(), address.user(), address.password())) {
+    try (Connection connection = address.connect()) {
       if (!hasTable(connection, "converge_state")) {
         return !hasTable(connection, "store_part");
       }

@@ -3,6 +3,7 @@ package dev.converge.pekko.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.pekko.journal.CrashPoints.Point;
+import dev.converge.pekko.journal.database.H2Backend;
 import dev.converge.pekko.journal.database.WriteLock;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,7 +79,7 @@ class CrashPointsTest {
         for (int t = 0; t < WRITERS; t++) {
           acknowledged.set(t, head(first, t));
         }
-        WriteLock writer = new WriteLock(Dialect.H2);
+        WriteLock writer = H2Backend.INSTANCE.newLock(false);
         List<String> errors = load(url, points, writer, acknowledged, random);
         assertThat(errors).isEmpty();
         writer.closing(first);

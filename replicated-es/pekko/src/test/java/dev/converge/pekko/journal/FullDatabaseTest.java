@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.converge.pekko.journal.database.SqliteBackend;
 import dev.converge.pekko.journal.database.WriteAccess;
-import dev.converge.pekko.journal.database.WriteLock;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -25,7 +25,7 @@ class FullDatabaseTest {
   @Test
   void theCauseIsReportedAndTheNextTransactionIsStillAtomic(@TempDir Path folder) throws Exception {
     try (var pool = new HikariDataSource(DatabaseAddress.sqlite(folder.resolve("db")).writers())) {
-      WriteAccess writing = new WriteAccess(new WriteLock(Dialect.SQLITE), pool);
+      WriteAccess writing = new WriteAccess(SqliteBackend.INSTANCE.newLock(false), pool);
       writing.transaction(it -> run(it, "CREATE TABLE t (v BLOB)"));
       writing.transaction(it -> run(it, "PRAGMA max_page_count = 10"));
 

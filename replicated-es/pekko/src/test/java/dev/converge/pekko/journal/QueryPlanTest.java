@@ -5,6 +5,8 @@ import static dev.converge.pekko.journal.Samples.await;
 import static dev.converge.pekko.journal.Samples.row;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.pekko.journal.database.H2Backend;
+import dev.converge.pekko.journal.database.SqliteBackend;
 import dev.converge.pekko.wire.LogRow;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -37,7 +39,7 @@ class QueryPlanTest {
       String rowsOf = "SELECT * FROM \"event_log\" WHERE ";
       assertThat(scanned(place, rowsOf + LogReader.LOG_ROWS, "2", "5", "10"))
           .isLessThanOrEqualTo(11);
-      assertThat(scanned(place, rowsOf + LogReader.at(Dialect.H2), "ARRAY[5, 90, 2000]"))
+      assertThat(scanned(place, rowsOf + LogReader.at(H2Backend.INSTANCE), "ARRAY[5, 90, 2000]"))
           .isLessThanOrEqualTo(4);
       assertThat(scanned(place, rowsOf + LogReader.RANGE, "5", "14")).isLessThanOrEqualTo(11);
       assertThat(scanned(place, LogReader.BEHIND, "2000", "10")).isLessThanOrEqualTo(11);
@@ -69,7 +71,7 @@ class QueryPlanTest {
     for (String query :
         List.of(
             rowsOf + LogReader.LOG_ROWS,
-            rowsOf + LogReader.at(Dialect.SQLITE),
+            rowsOf + LogReader.at(SqliteBackend.INSTANCE),
             rowsOf + LogReader.RANGE,
             LogReader.BEHIND,
             EntityRuns.START,

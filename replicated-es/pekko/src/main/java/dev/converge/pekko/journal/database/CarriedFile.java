@@ -1,8 +1,6 @@
 package dev.converge.pekko.journal.database;
 
-import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.Dialect;
-import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.journal.database.Backend.Schema;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -10,7 +8,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
@@ -34,9 +31,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The H2 file is only read. Blocks; O(rows), with the memory of a row.
  */
-public final class CarriedFile {
+final class CarriedFile {
   private static final Logger LOG = LoggerFactory.getLogger(CarriedFile.class);
-  public static final String H2_ENDING = ".mv.db";
   private static final long MEGABYTE = 1 << 20;
 
   /** The names of a node's H2 files, which are converted one after the other. */
@@ -48,17 +44,11 @@ public final class CarriedFile {
   private final Path part;
   private final Path whole;
 
-  /** Creates the tables of a database that has none. */
-  public interface Schema {
-    /** Runs on a connection with auto-commit. */
-    void create(Connection connection) throws SQLException;
-  }
-
   private CarriedFile(Path file) {
     String name = file.getFileName().toString();
     this.folder = folderOf(file.toAbsolutePath());
     this.file = folder.resolve(name);
-    this.old = folder.resolve(name.replaceFirst("\\.db$", "") + H2_ENDING);
+    this.old = folder.resolve(name.replaceFirst("\\.db$", "") + H2Backend.ENDING);
     this.part = folder.resolve(name + ".part");
     this.whole = folder.resolve(name + ".new");
   }
@@ -70,20 +60,17 @@ public final class CarriedFile {
   /**
    * Makes sure that the file is there, with all that an H2 file of its name has.
    *
-   * @throws JournalException if that cannot be done, or there are two files with data of their own
+   * @throws SetupException if that cannot be done, or there are two files with data of their own
    */
-  public static void prepare(DatabaseAddress address, Schema schema) {
-    if (address.dialect() != Dialect.SQLITE) {
-      return;
-    }
-    CarriedFile files = new CarriedFile(address.file());
+  static void prepare(Path file, Schema schema) throws SetupException {
+    CarriedFile files = new CarriedFile(file);
     try {
       files.prepare(schema);
     } catch (IOException | SQLException e) {
       if (!Files.exists(files.old)) {
-        throw new JournalException("cannot create " + files.file + ": " + e.getMessage(), e);
+        throw new SetupException("cannot create " + files.file + ": " + e.getMessage(), e);
       }
-      throw new JournalException(
+      throw new SetupException(
           "cannot migrate "
               + files.old
               + " to SQLite, and left it unchanged: "
@@ -94,22 +81,22 @@ public final class CarriedFile {
   }
 
   /** Returns whether there is something that becomes this SQLite file when it is opened. */
-  public static boolean isWaiting(Path file) {
+  static boolean isWaiting(Path file) {
     return Files.exists(new CarriedFile(file).old) || isCarried(file);
   }
 
   /**
    * Returns whether an H2 file was converted, but a kill prevented moving the result into place.
    */
-  public static boolean isCarried(Path file) {
+  static boolean isCarried(Path file) {
     CarriedFile files = new CarriedFile(file);
     return Files.exists(files.whole) && !Files.exists(files.old);
   }
 
-  private void prepare(Schema schema) throws IOException, SQLException {
+  private void prepare(Schema schema) throws IOException, SQLException, SetupException {
     if (Files.exists(old)) {
       if (Files.exists(file)) {
-        throw new JournalException(
+        throw new SetupException(
             "both "
                 + file
                 + " and "
@@ -119,6 +106,7 @@ public final class CarriedFile {
                 + " (writes that other nodes have are recovered from them), and restart",
             null);
       }
+      OptionalDriver.H2.require("migrating " + old + " to SQLite");
       copy(schema);
       Path aside = aside();
       Files.move(old, aside, StandardCopyOption.ATOMIC_MOVE);
@@ -130,7 +118,7 @@ public final class CarriedFile {
       sync(folder);
     }
     if (!Files.exists(file)) {
-      try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file)) {
+      try (Connection connection = SqliteBackend.open(file, new Properties())) {
         letShrink(connection);
       }
     }
@@ -153,7 +141,7 @@ public final class CarriedFile {
     Files.deleteIfExists(part);
     requireRoom();
     try (Connection from = CarriedRows.open(old);
-        Connection to = DriverManager.getConnection("jdbc:sqlite:" + part, unlogged())) {
+        Connection to = SqliteBackend.open(part, unlogged())) {
       letShrink(to);
       schema.create(to);
       CarriedRows.copy(from, to);

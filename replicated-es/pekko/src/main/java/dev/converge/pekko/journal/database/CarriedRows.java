@@ -31,15 +31,15 @@ final class CarriedRows {
     String name = h2.toAbsolutePath().toString();
     return DriverManager.getConnection(
         "jdbc:h2:file:"
-            + name.substring(0, name.length() - CarriedFile.H2_ENDING.length())
+            + name.substring(0, name.length() - H2Backend.ENDING.length())
             + ";ACCESS_MODE_DATA=r;IFEXISTS=TRUE;CACHE_SIZE=4096;LAZY_QUERY_EXECUTION=1",
-        "converge",
+        H2Backend.INSTANCE.user(),
         "");
   }
 
   /** Estimates the bytes in use in the file, which bound the size of the new one. */
   static long used(Path h2, Connection from) throws IOException, SQLException {
-    FileStore<?> store = WriteLock.store(from).getFileStore();
+    FileStore<?> store = H2Lock.store(from).getFileStore();
     return Files.size(h2) / 100 * store.getFillRate() / 100 * store.getChunksFillRate();
   }
 

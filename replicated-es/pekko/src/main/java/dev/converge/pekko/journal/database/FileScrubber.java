@@ -1,6 +1,5 @@
 package dev.converge.pekko.journal.database;
 
-import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.threads.Worker;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -61,7 +60,7 @@ public final class FileScrubber implements AutoCloseable {
    *     databases than SQLite, and never if the scrubber is stopped first
    */
   public synchronized CompletionStage<Void> scrub() {
-    if (writing.dialect() != Dialect.SQLITE) {
+    if (!(writing.backend() instanceof SqliteBackend)) {
       return CompletableFuture.completedFuture(null);
     }
     if (requested != null) {

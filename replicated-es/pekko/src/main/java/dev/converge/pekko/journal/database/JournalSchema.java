@@ -1,6 +1,6 @@
 package dev.converge.pekko.journal.database;
 
-import dev.converge.pekko.journal.Dialect;
+import dev.converge.pekko.sql.ColumnTypes;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -32,95 +32,6 @@ public final class JournalSchema {
   /** The version of the tables below; a database with another one is refused. */
   static final int VERSION = 3;
 
-  /** The table definitions, with H2's type names. */
-  private static final List<String> TABLES =
-      List.of(
-          """
-          CREATE TABLE IF NOT EXISTS "event_log" (
-            "position" BIGINT PRIMARY KEY,
-            "persistence_id" VARCHAR(600) NOT NULL,
-            "kind" SMALLINT NOT NULL,
-            "origin" INTEGER,
-            "lsn" BIGINT,
-            "hlc" BIGINT,
-            "after" VARBINARY(8000),
-            "crc" INTEGER,
-            "event_payload" BLOB NOT NULL)""",
-          """
-          CREATE TABLE IF NOT EXISTS "entity_run" (
-            "persistence_id" VARCHAR(600) NOT NULL,
-            "first_position" BIGINT NOT NULL,
-            "positions" BLOB NOT NULL,
-            "crc" INTEGER NOT NULL,
-            PRIMARY KEY ("persistence_id", "first_position"))""",
-          """
-          CREATE TABLE IF NOT EXISTS "message_log" (
-            "persistence_id" VARCHAR(600) NOT NULL,
-            "sequence_number" BIGINT NOT NULL,
-            "crc" INTEGER,
-            "deleted" BOOLEAN DEFAULT FALSE NOT NULL,
-            "event_payload" BLOB NOT NULL,
-            "event_ser_id" INTEGER,
-            "event_ser_manifest" VARCHAR(255),
-            "adapter_manifest" VARCHAR(255),
-            "writer" VARCHAR(255),
-            "write_timestamp" BIGINT,
-            PRIMARY KEY ("persistence_id", "sequence_number"))""",
-          """
-          CREATE UNIQUE INDEX IF NOT EXISTS "event_log_lsn" ON "event_log" ("origin", "lsn")""",
-          """
-          CREATE TABLE IF NOT EXISTS "log_head" (
-            "id" INTEGER PRIMARY KEY,
-            "owner" BIGINT NOT NULL,
-            "commits" BIGINT NOT NULL,
-            "next_position" BIGINT NOT NULL,
-            "next_lsn" BIGINT NOT NULL,
-            "promise" BIGINT NOT NULL,
-            "indexed_to" BIGINT DEFAULT 0 NOT NULL)""",
-          """
-          CREATE TABLE IF NOT EXISTS "log_held" (
-            "origin" INTEGER PRIMARY KEY,
-            "next_lsn" BIGINT NOT NULL)""",
-          """
-          CREATE TABLE IF NOT EXISTS "log_compacted" (
-            "origin" INTEGER PRIMARY KEY,
-            "full_from" BIGINT NOT NULL)""",
-          """
-          CREATE TABLE IF NOT EXISTS "snapshot" (
-            "persistence_id" VARCHAR(600) NOT NULL,
-            "sequence_number" BIGINT NOT NULL,
-            "created" BIGINT NOT NULL,
-            "snapshot_ser_id" INTEGER NOT NULL,
-            "snapshot_ser_manifest" VARCHAR NOT NULL,
-            "snapshot_payload" BLOB NOT NULL,
-            "crc" INTEGER,
-            PRIMARY KEY ("persistence_id", "sequence_number"))""",
-          """
-          CREATE TABLE IF NOT EXISTS "history_mark" (
-            "persistence_id" VARCHAR(600) NOT NULL,
-            "events" BIGINT NOT NULL,
-            "position" BIGINT NOT NULL,
-            "dots" VARCHAR NOT NULL,
-            "content" BLOB NOT NULL,
-            "crc" INTEGER NOT NULL,
-            PRIMARY KEY ("persistence_id", "events"))""",
-          """
-          CREATE TABLE IF NOT EXISTS "erased_entity" (
-            "persistence_id" VARCHAR(600) PRIMARY KEY,
-            "record" BLOB,
-            "stage" SMALLINT NOT NULL)""",
-          """
-          CREATE TABLE IF NOT EXISTS "converge_state" (
-            "name" VARCHAR(255) PRIMARY KEY,
-            "content" BLOB NOT NULL)""",
-          """
-          CREATE TABLE IF NOT EXISTS "converge_replica" (
-            "name" VARCHAR(64) NOT NULL,
-            "incarnation" BIGINT NOT NULL,
-            "own" BOOLEAN NOT NULL,
-            "number" INTEGER,
-            PRIMARY KEY ("name", "incarnation"))""");
-
   private static final String VERSIONS =
       """
       CREATE TABLE IF NOT EXISTS "converge_schema" ("version" INTEGER PRIMARY KEY)""";
@@ -129,9 +40,106 @@ public final class JournalSchema {
 
   private JournalSchema() {}
 
+  /** Returns the statements that create the tables and indexes. */
+  static List<String> definitions(ColumnTypes types) {
+    return List.of(
+        """
+        CREATE TABLE IF NOT EXISTS "event_log" (
+          "position" %s PRIMARY KEY,
+          "persistence_id" %s NOT NULL,
+          "kind" SMALLINT NOT NULL,
+          "origin" INTEGER,
+          "lsn" BIGINT,
+          "hlc" BIGINT,
+          "after" %s,
+          "crc" INTEGER,
+          "event_payload" %s NOT NULL)"""
+            .formatted(types.rowKey(), types.persistenceId(), types.shortBinary(), types.binary()),
+        """
+        CREATE TABLE IF NOT EXISTS "entity_run" (
+          "persistence_id" %s NOT NULL,
+          "first_position" BIGINT NOT NULL,
+          "positions" %s NOT NULL,
+          "crc" INTEGER NOT NULL,
+          PRIMARY KEY ("persistence_id", "first_position"))"""
+            .formatted(types.persistenceId(), types.binary()),
+        """
+        CREATE TABLE IF NOT EXISTS "message_log" (
+          "persistence_id" %s NOT NULL,
+          "sequence_number" BIGINT NOT NULL,
+          "crc" INTEGER,
+          "deleted" BOOLEAN DEFAULT FALSE NOT NULL,
+          "event_payload" %s NOT NULL,
+          "event_ser_id" INTEGER,
+          "event_ser_manifest" VARCHAR(255),
+          "adapter_manifest" VARCHAR(255),
+          "writer" VARCHAR(255),
+          "write_timestamp" BIGINT,
+          PRIMARY KEY ("persistence_id", "sequence_number"))"""
+            .formatted(types.persistenceId(), types.binary()),
+        """
+        CREATE UNIQUE INDEX IF NOT EXISTS "event_log_lsn" ON "event_log" ("origin", "lsn")""",
+        """
+        CREATE TABLE IF NOT EXISTS "log_head" (
+          "id" INTEGER PRIMARY KEY,
+          "owner" BIGINT NOT NULL,
+          "commits" BIGINT NOT NULL,
+          "next_position" BIGINT NOT NULL,
+          "next_lsn" BIGINT NOT NULL,
+          "promise" BIGINT NOT NULL,
+          "indexed_to" BIGINT DEFAULT 0 NOT NULL)""",
+        """
+        CREATE TABLE IF NOT EXISTS "log_held" (
+          "origin" INTEGER PRIMARY KEY,
+          "next_lsn" BIGINT NOT NULL)""",
+        """
+        CREATE TABLE IF NOT EXISTS "log_compacted" (
+          "origin" INTEGER PRIMARY KEY,
+          "full_from" BIGINT NOT NULL)""",
+        """
+        CREATE TABLE IF NOT EXISTS "snapshot" (
+          "persistence_id" %s NOT NULL,
+          "sequence_number" BIGINT NOT NULL,
+          "created" BIGINT NOT NULL,
+          "snapshot_ser_id" INTEGER NOT NULL,
+          "snapshot_ser_manifest" VARCHAR NOT NULL,
+          "snapshot_payload" %s NOT NULL,
+          "crc" INTEGER,
+          PRIMARY KEY ("persistence_id", "sequence_number"))"""
+            .formatted(types.persistenceId(), types.binary()),
+        """
+        CREATE TABLE IF NOT EXISTS "history_mark" (
+          "persistence_id" %s NOT NULL,
+          "events" BIGINT NOT NULL,
+          "position" BIGINT NOT NULL,
+          "dots" VARCHAR NOT NULL,
+          "content" %s NOT NULL,
+          "crc" INTEGER NOT NULL,
+          PRIMARY KEY ("persistence_id", "events"))"""
+            .formatted(types.persistenceId(), types.binary()),
+        """
+        CREATE TABLE IF NOT EXISTS "erased_entity" (
+          "persistence_id" %s PRIMARY KEY,
+          "record" %s,
+          "stage" SMALLINT NOT NULL)"""
+            .formatted(types.persistenceId(), types.binary()),
+        """
+        CREATE TABLE IF NOT EXISTS "converge_state" (
+          "name" VARCHAR(255) PRIMARY KEY,
+          "content" %s NOT NULL)"""
+            .formatted(types.binary()),
+        """
+        CREATE TABLE IF NOT EXISTS "converge_replica" (
+          "name" VARCHAR(64) NOT NULL,
+          "incarnation" BIGINT NOT NULL,
+          "own" BOOLEAN NOT NULL,
+          "number" INTEGER,
+          PRIMARY KEY ("name", "incarnation"))""");
+  }
+
   /** Returns the names of all tables. */
-  public static List<String> tables() {
-    return Stream.concat(Stream.of(VERSIONS), TABLES.stream())
+  public static List<String> tables(ColumnTypes types) {
+    return Stream.concat(Stream.of(VERSIONS), definitions(types).stream())
         .map(NAME::matcher)
         .filter(Matcher::lookingAt)
         .map(found -> found.group(1))
@@ -145,7 +153,7 @@ public final class JournalSchema {
    * @throws IllegalStateException if the tables are of a version that this program does not read,
    *     or of another program
    */
-  public static void createIfMissing(Connection connection, Dialect dialect) throws SQLException {
+  public static void createIfMissing(Connection connection, ColumnTypes types) throws SQLException {
     if (!has(connection, "converge_schema") && has(connection, "snapshot")) {
       throw new IllegalStateException(
           "it contains a table 'snapshot' of another program, such as"
@@ -156,8 +164,8 @@ public final class JournalSchema {
       statement.execute(VERSIONS);
       int found = version(statement);
       requireKnown(found);
-      for (String ddl : TABLES) {
-        statement.execute(dialect.ddl(ddl));
+      for (String ddl : definitions(types)) {
+        statement.execute(ddl);
       }
       if (found == 0) {
         begin(connection, statement);

@@ -4,11 +4,12 @@ import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.BitSet;
+import java.util.Properties;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +48,7 @@ final class ScrubPass implements AutoCloseable {
   ScrubPass(String path, RandomAccessFile file) throws SQLException {
     this.file = file;
     this.log = new File(path + "-wal");
-    this.reader = DriverManager.getConnection("jdbc:sqlite:" + path);
+    this.reader = SqliteBackend.open(Path.of(path), new Properties());
   }
 
   boolean isDone() {

@@ -1,6 +1,5 @@
 package dev.converge.pekko.journal.database;
 
-import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.threads.Daemon;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -40,7 +39,7 @@ public final class SpaceReturn implements AutoCloseable {
 
   private SpaceReturn(WriteAccess writing) {
     this.writing = writing;
-    if (writing.dialect() == Dialect.SQLITE) {
+    if (writing.turns() instanceof SqliteLock) {
       thread.start();
     }
   }
@@ -51,10 +50,11 @@ public final class SpaceReturn implements AutoCloseable {
   }
 
   private void run() {
+    SqliteLock turns = (SqliteLock) writing.turns();
     long written = -1;
     boolean isDone = false;
     while (!isClosing(LOOK_MILLIS)) {
-      long now = writing.turns().begun();
+      long now = turns.begun();
       boolean isQuiet = now == written;
       written = now;
       if (isQuiet && isDone) {

@@ -1,6 +1,5 @@
 package dev.converge.pekko.journal.database;
 
-import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.platform.SqliteLoader;
 import java.io.IOException;
 import java.net.URL;
@@ -9,7 +8,7 @@ import org.sqlite.SQLiteJDBCLoader;
 import org.sqlite.util.LibraryLoaderUtil;
 
 /** Loads SQLite's native library from a node's data folder. */
-public final class SqliteLibrary {
+final class SqliteLibrary {
   private static final SqliteLoader LOADER = loader();
 
   private SqliteLibrary() {}
@@ -28,13 +27,13 @@ public final class SqliteLibrary {
   /**
    * See {@link SqliteLoader#load}.
    *
-   * @throws JournalException if it cannot be loaded
+   * @throws SetupException if it cannot be loaded
    */
-  public static void load(Path folder) {
+  static void load(Path folder) throws SetupException {
     try {
       LOADER.load(folder);
     } catch (IOException e) {
-      throw new JournalException(e.getMessage() + "; or set converge.database.kind = h2", e);
+      throw new SetupException(e.getMessage() + "; or set converge.database.kind = h2", e);
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.converge.pekko.journal.database;
 
-import dev.converge.pekko.journal.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -18,8 +17,8 @@ public record WriteAccess(WriteLock turns, DataSource source) {
     T run(Connection connection) throws SQLException;
   }
 
-  public Dialect dialect() {
-    return turns.dialect();
+  public Backend backend() {
+    return turns.backend();
   }
 
   /**

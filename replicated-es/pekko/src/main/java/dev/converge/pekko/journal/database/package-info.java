@@ -1,6 +1,6 @@
 /**
- * Access to the journal's database: who writes when, what a kill leaves, and how a file of one kind
- * becomes one of another. {@code Tables}, with which the store keeps its data, rests on it too.
+ * The supported databases, each with one {@code Backend}: column types, connection settings, write
+ * locks, and the migration from H2 to SQLite. This package must not depend on its parent.
  */
 @NullMarked
 package dev.converge.pekko.journal.database;

@@ -41,16 +41,24 @@ public final class ExportCodec {
   }
 
   /** Writes a row in its stored form, with replica ids for {@code origin} and {@code after}. */
-  public void row(StoredRow row, ReplicaId origin, VersionVector after) {
+  public void row(
+      String key,
+      long position,
+      int kind,
+      ReplicaId origin,
+      long lsn,
+      long time,
+      VersionVector after,
+      byte[] payload) {
     out.writeByte('R');
-    out.writeModifiedUtf8(row.key());
-    out.writeLong(row.position());
-    out.writeByte(row.kind());
+    out.writeModifiedUtf8(key);
+    out.writeLong(position);
+    out.writeByte(kind);
     out.writeModifiedUtf8(origin.toString());
-    out.writeLong(row.lsn());
-    out.writeLong(row.time());
+    out.writeLong(lsn);
+    out.writeLong(time);
     vector(out, after);
-    out.writeBytes32(row.payload());
+    out.writeBytes32(payload);
   }
 
   public void fullFrom(ReplicaId origin, long lsn) {

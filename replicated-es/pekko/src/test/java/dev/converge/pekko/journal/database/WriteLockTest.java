@@ -2,7 +2,6 @@ package dev.converge.pekko.journal.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.pekko.journal.Dialect;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -16,7 +15,7 @@ class WriteLockTest {
   @CsvSource({"false, false, 1", "false, true, 2", "true, false, 2", "true, true, 2"})
   void sqlite_waits_for_the_disk_when_the_transaction_or_a_setting_says_so(
       boolean isFlushed, boolean isForced, int synchronous) throws Exception {
-    WriteLock writer = new WriteLock(Dialect.SQLITE, isFlushed);
+    WriteLock writer = SqliteBackend.INSTANCE.newLock(isFlushed);
     try (Connection connection = DriverManager.getConnection("jdbc:sqlite::memory:");
         WriteLock.Turn turn = writer.take()) {
       turn.begin(connection, isForced);

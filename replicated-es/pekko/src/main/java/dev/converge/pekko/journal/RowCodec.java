@@ -1,7 +1,7 @@
-package dev.converge.pekko.journal.row;
+package dev.converge.pekko.journal;
 
 import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.pekko.journal.DamagedRowException;
+import dev.converge.pekko.journal.row.Row;
 import dev.converge.pekko.wire.ConvergeSerializer;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LoggedEvent;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * A converter between Pekko's persistent messages and rows. Replicated events have a form of their
  * own; any other event goes through the serializer that is configured for its class. Thread-safe.
  */
-public final class RowCodec {
+final class RowCodec {
   private final Serialization serialization;
 
   public RowCodec(ExtendedActorSystem system) {

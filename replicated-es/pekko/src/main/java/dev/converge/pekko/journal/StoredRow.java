@@ -1,8 +1,12 @@
-package dev.converge.pekko.journal.row;
+package dev.converge.pekko.journal;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.journal.DamagedRowException;
+import dev.converge.pekko.journal.row.DependencyCodec;
+import dev.converge.pekko.journal.row.EntryForm;
+import dev.converge.pekko.journal.row.ReplicaTable;
+import dev.converge.pekko.journal.row.RowCheck;
+import dev.converge.pekko.journal.row.RowKind;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
@@ -27,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param plain the rest of an ordinary message, else null
  */
 @SuppressWarnings("ArrayRecordComponent") // handed on once, never compared
-public record StoredRow(
+record StoredRow(
     String key,
     long position,
     int kind,

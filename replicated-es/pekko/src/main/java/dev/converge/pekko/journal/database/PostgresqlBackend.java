@@ -1,0 +1,95 @@
+package dev.converge.pekko.journal.database;
+
+import com.zaxxer.hikari.HikariConfig;
+import dev.converge.pekko.sql.ColumnTypes;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+
+/** PostgreSQL. It is used through JDBC only, so that the driver is optional. */
+public final class PostgresqlBackend implements Backend {
+  public static final PostgresqlBackend INSTANCE = new PostgresqlBackend();
+
+  // The collation sorts ids by code point, whatever the database's locale is.
+  private static final ColumnTypes TYPES =
+      new ColumnTypes("BIGINT", "VARCHAR(600) COLLATE \"C\"", "BYTEA", "BYTEA", " /* by key */");
+
+  private PostgresqlBackend() {}
+
+  /** Adds the driver's options to a URL. Of several hosts, the primary is selected. */
+  public static String url(String url) {
+    String separator = url.indexOf('?') < 0 ? "?" : "&";
+    boolean isOfMany = url.split("\\?", 2)[0].indexOf(',') >= 0;
+    String primary =
+        isOfMany && !url.contains("targetServerType=") ? "&targetServerType=primary" : "";
+    return url
+        + separator
+        + "reWriteBatchedInserts=true&tcpKeepAlive=true&connectTimeout=5"
+        + primary;
+  }
+
+  @Override
+  public ColumnTypes types() {
+    return TYPES;
+  }
+
+  @Override
+  public boolean isFile() {
+    return false;
+  }
+
+  @Override
+  public void requireDriver() throws SetupException {
+    OptionalDriver.POSTGRESQL.require("a PostgreSQL database");
+  }
+
+  @Override
+  public void configure(HikariConfig pool, Duration lockTimeout, boolean flushed) {
+    long millis = lockTimeout.toMillis();
+    pool.setConnectionInitSql(
+        "SET lock_timeout = "
+            + millis
+            + "; SET idle_in_transaction_session_timeout = "
+            + millis * 4 / 5);
+    // Detects a silent server. It is in seconds, and must exceed the lock timeout.
+    pool.addDataSourceProperty("socketTimeout", Long.toString(millis * 3 / 2 / 1_000 + 1));
+  }
+
+  @Override
+  public void configureWriters(HikariConfig pool) {
+    pool.setMaximumPoolSize(3);
+  }
+
+  @Override
+  public WriteLock newLock(boolean flushed) {
+    return new NoLock();
+  }
+
+  @Override
+  public void unlimited(Connection connection) throws SQLException {
+    connection.setNetworkTimeout(Runnable::run, 0);
+  }
+
+  /** The server isolates concurrent writers, and its own settings decide about flushing. */
+  private static final class NoLock implements WriteLock, WriteLock.Turn {
+    @Override
+    public Backend backend() {
+      return INSTANCE;
+    }
+
+    @Override
+    public Turn take() {
+      return this;
+    }
+
+    @Override
+    public void commit(Connection connection, boolean forced) throws SQLException {
+      connection.commit();
+    }
+
+    @Override
+    public void close() {
+      // nothing is held
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package dev.converge.pekko.journal.database;
+
+import com.zaxxer.hikari.HikariConfig;
+import dev.converge.pekko.sql.ColumnTypes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Properties;
+import java.util.stream.Collectors;
+import org.sqlite.JDBC;
+
+/** SQLite, the default database. */
+public final class SqliteBackend implements FileBackend {
+  public static final SqliteBackend INSTANCE = new SqliteBackend();
+
+  /** The size to which the write-ahead log is truncated after a larger transaction. */
+  public static final int LOG_BYTES = 32 << 20;
+
+  private static final int PAGE_BYTES = 4_096;
+  private static final String SCHEME = "jdbc:sqlite:";
+
+  // Only an INTEGER key is an alias of the rowid, and SQLite does not enforce a VARCHAR's length.
+  private static final ColumnTypes TYPES =
+      new ColumnTypes(
+          "INTEGER",
+          "TEXT CHECK (LENGTH(\"persistence_id\") <= 600)",
+          "BLOB",
+          "BLOB",
+          " WITHOUT ROWID");
+
+  private SqliteBackend() {}
+
+  /** Returns the URL of a file. */
+  public static String url(Path file) {
+    return SCHEME + file.toAbsolutePath();
+  }
+
+  /** Returns the file of a URL. */
+  public static Path file(String url) {
+    return Path.of(url.substring(SCHEME.length()));
+  }
+
+  /** Opens a file directly, because {@code DriverManager} would load all other drivers too. */
+  static Connection open(Path file, Properties settings) throws SQLException {
+    return JDBC.createConnection(url(file), settings);
+  }
+
+  @Override
+  public ColumnTypes types() {
+    return TYPES;
+  }
+
+  @Override
+  public void requireDriver() {
+    // it is a required dependency
+  }
+
+  @Override
+  public void prepare(String url, Schema schema) throws SetupException {
+    CarriedFile.prepare(file(url), schema);
+  }
+
+  @Override
+  public Connection connect(String url, String user, String password) throws SQLException {
+    return open(file(url), new Properties());
+  }
+
+  @Override
+  public String user() {
+    return "";
+  }
+
+  @Override
+  public char optionSeparator() {
+    return '?';
+  }
+
+  @Override
+  public Path path(Path folder, String name) {
+    return folder.resolve(name + ".db");
+  }
+
+  @Override
+  public boolean exists(Path folder, String name) {
+    Path file = path(folder, name);
+    return Files.exists(file) || CarriedFile.isWaiting(file);
+  }
+
+  @Override
+  public String urlIn(Path folder, String name) throws SetupException {
+    SqliteLibrary.load(folder);
+    return url(path(folder, name));
+  }
+
+  /** Checkpoints the write-ahead log, which remains if the database was not closed cleanly. */
+  @Override
+  public void finish(Path file) throws IOException {
+    Path log = file.resolveSibling(file.getFileName() + "-wal");
+    if (!Files.exists(log)) {
+      return;
+    }
+    try (Connection connection = open(file, new Properties());
+        Statement statement = connection.createStatement()) {
+      statement.execute("PRAGMA wal_checkpoint(TRUNCATE)");
+    } catch (SQLException e) {
+      throw new IOException("cannot finalize " + file + ": " + e.getMessage(), e);
+    }
+    if (Files.exists(log) && Files.size(log) > 0) {
+      throw new IOException(file + " is in use");
+    }
+  }
+
+  @Override
+  public void configure(HikariConfig pool, Duration lockTimeout, boolean flushed) {
+    String url = pool.getJdbcUrl();
+    pool.setMaxLifetime(0); // the file is closed with its last connection
+    pool.setDataSource(
+        new CachingSqliteSource(
+            url, url.substring(SCHEME.length()), pool.getDataSourceProperties()));
+    // Otherwise the driver runs a query after each insert.
+    pool.addDataSourceProperty("jdbc.get_generated_keys", "false");
+    pool.addDataSourceProperty("journal_mode", "WAL");
+    pool.addDataSourceProperty("synchronous", flushed ? "FULL" : "NORMAL");
+    pool.addDataSourceProperty("secure_delete", "true");
+    pool.addDataSourceProperty("busy_timeout", Long.toString(lockTimeout.toMillis()));
+    pool.addDataSourceProperty("journal_size_limit", Integer.toString(LOG_BYTES));
+  }
+
+  @Override
+  public void configureWriters(HikariConfig pool) {
+    pool.setMaximumPoolSize(1);
+    // Locks at the start, because a transaction that has already read cannot wait for the lock.
+    pool.addDataSourceProperty("transaction_mode", "IMMEDIATE");
+    pool.setConnectionInitSql("PRAGMA wal_autocheckpoint = " + LOG_BYTES / 2 / PAGE_BYTES);
+  }
+
+  @Override
+  public WriteLock newLock(boolean flushed) {
+    return new SqliteLock(flushed);
+  }
+
+  @Override
+  public String locking(String select) {
+    return select; // one transaction writes at a time
+  }
+
+  @Override
+  public String among(String column) {
+    return column + " IN (SELECT value FROM json_each(?))";
+  }
+
+  @Override
+  public Object array(Connection connection, long[] numbers) {
+    return Arrays.stream(numbers)
+        .mapToObj(Long::toString)
+        .collect(Collectors.joining(",", "[", "]"));
+  }
+}

@@ -1,0 +1,105 @@
+package dev.converge.pekko.journal.database;
+
+import java.io.File;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The write lock of an SQLite file, which also bounds the size of the write-ahead log. */
+final class SqliteLock implements WriteLock {
+  private static final Logger LOG = LoggerFactory.getLogger(SqliteLock.class);
+
+  /** The longest that writers wait for readers when the log is large. */
+  private static final int LOG_PATIENCE_MILLIS = 1_000;
+
+  private final boolean flushed;
+  private final ReentrantLock lock = new ReentrantLock(true);
+
+  /** The log beside an SQLite file, and from how many bytes on it is to begin anew. */
+  private @Nullable File log;
+
+  private long mostLog = SqliteBackend.LOG_BYTES;
+  private final AtomicLong begun = new AtomicLong();
+
+  /** The connection that wrote last, which is nearly always the same. */
+  private @Nullable Connection lastWriter;
+
+  private String lastSynchronous = "";
+
+  private final Turn turn =
+      new Turn() {
+        @Override
+        public void begin(Connection connection, boolean forced) throws SQLException {
+          begun.incrementAndGet();
+          boundLog(connection);
+          setSynchronous(connection, forced || flushed ? "FULL" : "NORMAL");
+          connection.setAutoCommit(false);
+        }
+
+        @Override
+        public void commit(Connection connection, boolean forced) throws SQLException {
+          connection.commit();
+        }
+
+        @Override
+        public void close() {
+          lock.unlock();
+        }
+      };
+
+  SqliteLock(boolean flushed) {
+    this.flushed = flushed;
+  }
+
+  @Override
+  public Backend backend() {
+    return SqliteBackend.INSTANCE;
+  }
+
+  @Override
+  public Turn take() {
+    lock.lock();
+    return turn;
+  }
+
+  /** Returns the number of write transactions begun on an SQLite file. */
+  long begun() {
+    return begun.get();
+  }
+
+  private void setSynchronous(Connection connection, String mode) throws SQLException {
+    Connection driver = connection.unwrap(Connection.class);
+    if (driver != lastWriter || !mode.equals(lastSynchronous)) {
+      try (Statement statement = connection.createStatement()) {
+        statement.execute("PRAGMA synchronous = " + mode);
+      }
+      lastWriter = driver;
+      lastSynchronous = mode;
+    }
+  }
+
+  /**
+   * Has the log beside an SQLite file begin anew once it is large. SQLite does that by itself when
+   * for a moment nobody reads; with many readers there is no such moment, so new ones are kept out
+   * of the log until the others are done, or a second is over.
+   */
+  private void boundLog(Connection connection) throws SQLException {
+    if (log == null) {
+      log = new File(connection.getMetaData().getURL().replaceFirst("^jdbc:sqlite:", "") + "-wal");
+    }
+    if (log.length() <= mostLog) {
+      return;
+    }
+    try (Statement statement = connection.createStatement()) {
+      boolean unused = SpaceReturn.endLog(statement, LOG_PATIENCE_MILLIS);
+    } catch (SQLException e) {
+      LOG.info("cannot reset the database's write-ahead log; will retry: {}", e.getMessage());
+    }
+    mostLog = log.length() + SqliteBackend.LOG_BYTES;
+  }
+}
