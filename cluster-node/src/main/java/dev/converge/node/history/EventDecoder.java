@@ -22,16 +22,7 @@ public record EventDecoder<E>(EntityType<?, E, ?> type, int schemaVersion)
    * @throws BadInputException if it is damaged, or of a newer schema
    */
   public ReplicatedEvent<E> event(EventRecord record) {
-    if (record.schemaVersion() > Math.max(schemaVersion, type.events().newestVersion())) {
-      throw new BadInputException(
-          "event "
-              + record.dot()
-              + " has schema version "
-              + record.schemaVersion()
-              + ", but this program supports only up to version "
-              + schemaVersion
-              + "; use a newer version");
-    }
+    requireKnownSchema(record);
     try {
       ReplicatedEvent<E> event = record.event(decode(record.payload(), record.schemaVersion()));
       if (!event.hasContent(record.payload())) {
@@ -42,6 +33,19 @@ public record EventDecoder<E>(EntityType<?, E, ?> type, int schemaVersion)
     } catch (WireException | IllegalArgumentException e) {
       throw new BadInputException(
           "event " + record.dot() + " cannot be decoded: " + e.getMessage());
+    }
+  }
+
+  void requireKnownSchema(EventRecord record) {
+    if (record.schemaVersion() > Math.max(schemaVersion, type.events().newestVersion())) {
+      throw new BadInputException(
+          "event "
+              + record.dot()
+              + " has schema version "
+              + record.schemaVersion()
+              + ", but this program supports only up to version "
+              + schemaVersion
+              + "; use a newer version");
     }
   }
 

@@ -1,21 +1,18 @@
 package dev.converge.node.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.platform.Sha256;
-import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.fold.FoldOptions;
 import dev.converge.engine.fold.Folded;
-import dev.converge.engine.replica.EntityReplica;
-import dev.converge.engine.sync.SyncLimits;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.replay.HistoryException;
+import dev.converge.pekko.replay.Replay.Outcome;
 import dev.converge.pekko.wire.EventRecord;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
@@ -31,8 +28,6 @@ import java.util.List;
  *     events under equal code, wherever they are folded
  */
 public record Replay(long events, String version, JsonNode state, long decided, String hash) {
-  private static final ReplicaId NOBODY = ReplicaId.of("replay");
-
   /**
    * Folds a history.
    *
@@ -44,31 +39,28 @@ public record Replay(long events, String version, JsonNode state, long decided, 
    */
   public static <C, E, S> Replay of(HistoryFile file, HostedType<C, E, S> type) {
     ReplicatedEntity<C, E, S> entity = type.type().factory().apply(file.id());
-    List<ReplicatedEvent<E>> events = new ArrayList<>(file.events().size());
     EventDecoder<E> decoder = new EventDecoder<>(type.type(), entity.schemaVersion());
+    CausalContext held = CausalContext.empty();
     for (EventRecord record : file.events()) {
-      events.add(decoder.event(record));
+      decoder.requireKnownSchema(record);
+      held = held.with(record.dot());
     }
-    EntityReplica<S, E> replica =
-        new EntityReplica<>(
-            NOBODY,
-            entity.model(),
-            1,
-            SyncLimits.events(1),
-            new FoldOptions(file.type() + "/" + file.id(), false).withChecks());
+    Outcome<S, E> outcome;
     try {
-      replica.load(events);
-    } catch (IllegalStateException e) {
-      throw new BadInputException(
-          "the history has a gap; if its oldest events were compacted, they are in the"
-              + " archive: "
-              + e.getMessage());
+      outcome =
+          new dev.converge.pekko.replay.Replay<S, E>(
+                  entity.model(),
+                  (schema, payload) -> decoder.decode(payload, schema),
+                  result -> Json.write(type.state(result)))
+              .runChecked(file.history());
+    } catch (HistoryException | IllegalArgumentException e) {
+      throw new BadInputException(String.valueOf(e.getMessage()));
     }
-    JsonNode state = type.state(replica.state());
-    List<Folded<E>> history = replica.history(0, Math.max(1, events.size())).events();
+    JsonNode state = type.state(outcome.state());
+    List<Folded<E>> history = outcome.folded();
     return new Replay(
-        events.size(),
-        replica.vector().toString(),
+        outcome.events(),
+        held.vector().toString(),
         state,
         history.stream().filter(folded -> folded.decision().why().isPresent()).count(),
         hash(state, history));

@@ -17,6 +17,7 @@ import dev.converge.pekko.wire.EventRecordCodec;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.StringReader;
+import java.io.StringWriter;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -89,6 +90,15 @@ class HistoryFileTest {
         .isEqualTo(new HistoryFile("cart", "c/1", List.of(TEA, CHECKOUT, MILK)));
     assertThat(text(TEA).lines().toList().get(1))
         .startsWith("{\"dot\":\"a~7:1\",\"time\":\"10.0\",\"event\":\"");
+  }
+
+  @Test
+  void aFileOfThePublicWriterIsReadToo() throws IOException {
+    HistoryFile file = new HistoryFile("cart", "c", List.of(TEA, CHECKOUT, MILK));
+    StringWriter out = new StringWriter();
+    dev.converge.pekko.replay.HistoryFile.write("cart", "c", file.history().rows().iterator(), out);
+    assertThat(out.toString()).contains("\"payload\":");
+    assertThat(read(out.toString())).isEqualTo(file);
   }
 
   @Test

@@ -15,10 +15,13 @@ import dev.converge.engine.event.ContentHash;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.wire.EventRecordCodec;
+import dev.converge.pekko.wire.WireException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -39,11 +42,19 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code time} consists of the milliseconds and the counter of the hybrid clock. {@code request}
  * and {@code fields} are omitted if the event has none. {@code fields} maps field numbers to base64
  * values, such as {@code {"1":"AQ=="}}. The hash covers everything in a row except its log
- * position. Unknown properties are ignored.
+ * position. Unknown properties and blank lines are ignored.
+ *
+ * <p>{@link #read} also accepts the rows of a node's export ({@code GET
+ * /v1/entities/{type}/{id}/export}), in which {@code event} is the stored event in base64. These
+ * rows have no log position.
  */
 public final class HistoryFile {
-  private static final String FORMAT = "converge-history";
-  private static final int VERSION = 1;
+  /** The header's {@code format}. */
+  public static final String FORMAT = "converge-history";
+
+  /** The header's {@code version}. */
+  public static final int VERSION = 1;
+
   private static final ObjectMapper JSON =
       new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
@@ -104,49 +115,108 @@ public final class HistoryFile {
    * @throws IOException if reading from {@code in} fails
    */
   public static History read(BufferedReader in) throws IOException {
-    JsonNode header = parse(in.readLine(), 1);
-    if (!FORMAT.equals(header.path("format").asText())) {
-      throw new HistoryException("line 1: not an exported history", null);
+    Lines lines = new Lines(in);
+    JsonNode header = header(lines.next());
+    List<HistoryRow> rows = new ArrayList<>();
+    for (JsonNode node = lines.next(); node != null; node = lines.next()) {
+      if (node.has("events")) {
+        checkEnd(node.path("events"), rows.size(), lines);
+        return new History(header.path("type").asText(), header.path("id").asText(), rows);
+      }
+      boolean isEncoded = node.has("event") && !node.has("payload");
+      rows.add(isEncoded ? encodedRow(node, lines.number) : row(node, lines.number));
+    }
+    throw new HistoryException(
+        "line "
+            + lines.number
+            + " is missing: the file is truncated after "
+            + rows.size()
+            + " events; export it again",
+        null);
+  }
+
+  private static JsonNode header(@Nullable JsonNode header) {
+    if (header == null
+        || !FORMAT.equals(header.path("format").asText())
+        || !header.path("type").isTextual()
+        || !header.path("id").isTextual()) {
+      throw new HistoryException(
+          "line 1: the file is not an exported history; create one with GET"
+              + " /v1/entities/{type}/{id}/export",
+          null);
     }
     if (header.path("version").asInt() != VERSION) {
       throw new HistoryException(
-          "line 1: the history has format version "
+          "line 1: the file has format version "
               + header.path("version")
-              + ", but this release reads version "
+              + ", but this release reads only version "
               + VERSION,
           null);
     }
-    List<HistoryRow> rows = new ArrayList<>();
-    for (int number = 2; ; number++) {
-      JsonNode node = parse(in.readLine(), number);
-      if (node.has("events")) {
-        if (node.path("events").asLong(-1) != rows.size() || in.readLine() != null) {
-          throw new HistoryException(
-              "line "
-                  + number
-                  + ": the trailer is "
-                  + node
-                  + ", but the file has "
-                  + rows.size()
-                  + " events",
-              null);
-        }
-        return new History(text(header, "type", 1), text(header, "id", 1), rows);
-      }
-      rows.add(row(node, number));
+    return header;
+  }
+
+  private static void checkEnd(JsonNode expected, int events, Lines lines) throws IOException {
+    if (expected.asLong(-1) != events) {
+      throw new HistoryException(
+          "line "
+              + lines.number
+              + ": the file is incomplete: it contains "
+              + events
+              + " events instead of "
+              + expected,
+          null);
+    }
+    if (lines.next() != null) {
+      throw new HistoryException(
+          "line " + lines.number + " follows the end of the history; use one file per history",
+          null);
     }
   }
 
-  private static JsonNode parse(@Nullable String line, int number) {
-    if (line == null) {
-      throw new HistoryException("line " + number + " is missing: the file is truncated", null);
+  /** The lines of a file that are not blank, as JSON. */
+  private static final class Lines {
+    private final BufferedReader in;
+    private int number;
+
+    Lines(BufferedReader in) {
+      this.in = in;
     }
+
+    @Nullable JsonNode next() throws IOException {
+      String line;
+      do {
+        line = in.readLine();
+        number++;
+      } while (line != null && line.isBlank());
+      if (line == null) {
+        return null;
+      }
+      try {
+        return JSON.readTree(line);
+      } catch (JsonProcessingException e) {
+        throw new HistoryException(
+            "line " + number + ": invalid JSON: " + e.getOriginalMessage(), e);
+      }
+    }
+  }
+
+  private static HistoryRow encodedRow(JsonNode node, int number) {
     try {
-      return JSON.readTree(line);
-    } catch (JsonProcessingException e) {
-      throw new HistoryException(
-          "line " + number + " is not valid JSON: " + e.getOriginalMessage(), e);
+      EventRecord event =
+          EventRecordCodec.decode(Base64.getDecoder().decode(node.path("event").asText()));
+      if (!event.hasItsHash()) {
+        throw wrongHash(event.dot(), number);
+      }
+      return new HistoryRow(event.dot().replica(), 0, event);
+    } catch (WireException | IllegalArgumentException e) {
+      throw new HistoryException("line " + number + " is damaged: " + e.getMessage(), e);
     }
+  }
+
+  private static HistoryException wrongHash(Dot dot, int number) {
+    return new HistoryException(
+        "line " + number + ": event " + dot + " does not match its hash; the row is damaged", null);
   }
 
   private static HistoryRow row(JsonNode node, int number) {
@@ -176,9 +246,7 @@ public final class HistoryFile {
                 hash.bytes(),
                 payload);
     if (event == null || !event.hasItsHash()) {
-      throw new HistoryException(
-          "line " + number + ": event " + dot + " does not match its hash; the row is damaged",
-          null);
+      throw wrongHash(dot, number);
     }
     return new HistoryRow(
         value(node, "origin", number, ReplicaId::parse), node.path("lsn").asLong(), event);

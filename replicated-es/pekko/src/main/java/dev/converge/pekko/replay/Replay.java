@@ -101,13 +101,59 @@ public final class Replay<S, E> {
    * @throws dev.converge.engine.fold.FoldException if the entity's handler or resolver throws
    */
   public Outcome<S, E> run(History history) {
-    FoldOptions options = new FoldOptions(history.type() + "/" + history.id(), false);
     List<ReplicatedEvent<E>> events = events(history);
+    return fold(events, batches(events), options(history), events.size() <= MAX_NAIVE);
+  }
+
+  /**
+   * Folds a complete history once, without the specification. Each call of the entity's code is
+   * made twice, to detect code that is not deterministic. Costs O(n log n).
+   *
+   * @throws HistoryException if the history has a gap, an event does not match its hash, a payload
+   *     cannot be read, or two rows contradict each other
+   * @throws dev.converge.engine.fold.FoldException if the entity's handler or resolver throws, or
+   *     returns different results for the same input
+   */
+  public Outcome<S, E> runChecked(History history) {
+    requireIntact(history);
+    List<ReplicatedEvent<E>> events = events(history);
+    return fold(events, List.of(events), options(history).withChecks(), false);
+  }
+
+  private static FoldOptions options(History history) {
+    return new FoldOptions(history.type() + "/" + history.id(), false);
+  }
+
+  private static void requireIntact(History history) {
+    CausalContext held = CausalContext.empty();
+    for (HistoryRow row : history.rows()) {
+      held = held.with(row.event().dot());
+    }
+    for (HistoryRow row : history.rows()) {
+      EventRecord event = row.event();
+      if (!event.hasItsHash()) {
+        throw new HistoryException(
+            "event " + event.dot() + " does not match its hash: the file was modified", null);
+      }
+      if (!held.vector().contains(event.dot()) || !held.covers(event.context())) {
+        throw new HistoryException(
+            "the history has a gap before event "
+                + event.dot()
+                + "; if its oldest events were compacted, they are in the archive",
+            null);
+      }
+    }
+  }
+
+  private Outcome<S, E> fold(
+      List<ReplicatedEvent<E>> events,
+      List<List<ReplicatedEvent<E>>> batches,
+      FoldOptions options,
+      boolean compared) {
     IndexedFold<S, E> indexed = new IndexedFold<>(model, options);
-    batches(events).forEach(indexed::insert);
+    batches.forEach(indexed::insert);
     S state = indexed.state();
     HistoryPage<E> page = indexed.history(0, Math.max(1, events.size()));
-    boolean compared = events.size() <= MAX_NAIVE;
     Optional<String> difference = Optional.empty();
     if (compared) {
       NaiveFold.Result<S, E> naive = NaiveFold.fold(model, events, options);

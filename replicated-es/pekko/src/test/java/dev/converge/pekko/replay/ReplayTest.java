@@ -14,13 +14,16 @@ import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.engine.fold.FoldException;
 import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.wire.EventRecordCodec;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -161,6 +164,53 @@ class ReplayTest {
     var outcome = REPLAY.run(new History("lines", "1", rows));
     assertThat(outcome.missing()).containsExactly(gone);
     assertThat(outcome.isSound()).isFalse();
+  }
+
+  @Test
+  void a_checked_replay_gives_the_same_state_and_refuses_gaps_and_impure_code() {
+    List<HistoryRow> rows = rows(5, 60);
+    History history = new History("lines", "1", rows);
+    var outcome = REPLAY.runChecked(history);
+    assertThat(outcome.stateHash()).isEqualTo(REPLAY.run(history).stateHash());
+    assertThat(outcome.compared()).isFalse();
+
+    assertThatThrownBy(() -> REPLAY.runChecked(new History("lines", "1", rows.subList(1, 60))))
+        .isInstanceOf(HistoryException.class)
+        .hasMessageContaining("has a gap");
+    int[] calls = {0};
+    Lines counting =
+        new Lines() {
+          @Override
+          public String apply(String state, String event, EventContext context) {
+            return state + calls[0]++;
+          }
+        };
+    assertThatThrownBy(() -> replay(counting).runChecked(history))
+        .isInstanceOf(FoldException.class);
+  }
+
+  @Test
+  void the_export_of_a_node_is_read_and_its_hashes_are_verified() {
+    EventRecord event = rows(1, 1).get(0).event();
+    assertThat(read(export(event)).rows())
+        .containsExactly(new HistoryRow(event.dot().replica(), 0, event));
+
+    EventRecord changed =
+        new EventRecord(
+            event.dot(), event.time(), event.context(), 1, null, event.hash(), new byte[] {1});
+    assertThatThrownBy(() -> read(export(changed)))
+        .hasMessageContaining("line 2: event " + event.dot() + " does not match its hash");
+    assertThatThrownBy(() -> read(export(event) + export(event)))
+        .hasMessageContaining("line 4 follows the end");
+  }
+
+  private static String export(EventRecord event) {
+    return """
+        {"format":"converge-history","version":1,"type":"lines","id":"1"}
+        {"event":"%s"}
+        {"events":1}
+        """
+        .formatted(Base64.getEncoder().encodeToString(EventRecordCodec.encode(event)));
   }
 
   @Test
