@@ -13,7 +13,7 @@ public final class Command {
 
   /** Returns a command without fields. */
   public static Command of(String name) {
-    return new Command(Transport.JSON.createObjectNode().put("command", name));
+    return new Command(Json.MAPPER.createObjectNode().put("command", name));
   }
 
   /**
@@ -23,7 +23,7 @@ public final class Command {
    */
   public Command with(String field, Object value) {
     ObjectNode more = body.deepCopy();
-    more.set(field, Transport.JSON.valueToTree(value));
+    more.set(field, Json.MAPPER.valueToTree(value));
     return new Command(more);
   }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,6 +126,19 @@ public final class ConvergeClient implements AutoCloseable {
         });
   }
 
+  /**
+   * Fetches a page of final events, from {@code GET /v1/feed}. Use it instead of {@link #feed} to
+   * process events in batches, or to read fields that {@link FeedEvent} omits.
+   *
+   * @param type the entity type, or an empty string for all types
+   * @param from {@code start}, {@code end}, or a cursor such as {@code next} of the previous page
+   * @param limit the maximum number of events
+   */
+  public CompletionStage<JsonNode> feedPage(String type, String from, int limit) {
+    String filter = type.isEmpty() ? "" : "&type=" + Transport.segment(type);
+    return transport.get("/v1/feed?from=" + Transport.segment(from) + "&limit=" + limit + filter);
+  }
+
   /** Fetches the conflicts that await manual resolution, from {@code GET /v1/conflicts}. */
   public CompletionStage<JsonNode> conflicts() {
     return transport.get("/v1/conflicts");
@@ -161,7 +175,7 @@ public final class ConvergeClient implements AutoCloseable {
     return Later.map(
         transport
             .request("POST", "/v1/conflicts/" + Transport.id(conflict.path("id").asText()), "")
-            .body(Transport.JSON.createObjectNode().set("choose", choice))
+            .body(Json.MAPPER.createObjectNode().set("choose", choice))
             .session(session)
             .context(conflict.path("context").asText())
             .key(transport.newKey())
@@ -172,6 +186,27 @@ public final class ConvergeClient implements AutoCloseable {
   /** Returns one node's view of the cluster, from {@code GET /v1/cluster}. */
   public CompletionStage<JsonNode> cluster() {
     return transport.get("/v1/cluster");
+  }
+
+  /**
+   * Sends a request to a route that has no typed method, such as an administrative one. Unlike the
+   * other calls, it goes to one node and ignores the session, and an error status is a normal
+   * response. It is retried only after status 429, which guarantees that it had no effect. The call
+   * timeout applies to the response headers, so the body may be a long download.
+   *
+   * @param path the percent-encoded path and query, such as {@code /v1/replicas}
+   * @param body the request body, or null for none
+   * @param handler the reader of the response body
+   * @throws IllegalArgumentException if {@code path} does not start with exactly one slash
+   */
+  public <T> CompletionStage<HttpResponse<T>> send(
+      String method, String path, @Nullable JsonNode body, HttpResponse.BodyHandler<T> handler) {
+    // "//host/..." would resolve to another host, which would receive the token.
+    if (!path.startsWith("/") || path.startsWith("//")) {
+      throw new IllegalArgumentException(
+          "the path must start with one slash, as in /v1/replicas, but was '" + path + "'");
+    }
+    return new RawRequest<>(transport, method, path, body, handler).send();
   }
 
   /**
@@ -189,6 +224,7 @@ public final class ConvergeClient implements AutoCloseable {
     private Limits limits = Limits.DEFAULT;
     private Supplier<String> keys = () -> UUID.randomUUID().toString();
     private Supplier<String> token = () -> "";
+    private Consumer<URI> onConnect = node -> {};
     private @Nullable HttpClient http;
     private @Nullable SSLContext trusted;
 
@@ -265,6 +301,17 @@ public final class ConvergeClient implements AutoCloseable {
       return this;
     }
 
+    /**
+     * Sets a listener for logs or metrics, which receives the node's URL each time a subscription
+     * starts to connect or reconnect.
+     *
+     * @param listener must not block. If it throws, the subscription fails with that exception
+     */
+    public Builder onConnect(Consumer<URI> listener) {
+      onConnect = listener;
+      return this;
+    }
+
     /** Sets the source of idempotency keys, which must be unique. The default is random UUIDs. */
     public Builder idempotencyKeys(Supplier<String> names) {
       keys = names;
@@ -282,7 +329,8 @@ public final class ConvergeClient implements AutoCloseable {
         throw new IllegalStateException(
             "no nodes are configured; add at least one, such as http://127.0.0.1:8551");
       }
-      return new ConvergeClient(new Transport(nodes, client(), limits, keys, token), new Session());
+      return new ConvergeClient(
+          new Transport(nodes, client(), limits, keys, token, onConnect), new Session());
     }
 
     private HttpClient client() {

@@ -89,7 +89,7 @@ public final class EntityClient {
       throw new IllegalArgumentException(
           "a batch needs one idempotency key per command; set it on Queued, not on Write");
     }
-    ObjectNode body = Transport.JSON.createObjectNode();
+    ObjectNode body = Json.MAPPER.createObjectNode();
     ArrayNode all = body.putArray("commands");
     for (Queued one : commands) {
       String key = one.idempotencyKey();
@@ -150,7 +150,7 @@ public final class EntityClient {
     return Later.map(
         transport
             .request("POST", path(id) + "/erase", "")
-            .body(Transport.JSON.createObjectNode().put("reason", reason))
+            .body(Json.MAPPER.createObjectNode().put("reason", reason))
             .repeatable()
             .send(),
         answer -> answer.body().path("erased"));

@@ -81,6 +81,7 @@ final class EventReader implements Subscription {
     HttpRequest.Builder request;
     try {
       request = transport.to(node, path + (query.isEmpty() ? "" : "?" + query));
+      transport.connects(node);
     } catch (RuntimeException e) {
       transport.underWay().ended(closing);
       end.completeExceptionally(e);

@@ -162,7 +162,7 @@ final class Request {
     return answer;
   }
 
-  private static Throwable cause(Throwable error) {
+  static Throwable cause(Throwable error) {
     return error instanceof CompletionException && error.getCause() != null
         ? error.getCause()
         : error;

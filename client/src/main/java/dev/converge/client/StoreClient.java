@@ -58,13 +58,13 @@ public final class StoreClient {
 
     /** Creates an operation, as in {@code Operation.of("orset", "add").with("element", "ada")}. */
     public static Operation of(String type, String op) {
-      return new Operation(Transport.JSON.createObjectNode().put("type", type).put("op", op));
+      return new Operation(Json.MAPPER.createObjectNode().put("type", type).put("op", op));
     }
 
     /** Returns a copy with an additional field, whose value Jackson must be able to serialize. */
     public Operation with(String field, Object value) {
       ObjectNode more = body.deepCopy();
-      more.set(field, Transport.JSON.valueToTree(value));
+      more.set(field, Json.MAPPER.valueToTree(value));
       return new Operation(more);
     }
   }
@@ -170,7 +170,7 @@ public final class StoreClient {
    * @return a value or a problem document for each operation
    */
   public CompletionStage<List<JsonNode>> batch(List<String> keys, List<Operation> operations) {
-    ObjectNode body = Transport.JSON.createObjectNode();
+    ObjectNode body = Json.MAPPER.createObjectNode();
     ArrayNode all = body.putArray("operations");
     for (int i = 0; i < operations.size(); i++) {
       all.add(operations.get(i).body.deepCopy().put("key", keys.get(i)));

@@ -2,7 +2,6 @@ package dev.converge.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -17,12 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The state shared by all calls and subscriptions of a client. Thread-safe. */
 final class Transport {
-  static final ObjectMapper JSON = new ObjectMapper();
-
   /**
    * Answers without looking anywhere, and merges what it is sent, also if nobody has written it.
    */
@@ -31,6 +29,7 @@ final class Transport {
   private final HttpClient http;
   private final Supplier<String> keys;
   private final Supplier<String> token;
+  private final Consumer<URI> onConnect;
   private final Limits limits;
   private final Nodes nodes;
   private final Pace pace;
@@ -39,17 +38,20 @@ final class Transport {
   /**
    * @param keys give names to requests
    * @param token says at each request who asks; empty for nobody
+   * @param onConnect called before a subscription opens a connection
    */
   Transport(
       List<URI> urls,
       HttpClient http,
       Limits limits,
       Supplier<String> keys,
-      Supplier<String> token) {
+      Supplier<String> token,
+      Consumer<URI> onConnect) {
     this(
         http,
         keys,
         token,
+        onConnect,
         limits,
         new Nodes(urls, System.nanoTime()),
         new Pace(System.nanoTime()),
@@ -60,6 +62,7 @@ final class Transport {
       HttpClient http,
       Supplier<String> keys,
       Supplier<String> token,
+      Consumer<URI> onConnect,
       Limits limits,
       Nodes nodes,
       Pace pace,
@@ -67,6 +70,7 @@ final class Transport {
     this.http = http;
     this.keys = keys;
     this.token = token;
+    this.onConnect = onConnect;
     this.limits = limits;
     this.nodes = nodes;
     this.pace = pace;
@@ -106,7 +110,7 @@ final class Transport {
 
   /** Returns a copy with other limits. */
   Transport with(Limits other) {
-    return new Transport(http, keys, token, other, nodes, pace, underWay);
+    return new Transport(http, keys, token, onConnect, other, nodes, pace, underWay);
   }
 
   String newKey() {
@@ -142,6 +146,11 @@ final class Transport {
     }
     return node.resolve(
         Objects.toString(node.getRawPath(), "").replaceFirst("(/v1)?/*$", "") + path);
+  }
+
+  /** Reports that a subscription is about to connect to {@code node}. */
+  void connects(Nodes.Node node) {
+    onConnect.accept(node.url());
   }
 
   HttpClient http() {
@@ -231,7 +240,7 @@ final class Transport {
       return MissingNode.getInstance();
     }
     try {
-      return JSON.readTree(body);
+      return Json.MAPPER.readTree(body);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException(
           "the node's response is not valid JSON: " + e.getOriginalMessage(), e);
