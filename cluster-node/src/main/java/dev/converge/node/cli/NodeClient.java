@@ -2,6 +2,8 @@ package dev.converge.node.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.converge.client.ConvergeClient;
+import dev.converge.client.NoAnswerException;
 import dev.converge.node.security.Authorities;
 import dev.converge.pekko.threads.Failures;
 import java.io.IOException;
@@ -9,30 +11,28 @@ import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
 
-/** Speaks to a node's HTTP API, and says in words what went wrong. */
+/**
+ * The commands' adapter for {@link ConvergeClient}: applies their options, and turns failures into
+ * messages that name the option to change.
+ */
 final class NodeClient {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration CONNECT = Duration.ofSeconds(3);
-  private static final long NO_RETRY = -1;
 
   private final Duration limit;
-  private final HttpClient client;
-
+  private final HttpClient http;
   private final Optional<String> token;
 
   /**
@@ -75,17 +75,22 @@ final class NodeClient {
         throw new CommandFailedException("Cannot read the CA certificates: " + e.getMessage());
       }
     }
-    this.client = builder.build();
+    this.http = builder.build();
   }
 
-  /** Appends a path of the API to a node's URL, which may have a proxy's path, and a final /v1. */
-  private static URI at(URI node, String path) {
-    return node.resolve(node.getRawPath().replaceFirst("(/v1)?/*$", "") + path);
+  /** Returns a builder for a client of {@code node} alone, with the command's options. */
+  ConvergeClient.Builder builder(URI node) {
+    return ConvergeClient.builder()
+        .nodes(List.of(node))
+        .http(http)
+        .token(token.orElse(""))
+        .timeout(limit)
+        .attemptTimeout(limit);
   }
 
   /** Fails with an {@link IOException} whose message is for people, if the node does not answer. */
   CompletableFuture<Answer> getAsync(URI node, String path) {
-    return send(HttpRequest.newBuilder(at(node, path)));
+    return call(node, "GET", path, null);
   }
 
   /** Calls {@link #getAsync} and waits for the answer. */
@@ -95,11 +100,7 @@ final class NodeClient {
 
   /** Sends {@code body}; otherwise as {@link #get}. */
   Answer post(URI node, String path, JsonNode body) throws IOException {
-    return await(
-        send(
-            HttpRequest.newBuilder(at(node, path))
-                .header("Content-Type", "application/json")
-                .POST(BodyPublishers.ofString(body.toString()))));
+    return await(call(node, "POST", path, body));
   }
 
   /**
@@ -109,13 +110,8 @@ final class NodeClient {
    *     why
    */
   InputStream download(URI node, String path) throws IOException {
-    HttpRequest.Builder request = HttpRequest.newBuilder(at(node, path));
-    HttpResponse<InputStream> response;
-    try {
-      response = sent(request, BodyHandlers.ofInputStream()).join();
-    } catch (CompletionException e) {
-      throw new IOException(reason(e), e);
-    }
+    HttpResponse<InputStream> response =
+        await(send(node, "GET", path, null, BodyHandlers.ofInputStream()));
     if (response.statusCode() != 200) {
       try (InputStream body = response.body()) {
         throw new IOException(
@@ -125,50 +121,27 @@ final class NodeClient {
     return response.body();
   }
 
-  private CompletableFuture<Answer> send(HttpRequest.Builder request) {
-    return sent(request, BodyHandlers.ofByteArray())
-        .handle(
-            (response, error) -> {
-              if (error != null) {
-                throw new CompletionException(new IOException(reason(error), error));
-              }
-              return answer(response.statusCode(), response.body());
+  private CompletableFuture<Answer> call(
+      URI node, String method, String path, @Nullable JsonNode body) {
+    return send(node, method, path, body, BodyHandlers.ofByteArray())
+        .thenApply(response -> answer(response.statusCode(), response.body()));
+  }
+
+  private <T> CompletableFuture<HttpResponse<T>> send(
+      URI node,
+      String method,
+      String path,
+      @Nullable JsonNode body,
+      HttpResponse.BodyHandler<T> handler) {
+    // The connections belong to the shared HttpClient, so this client needs no closing.
+    return builder(node)
+        .build()
+        .send(method, path, body, handler)
+        .toCompletableFuture()
+        .exceptionally(
+            error -> {
+              throw new CompletionException(new IOException(reason(error), error));
             });
-  }
-
-  private <T> CompletableFuture<HttpResponse<T>> sent(
-      HttpRequest.Builder request, HttpResponse.BodyHandler<T> body) {
-    token.ifPresent(who -> request.header("Authorization", "Bearer " + who));
-    return attempt(request.timeout(limit).build(), body, System.nanoTime() + limit.toNanos());
-  }
-
-  /** Repeats a request that was refused with 429, which has done nothing, while there is time. */
-  private <T> CompletableFuture<HttpResponse<T>> attempt(
-      HttpRequest request, HttpResponse.BodyHandler<T> body, long deadline) {
-    AtomicLong pause = new AtomicLong(NO_RETRY);
-    return client
-        .sendAsync(
-            request,
-            head -> {
-              pause.set(retryAfterNanos(head, deadline));
-              return pause.get() == NO_RETRY ? body.apply(head) : BodySubscribers.replacing(null);
-            })
-        .thenCompose(
-            response ->
-                pause.get() == NO_RETRY
-                    ? CompletableFuture.completedFuture(response)
-                    : new CompletableFuture<Boolean>()
-                        .completeOnTimeout(true, pause.get(), TimeUnit.NANOSECONDS)
-                        .thenCompose(later -> attempt(request, body, deadline)));
-  }
-
-  private static long retryAfterNanos(HttpResponse.ResponseInfo head, long deadline) {
-    return head.headers()
-        .firstValue("Retry-After")
-        .filter(seconds -> head.statusCode() == 429 && seconds.matches("[1-9]\\d{0,3}"))
-        .map(seconds -> TimeUnit.SECONDS.toNanos(Long.parseLong(seconds)))
-        .filter(pause -> pause < deadline - System.nanoTime())
-        .orElse(NO_RETRY);
   }
 
   private static Answer answer(int status, byte[] body) {
@@ -179,7 +152,7 @@ final class NodeClient {
     }
   }
 
-  private static Answer await(CompletableFuture<Answer> answer) throws IOException {
+  private static <T> T await(CompletableFuture<T> answer) throws IOException {
     try {
       return answer.join();
     } catch (CompletionException e) {
@@ -192,6 +165,10 @@ final class NodeClient {
 
   private String reason(Throwable e) {
     Throwable cause = Failures.cause(e);
+    Throwable inner = cause.getCause();
+    if (cause instanceof NoAnswerException && inner != null) {
+      cause = inner;
+    }
     if (cause instanceof HttpTimeoutException) {
       return "did not respond within " + limit.toSeconds() + " s";
     }

@@ -1,6 +1,9 @@
 package dev.converge.node.cli;
 
 import com.typesafe.config.ConfigFactory;
+import dev.converge.client.ConvergeClient;
+import dev.converge.client.ProblemException;
+import dev.converge.client.StoreClient.Operation;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
@@ -9,17 +12,15 @@ import dev.converge.node.lifecycle.RunningNode;
 import dev.converge.node.lifecycle.StartupException;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
@@ -36,10 +37,6 @@ import picocli.CommandLine.Command;
     },
     mixinStandardHelpOptions = true)
 final class PrepareCommand implements Callable<Integer> {
-  private static final Map<String, String> WRITTEN =
-      Map.of(
-          "/v1/entities/counter/a", "{\"command\": \"increment\"}",
-          "/v1/data/a", "{\"type\": \"pncounter\", \"op\": \"increment\"}");
   private static final List<String> READ =
       List.of("/v1/entities/counter/a/history", "/v1/data", "/v1/cluster", "/metrics", "/");
 
@@ -50,7 +47,7 @@ final class PrepareCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException, StartupException, InterruptedException {
+  public Integer call() throws IOException, StartupException {
     Path folder = Files.createTempDirectory("converge-prepare-");
     try {
       int port = FreePorts.row(2, new Random());
@@ -74,17 +71,24 @@ final class PrepareCommand implements Callable<Integer> {
     return 0;
   }
 
-  private static void use(URI node) throws IOException, InterruptedException {
-    HttpClient http = HttpClient.newHttpClient();
-    for (Map.Entry<String, String> one : WRITTEN.entrySet()) {
-      HttpRequest.Builder write =
-          HttpRequest.newBuilder(node.resolve(one.getKey()))
-              .header("Content-Type", "application/json")
-              .POST(BodyPublishers.ofString(one.getValue()));
-      http.send(write.build(), BodyHandlers.discarding());
+  private static void use(URI node) {
+    try (ConvergeClient client = ConvergeClient.of(node)) {
+      load(client.counter("a").increment(1));
+      load(client.store().update("a", Operation.of("pncounter", "increment")));
+      for (String path : READ) {
+        load(client.send("GET", path, null, BodyHandlers.discarding()));
+      }
     }
-    for (String path : READ) {
-      http.send(HttpRequest.newBuilder(node.resolve(path)).build(), BodyHandlers.discarding());
+  }
+
+  /** Ignores a rejection, for example on a nearly full disk: the archive is still useful. */
+  private static void load(CompletionStage<?> call) {
+    try {
+      call.toCompletableFuture().join();
+    } catch (CompletionException e) {
+      if (!(e.getCause() instanceof ProblemException)) {
+        throw e;
+      }
     }
   }
 

@@ -13,8 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * A client that writes at each node in turn and looks when the others show it: one key of the store
@@ -36,10 +34,10 @@ final class Probe implements AutoCloseable {
    * The target of a probe's write.
    *
    * @param write the body of a write
-   * @param shows from an answer to whether a document of a stream has it
+   * @param pointer the position of the counter's value in the response to a write
    */
   private record Subject(
-      String what, String path, ObjectNode write, Function<JsonNode, Predicate<JsonNode>> shows) {}
+      String what, String path, ObjectNode write, String pointer, ProbedStream.Watch watch) {}
 
   /**
    * The result of one write.
@@ -72,20 +70,22 @@ final class Probe implements AutoCloseable {
                 "key",
                 "/v1/data/" + name,
                 JSON.objectNode().put("type", "pncounter").put("op", "increment"),
-                answer -> document -> reaches(document.path("value"), answer.path("value"))),
+                "/value",
+                (node, listener) -> node.store().watch(name, key -> listener.accept(key.value()))),
             new Subject(
                 "entity",
                 "/v1/entities/counter/" + name,
                 JSON.objectNode().put("command", "increment"),
-                answer ->
-                    document -> reaches(document.at("/state/value"), answer.at("/state/value"))));
+                "/state/value",
+                (node, listener) ->
+                    node.entities("counter")
+                        .watch(name, entity -> listener.accept(entity.state().path("value")))));
     for (URI node : nodes) {
       Map<Subject, ProbedStream> here = new LinkedHashMap<>();
       for (Subject subject : subjects) {
         here.put(
             subject,
-            new ProbedStream(
-                client, node, subject.path() + "/changes", time -> connected(node, time)));
+            new ProbedStream(client.builder(node), subject.watch(), time -> connected(node, time)));
       }
       streams.put(node, here);
     }
@@ -142,12 +142,12 @@ final class Probe implements AutoCloseable {
     }
     Duration answered = Duration.ofNanos(System.nanoTime() - begin);
     metrics.answered(node, subject.what(), answered);
-    Predicate<JsonNode> shows = subject.shows().apply(answer.body());
+    JsonNode written = answer.body().at(subject.pointer());
     for (Map.Entry<URI, Map<Subject, ProbedStream>> follower : streams.entrySet()) {
       URI other = follower.getKey();
       if (!other.equals(node)) {
         ProbedStream stream = Objects.requireNonNull(follower.getValue().get(subject));
-        long at = stream.await(shows, begin + limit.toNanos());
+        long at = stream.await(shown -> reaches(shown, written), begin + limit.toNanos());
         if (at == 0) {
           metrics.failed(node, other, subject.what());
         } else {

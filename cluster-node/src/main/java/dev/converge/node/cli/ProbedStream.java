@@ -1,103 +1,84 @@
 package dev.converge.node.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.converge.pekko.threads.Daemon;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.net.URI;
+import dev.converge.client.ConvergeClient;
+import dev.converge.client.Subscription;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** One node's event stream for one probed subject, reopened whenever it ends. Thread-safe. */
+/** The latest value of one probed subject on one node, and its arrival time. Thread-safe. */
 final class ProbedStream implements AutoCloseable {
-  private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final long PAUSE_MILLIS = 200;
 
-  /** Nodes give a sign of life every ten seconds. */
-  private static final Duration SILENCE = Duration.ofSeconds(25);
+  /** Subscribes to the value of a subject. */
+  interface Watch {
+    Subscription start(ConvergeClient client, Consumer<JsonNode> listener);
+  }
 
-  private final NodeClient client;
-  private final URI node;
-  private final String path;
+  private final Watch watch;
   private final Consumer<Duration> connected;
-  private final Thread thread;
-  private volatile boolean isOver;
-  private volatile @Nullable InputStream open;
-  private volatile long heard = System.nanoTime();
+  private final ConvergeClient client;
 
-  /** Guarded by this. */
+  /** Guarded by this, like the following fields. */
   private @Nullable JsonNode last;
 
   private long lastAt;
+  private long connectingSince;
+  private boolean isConnecting;
 
   /**
-   * Begins to follow.
+   * Subscribes.
    *
-   * @param connected is told how long each connection took to its first event
+   * @param node the builder of a client for one node
+   * @param connected receives the time from the start of each connection to its first event
    */
-  ProbedStream(NodeClient client, URI node, String path, Consumer<Duration> connected) {
-    this.client = client;
-    this.node = node;
-    this.path = path;
+  ProbedStream(ConvergeClient.Builder node, Watch watch, Consumer<Duration> connected) {
+    this.watch = watch;
     this.connected = connected;
-    this.thread = Daemon.thread("probe of " + node, this::follow);
-    thread.start();
+    this.client = node.onConnect(url -> connects()).build();
+    subscribe();
   }
 
-  private void follow() {
-    while (!isOver) {
-      long begin = System.nanoTime();
-      boolean isFirst = true;
-      try (InputStream answer = client.download(node, path)) {
-        open = answer;
-        BufferedReader lines = new BufferedReader(new InputStreamReader(answer, UTF_8));
-        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-          heard = System.nanoTime();
-          if (line.startsWith("data: ")) {
-            told(JSON.readTree(line.substring(6)));
-            if (isFirst) {
-              connected.accept(Duration.ofNanos(heard - begin));
-              isFirst = false;
-            }
-          }
-        }
-      } catch (IOException e) {
-        // It is tried again; a round that waits for this node says so.
-      }
-      try {
-        TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
-      } catch (InterruptedException e) {
-        return;
-      }
-    }
+  /** A probe must outlive a rejection such as 401, which ends a subscription. */
+  private void subscribe() {
+    watch
+        .start(client, this::received)
+        .ended()
+        .whenComplete(
+            (closed, rejection) -> {
+              if (rejection != null) {
+                CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS)
+                    .execute(this::subscribe);
+              }
+            });
   }
 
-  private synchronized void told(JsonNode document) {
-    if (document.has("key") || document.has("state")) {
-      last = document;
-      lastAt = System.nanoTime();
-      notifyAll();
+  private synchronized void connects() {
+    connectingSince = System.nanoTime();
+    isConnecting = true;
+  }
+
+  private synchronized void received(JsonNode value) {
+    last = value;
+    lastAt = System.nanoTime();
+    if (isConnecting) {
+      isConnecting = false;
+      connected.accept(Duration.ofNanos(lastAt - connectingSince));
     }
+    notifyAll();
   }
 
   /**
-   * Waits for a document.
+   * Waits for a value.
    *
-   * @param end by {@link System#nanoTime}
-   * @return when it came, by the same clock; 0 if it was not until {@code end}
+   * @param end the deadline, by {@link System#nanoTime}
+   * @return its arrival time, by the same clock; 0 if it did not arrive before {@code end}
    */
   synchronized long await(Predicate<JsonNode> wanted, long end) throws InterruptedException {
-    if (System.nanoTime() - heard > SILENCE.toNanos()) {
-      cut();
-    }
     while (last == null || !wanted.test(last)) {
       long left = end - System.nanoTime();
       if (left <= 0) {
@@ -110,20 +91,6 @@ final class ProbedStream implements AutoCloseable {
 
   @Override
   public void close() {
-    isOver = true;
-    thread.interrupt();
-    cut();
-  }
-
-  /** Ends the present connection. */
-  private void cut() {
-    InputStream answer = open;
-    if (answer != null) {
-      try {
-        answer.close();
-      } catch (IOException e) {
-        // It is given up in any case.
-      }
-    }
+    client.close();
   }
 }

@@ -1,15 +1,17 @@
 package dev.converge.node.cli.local;
 
+import dev.converge.client.ConvergeClient;
 import dev.converge.node.cluster.PlainHttp;
 import dev.converge.pekko.threads.Daemon;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -50,19 +52,21 @@ final class ReadyProbe implements AutoCloseable {
   private void askAll() {
     runsByNode.forEach(
         (node, run) -> {
-          if (isReady(client, layout.url(node)) && runsByNode.remove(node, run)) {
+          if (isReady(layout.url(node)) && runsByNode.remove(node, run)) {
             onReady.accept(node, run);
           }
         });
   }
 
-  /** Returns whether the node at {@code url} answers that it is ready. */
-  static boolean isReady(HttpClient client, URI url) {
-    HttpRequest request =
-        HttpRequest.newBuilder(url.resolve("/health/ready")).timeout(TIMEOUT).build();
-    try {
-      return client.send(request, BodyHandlers.discarding()).statusCode() == 200;
-    } catch (java.io.IOException e) {
+  private boolean isReady(URI url) {
+    try (ConvergeClient node =
+        ConvergeClient.builder().nodes(List.of(url)).http(client).timeout(TIMEOUT).build()) {
+      return node.send("GET", "/health/ready", null, BodyHandlers.discarding())
+              .toCompletableFuture()
+              .get()
+              .statusCode()
+          == 200;
+    } catch (ExecutionException e) {
       return false;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
