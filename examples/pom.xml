@@ -16,6 +16,10 @@
       <artifactId>converge-cluster-node</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.converge</groupId>
+      <artifactId>converge-client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-typed_${scala.binary}</artifactId>
     </dependency>

@@ -1,5 +1,6 @@
 package dev.converge.examples;
 
+import dev.converge.client.ConvergeClient;
 import dev.converge.node.cli.Main;
 import dev.converge.node.cli.local.ChildCommand;
 import dev.converge.node.cli.local.FreePorts;
@@ -10,8 +11,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,20 +30,21 @@ public final class ExampleCluster implements AutoCloseable {
   private static final List<URI> LOCAL =
       Stream.of(8551, 8552, 8553).map(p -> URI.create("http://127.0.0.1:" + p)).toList();
 
-  private final List<NodeClient> nodes;
+  private final List<URI> urls;
+  private final List<ConvergeClient> clients;
   private final IntConsumer killer;
   private final Runnable end;
 
-  private ExampleCluster(List<URI> urls, HttpClient http, IntConsumer killer, Runnable end) {
-    this.nodes = urls.stream().map(url -> new NodeClient(url, http)).toList();
+  private ExampleCluster(List<URI> urls, IntConsumer killer, Runnable end) {
+    this.urls = List.copyOf(urls);
+    this.clients = urls.stream().map(url -> ConvergeClient.of(url)).toList();
     this.killer = killer;
     this.end = end;
   }
 
-  private static ExampleCluster running(List<URI> urls, HttpClient http) {
+  private static ExampleCluster running(List<URI> urls) {
     return new ExampleCluster(
         urls,
-        http,
         node -> {
           throw new IllegalStateException("cannot kill a node that the example did not start");
         },
@@ -53,35 +53,29 @@ public final class ExampleCluster implements AutoCloseable {
 
   static ExampleCluster open(List<URI> urls, PrintWriter out)
       throws StartupException, InterruptedException {
-    HttpClient http = NodeClient.newHttpClient();
     if (!urls.isEmpty()) {
       for (URI url : urls) {
-        if (!isReady(http, url)) {
+        if (!isReady(url)) {
           throw new StartupException("No node is ready at " + url + ". Check the --url option.");
         }
       }
-      return running(urls, http);
+      return running(urls);
     }
-    long ready = LOCAL.stream().filter(url -> isReady(http, url)).count();
+    long ready = LOCAL.stream().filter(ExampleCluster::isReady).count();
     if (ready == LOCAL.size()) {
       say(out, "Using the running local cluster.");
-      return running(LOCAL, http);
+      return running(LOCAL);
     }
     if (ready > 0) {
       throw new StartupException(
           "Only " + ready + " of the local cluster's 3 nodes are ready. Retry shortly.");
     }
     say(out, "No local cluster is running. Starting a temporary cluster.");
-    return startOwn(http);
+    return startOwn();
   }
 
   /** Starts a temporary three-node cluster for an example that injects faults. */
   public static ExampleCluster startOwn() throws StartupException, InterruptedException {
-    return startOwn(NodeClient.newHttpClient());
-  }
-
-  private static ExampleCluster startOwn(HttpClient http)
-      throws StartupException, InterruptedException {
     Path data = temporaryFolder();
     int port = FreePorts.row(2 * NODES, new Random());
     LocalLayout layout = new LocalLayout(NODES, data, port, port + NODES, Optional.empty());
@@ -91,7 +85,6 @@ public final class ExampleCluster implements AutoCloseable {
     ExampleCluster example =
         new ExampleCluster(
             layout.urls(),
-            http,
             cluster::kill,
             () -> {
               cluster.close();
@@ -119,16 +112,13 @@ public final class ExampleCluster implements AutoCloseable {
     }
   }
 
-  private static boolean isReady(HttpClient http, URI url) {
-    HttpRequest request =
-        HttpRequest.newBuilder(url.resolve("/health/ready")).timeout(Duration.ofSeconds(3)).build();
-    try {
-      return http.send(request, BodyHandlers.discarding()).statusCode() == 200;
-    } catch (IOException e) {
-      return false;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
+  private static boolean isReady(URI url) {
+    try (ConvergeClient node = ConvergeClient.of(url).within(Duration.ofSeconds(3))) {
+      return node.send("GET", "/health/ready", null, BodyHandlers.discarding())
+          .thenApply(response -> response.statusCode() == 200)
+          .exceptionally(unreachable -> false)
+          .toCompletableFuture()
+          .join();
     }
   }
 
@@ -145,9 +135,17 @@ public final class ExampleCluster implements AutoCloseable {
     }
   }
 
-  /** Returns the nodes, in order. */
-  public List<NodeClient> nodes() {
-    return nodes;
+  /** Returns the URLs of the nodes, in order. */
+  public List<URI> urls() {
+    return urls;
+  }
+
+  /**
+   * Returns one client for each node, in order, so that an example can choose where it writes and
+   * reads. An application usually gives one client all URLs, so that it can fail over.
+   */
+  public List<ConvergeClient> clients() {
+    return clients;
   }
 
   /**
@@ -159,9 +157,10 @@ public final class ExampleCluster implements AutoCloseable {
     killer.accept(node);
   }
 
-  /** Stops the cluster if it was started for the example. Idempotent. */
+  /** Closes the clients, and stops the cluster if it was started for the example. Idempotent. */
   @Override
   public void close() {
+    clients.forEach(ConvergeClient::close);
     end.run();
   }
 }

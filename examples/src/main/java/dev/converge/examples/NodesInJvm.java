@@ -1,6 +1,7 @@
 package dev.converge.examples;
 
 import com.typesafe.config.ConfigFactory;
+import dev.converge.client.ConvergeClient;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.EntitiesConfig;
@@ -13,7 +14,6 @@ import dev.converge.pekko.EntityType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ public final class NodesInJvm implements AutoCloseable {
   private final List<? extends EntityType<?, ?, ?>> types;
   private final List<NodeConfig> configs;
   private final List<ConvergeNode> nodes = new CopyOnWriteArrayList<>();
-  private final List<NodeClient> clients = new ArrayList<>();
+  private final List<ConvergeClient> clients = new ArrayList<>();
 
   private NodesInJvm(
       Path data,
@@ -70,10 +70,9 @@ public final class NodesInJvm implements AutoCloseable {
     NodesInJvm all = new NodesInJvm(temporaryFolder(), count, types, settings);
     boolean done = false;
     try {
-      HttpClient http = NodeClient.newHttpClient();
       for (NodeConfig config : all.configs) {
         all.nodes.add(ConvergeNode.start(config, ConfigFactory.empty(), types));
-        all.clients.add(new NodeClient(URI.create("http://" + config.http()), http));
+        all.clients.add(ConvergeClient.of(url(config)));
       }
       done = true;
       return all;
@@ -127,8 +126,17 @@ public final class NodesInJvm implements AutoCloseable {
     return node;
   }
 
-  /** Returns clients for the nodes' HTTP APIs, in node order. */
-  public List<NodeClient> clients() {
+  /** Returns the URLs of the nodes' HTTP APIs, in node order. */
+  public List<URI> urls() {
+    return configs.stream().map(NodesInJvm::url).toList();
+  }
+
+  private static URI url(NodeConfig config) {
+    return URI.create("http://" + config.http());
+  }
+
+  /** Returns one client for each node, in node order. */
+  public List<ConvergeClient> clients() {
     return clients;
   }
 
@@ -143,6 +151,7 @@ public final class NodesInJvm implements AutoCloseable {
   /** Stops all nodes and deletes their data. */
   @Override
   public void close() {
+    clients.forEach(ConvergeClient::close);
     nodes.forEach(ConvergeNode::stop);
     try {
       delete(data);

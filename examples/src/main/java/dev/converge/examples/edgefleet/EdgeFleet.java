@@ -3,7 +3,6 @@ package dev.converge.examples.edgefleet;
 import dev.converge.examples.Await;
 import dev.converge.examples.ClusterOption;
 import dev.converge.examples.ExampleCluster;
-import dev.converge.examples.NodeClient;
 import dev.converge.node.cli.ExampleMain;
 import dev.converge.node.lifecycle.StartupException;
 import java.net.URI;
@@ -101,7 +100,7 @@ public final class EdgeFleet implements ExampleMain {
             new LinkedBlockingQueue<>(),
             new ThreadPoolExecutor.DiscardPolicy());
     try (ExampleCluster cluster = where.open(spec.commandLine().getOut())) {
-      List<URI> nodes = cluster.nodes().stream().map(NodeClient::url).toList();
+      List<URI> nodes = cluster.urls();
       HttpClient http = HttpClient.newBuilder().executor(network).build();
       boolean isGood = connect(new FleetDevice.Shared(nodes, http, thread, tally)) && write();
       TimeUnit.SECONDS.sleep(stay);

@@ -5,13 +5,13 @@ import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.examples.Await;
 import dev.converge.examples.ExampleCluster;
-import dev.converge.examples.NodeClient;
 import dev.converge.node.cli.ExampleMain;
 import dev.converge.node.lifecycle.StartupException;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
@@ -40,17 +40,17 @@ public final class EdgeNotes implements ExampleMain {
     PrintWriter out = spec.commandLine().getOut();
     say(out, "Starting three nodes.");
     try (ExampleCluster cluster = ExampleCluster.startOwn();
-        EdgeClient anna = phone("anna", cluster.nodes(), 1);
-        EdgeClient ben = phone("ben", cluster.nodes(), 2)) {
+        EdgeClient anna = phone("anna", cluster.urls(), 1);
+        EdgeClient ben = phone("ben", cluster.urls(), 2)) {
       return new Story(cluster, anna, ben, out).tell() ? 0 : 1;
     }
   }
 
   /** Opens a client that connects to node {@code first} and fails over to the others in order. */
-  private static EdgeClient phone(String owner, List<NodeClient> nodes, int first) {
+  private static EdgeClient phone(String owner, List<URI> nodes, int first) {
     String[] gateways = new String[nodes.size()];
     for (int i = 0; i < gateways.length; i++) {
-      gateways[i] = nodes.get((first - 1 + i) % gateways.length).url().toString();
+      gateways[i] = nodes.get((first - 1 + i) % gateways.length).toString();
     }
     return EdgeClient.open(
         EdgeConfig.in(folder(owner)).device(owner).documents(TYPE).gateway(gateways));
@@ -125,12 +125,14 @@ public final class EdgeNotes implements ExampleMain {
     }
 
     private List<String> nodes() {
-      return cluster.nodes().stream()
+      return cluster.clients().stream()
           .map(
               node ->
-                  node.get("/v1/entities/" + TYPE + "/" + ID)
-                      .thenApply(entity -> shown(entity.path("state")))
+                  node.entities(TYPE)
+                      .get(ID)
+                      .thenApply(entity -> shown(entity.state()))
                       .exceptionally(error -> "no response")
+                      .toCompletableFuture()
                       .join())
           .toList();
     }

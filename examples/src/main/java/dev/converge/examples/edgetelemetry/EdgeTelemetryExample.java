@@ -1,6 +1,5 @@
 package dev.converge.examples.edgetelemetry;
 
-import dev.converge.examples.NodeClient;
 import dev.converge.examples.NodesInJvm;
 import dev.converge.node.cli.ExampleMain;
 import dev.converge.node.cli.local.LocalBroker;
@@ -41,8 +40,7 @@ public final class EdgeTelemetryExample implements ExampleMain {
       EdgeConfig edge = EdgeConfig.DEFAULT.withMqtt(new MqttConfig(broker.url(), true));
       try (NodesInJvm cluster = NodesInJvm.start(2, List.of(), node -> node.edge(edge))) {
         URI address = URI.create(broker.url());
-        return new TwoSensors(cluster.clients(), NodeClient.newHttpClient(), out)
-            .run(address, address);
+        return new TwoSensors(cluster.clients(), out).run(address, address);
       }
     }
   }
@@ -51,9 +49,8 @@ public final class EdgeTelemetryExample implements ExampleMain {
       throws StartupException, InterruptedException, IOException {
     out.println("Starting two nodes, one gateway for each sensor.");
     try (NodesInJvm cluster = NodesInJvm.start(2, List.of())) {
-      List<NodeClient> nodes = cluster.clients();
-      TwoSensors sensors = new TwoSensors(nodes, NodeClient.newHttpClient(), out);
-      return sensors.run(nodes.get(0).url(), nodes.get(1).url());
+      List<URI> gateways = cluster.urls();
+      return new TwoSensors(cluster.clients(), out).run(gateways.get(0), gateways.get(1));
     }
   }
 }

@@ -1,7 +1,7 @@
 package dev.converge.examples.edgetelemetry;
 
+import dev.converge.client.ConvergeClient;
 import dev.converge.examples.Await;
-import dev.converge.examples.NodeClient;
 import dev.converge.examples.NodesInJvm;
 import dev.converge.node.json.Json;
 import dev.converge.telemetry.Reading;
@@ -10,8 +10,6 @@ import dev.converge.telemetry.TelemetryType;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,7 +23,7 @@ import java.util.stream.Stream;
 /**
  * The steps of the scenario and their checks. Only the gateway addresses depend on the transport.
  */
-record TwoSensors(List<NodeClient> nodes, HttpClient http, PrintWriter out) {
+record TwoSensors(List<ConvergeClient> nodes, PrintWriter out) {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
   /** Runs the scenario and returns whether all checks passed. */
@@ -79,7 +77,7 @@ record TwoSensors(List<NodeClient> nodes, HttpClient http, PrintWriter out) {
     StringBuilder line =
         new StringBuilder("   " + sensor.name + " recorded " + sensor.taken.size());
     boolean fits = true;
-    for (NodeClient node : nodes) {
+    for (ConvergeClient node : nodes) {
       TelemetrySummary summary =
           Await.until(LIMIT, () -> summary(node, sensor), now -> now.count() >= count);
       List<String> found =
@@ -99,16 +97,21 @@ record TwoSensors(List<NodeClient> nodes, HttpClient http, PrintWriter out) {
     return readings.map(one -> one.eventId() + " " + one.fields()).sorted().toList();
   }
 
-  private static TelemetrySummary summary(NodeClient node, Sensor sensor) {
-    return node.get("/v1/entities/" + TelemetryType.NAME + "/" + sensor.name)
-        .thenApply(entity -> TelemetrySummary.of(entity.path("state")))
+  private static TelemetrySummary summary(ConvergeClient node, Sensor sensor) {
+    return node.entities(TelemetryType.NAME)
+        .get(sensor.name)
+        .thenApply(entity -> TelemetrySummary.of(entity.state()))
         .exceptionally(notYet -> new TelemetrySummary())
+        .toCompletableFuture()
         .join();
   }
 
-  private Stream<String> query(NodeClient node, String query) {
-    HttpRequest request =
-        HttpRequest.newBuilder(node.url().resolve("/v1/telemetry/" + query)).timeout(LIMIT).build();
-    return http.sendAsync(request, BodyHandlers.ofString()).join().body().lines();
+  private static Stream<String> query(ConvergeClient node, String query) {
+    return node.within(LIMIT)
+        .send("GET", "/v1/telemetry/" + query, null, BodyHandlers.ofString())
+        .toCompletableFuture()
+        .join()
+        .body()
+        .lines();
   }
 }

@@ -2,14 +2,12 @@ package dev.converge.examples.feedtomqtt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.client.ConvergeClient;
 import dev.converge.edge.mqtt.Broker;
-import dev.converge.examples.NodeClient;
 import dev.converge.node.json.Json;
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -21,10 +19,11 @@ import java.util.concurrent.TimeUnit;
  * same client id, so the broker disconnects the previous copier before a new one reads the retained
  * message.
  */
-record FeedCopier(Broker broker, List<NodeClient> nodes, PrintWriter out) {
+record FeedCopier(Broker broker, ConvergeClient cluster, PrintWriter out) {
   /** MQTT does not signal that a topic has no retained message, so a timeout is required. */
   private static final Duration RETAINED_WITHIN = Duration.ofSeconds(10);
 
+  private static final int PAGE = 1_000;
   private static final long POLL_MILLIS = 200;
 
   /**
@@ -39,7 +38,8 @@ record FeedCopier(Broker broker, List<NodeClient> nodes, PrintWriter out) {
       long number = last.path("number").asLong();
       out.println("Publishing to " + broker + "/_feed, starting at event " + (number + 1) + ".");
       while (true) {
-        JsonNode page = page(cursor);
+        // Event order and cursors are the same on all nodes, so the client can fail over.
+        JsonNode page = cluster.feedPage("", cursor, PAGE).toCompletableFuture().join();
         if (page.path("truncated").asBoolean()) {
           out.println("Skipping earlier events that are no longer in the journal.");
         }
@@ -62,18 +62,5 @@ record FeedCopier(Broker broker, List<NodeClient> nodes, PrintWriter out) {
             () ->
                 new IllegalStateException(
                     "the broker has no retained event to resume from; set --from to start, end or a cursor"));
-  }
-
-  /** Reads from the first node that responds. Event order and cursors are the same on all nodes. */
-  private JsonNode page(String cursor) {
-    for (int i = 0; ; i++) {
-      try {
-        return nodes.get(i).get("/v1/feed?from=" + NodeClient.segment(cursor)).join();
-      } catch (CompletionException e) {
-        if (i == nodes.size() - 1) {
-          throw e;
-        }
-      }
-    }
   }
 }

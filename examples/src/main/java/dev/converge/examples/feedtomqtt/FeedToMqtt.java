@@ -1,8 +1,8 @@
 package dev.converge.examples.feedtomqtt;
 
+import dev.converge.client.ConvergeClient;
 import dev.converge.edge.mqtt.Broker;
 import dev.converge.edge.mqtt.BrokerClients;
-import dev.converge.examples.NodeClient;
 import dev.converge.examples.NodesInJvm;
 import dev.converge.node.cli.ExampleMain;
 import dev.converge.node.cli.local.LocalBroker;
@@ -10,7 +10,6 @@ import dev.converge.node.lifecycle.StartupException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -72,15 +71,15 @@ public final class FeedToMqtt implements ExampleMain {
     }
     try (LocalBroker own = LocalBroker.start();
         NodesInJvm cluster = NodesInJvm.start(1, List.of())) {
-      return new KilledCopier(own.url(), cluster.clients().get(0), out).run(kills) ? 0 : 1;
+      KilledCopier demo =
+          new KilledCopier(own.url(), cluster.urls().get(0), cluster.clients().get(0), out);
+      return demo.run(kills) ? 0 : 1;
     }
   }
 
   private void copyTo(String address, PrintWriter out) throws InterruptedException {
-    HttpClient http = NodeClient.newHttpClient();
-    List<NodeClient> nodes = urls.stream().map(url -> new NodeClient(url, http)).toList();
-    try {
-      new FeedCopier(Broker.parse(address), nodes, out).run(Optional.ofNullable(from));
+    try (ConvergeClient cluster = ConvergeClient.builder().nodes(urls).build()) {
+      new FeedCopier(Broker.parse(address), cluster, out).run(Optional.ofNullable(from));
     } catch (RuntimeException e) {
       spec.commandLine().getErr().println("The copier failed: " + BrokerClients.reason(e));
     }

@@ -1,24 +1,24 @@
 package dev.converge.examples.feedtomqtt;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.client.ConvergeClient;
 import dev.converge.edge.mqtt.Broker;
 import dev.converge.examples.Await;
-import dev.converge.examples.NodeClient;
 import dev.converge.node.cli.Main;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
  * The demo: kills the copier while it is publishing, and compares the events that a subscriber
  * received with the feed.
  */
-record KilledCopier(String broker, NodeClient node, PrintWriter out) {
+record KilledCopier(String broker, URI url, ConvergeClient node, PrintWriter out) {
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final int EVENTS_A_RUN = 100;
 
@@ -27,12 +27,12 @@ record KilledCopier(String broker, NodeClient node, PrintWriter out) {
     int total = EVENTS_A_RUN * (kills + 1);
     out.println("Sending " + total + " commands to the node.");
     for (int i = 0; i < total; i++) {
-      node.post("/v1/entities/counter/c" + (i % 7), Map.of("command", "increment")).join();
+      node.counter("c" + (i % 7)).increment(1).toCompletableFuture().join();
     }
     JsonNode feed =
         Await.until(
             LIMIT,
-            () -> node.get("/v1/feed?limit=5000").join().path("events"),
+            () -> node.feedPage("", "start", 5_000).toCompletableFuture().join().path("events"),
             events -> events.size() >= total);
     List<JsonNode> received = new ArrayList<>();
     try (FeedTopic subscriber = new FeedTopic(Broker.parse(broker), "subscriber")) {
@@ -83,7 +83,7 @@ record KilledCopier(String broker, NodeClient node, PrintWriter out) {
             "example",
             "feed-to-mqtt",
             "--broker=" + broker,
-            "--url=" + node.url());
+            "--url=" + url);
     if (isFirst) {
       copier.command().add("--from=start");
     }

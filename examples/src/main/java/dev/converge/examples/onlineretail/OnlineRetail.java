@@ -51,7 +51,7 @@ public final class OnlineRetail implements ExampleMain {
     PrintWriter out = spec.commandLine().getOut();
     List<Basket> some = Basket.read(baskets);
     try (ExampleCluster open = cluster.open(out)) {
-      Shop shop = new Shop(open.nodes());
+      Shop shop = new Shop(open);
       ReplayPlan plan = new ReplayPlan(shop.nodes(), firstFreeRun(shop, some));
       if (plan.run() > 1) {
         out.println("Found carts from an earlier run; using new carts for run " + plan.run() + ".");

@@ -1,7 +1,7 @@
 package dev.converge.examples.parcels;
 
+import dev.converge.client.ConvergeClient;
 import dev.converge.examples.Await;
-import dev.converge.examples.NodeClient;
 import dev.converge.examples.NodesInJvm;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.ExampleMain;
@@ -9,7 +9,6 @@ import dev.converge.node.lifecycle.StartupException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -38,8 +37,8 @@ public final class Warehouse implements ExampleMain {
 
   private static boolean tell(NodesInJvm nodes, PrintWriter out)
       throws StartupException, InterruptedException {
-    NodeClient one = nodes.clients().get(0);
-    NodeClient two = nodes.clients().get(1);
+    ConvergeClient one = nodes.clients().get(0);
+    ConvergeClient two = nodes.clients().get(1);
     ConvergeNode node = nodes.nodes().get(0);
     say(
         out,
@@ -81,10 +80,9 @@ public final class Warehouse implements ExampleMain {
         carts -> carts.size() >= count);
   }
 
-  static void checkOut(NodeClient node, String cart) {
-    String path = "/v1/entities/cart/" + NodeClient.segment(cart);
-    node.post(path, Map.of("command", "add", "item", "tea", "quantity", 1)).join();
-    node.post(path, Map.of("command", "checkout")).join();
+  static void checkOut(ConvergeClient node, String cart) {
+    node.cart(cart).add("tea", 1).toCompletableFuture().join();
+    node.cart(cart).checkout().toCompletableFuture().join();
   }
 
   private static void say(PrintWriter out, String line) {

@@ -1,9 +1,10 @@
 package dev.converge.examples.plugin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.client.Command;
+import dev.converge.client.ConvergeClient;
+import dev.converge.client.ProblemException;
 import dev.converge.examples.Await;
-import dev.converge.examples.NodeClient;
-import dev.converge.examples.NodeException;
 import dev.converge.examples.NodesInJvm;
 import dev.converge.node.cli.ExampleMain;
 import dev.converge.node.lifecycle.StartupException;
@@ -13,21 +14,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
-import picocli.CommandLine.Command;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** Builds a plug-in, loads it on two nodes, and books one seat on both sides of a partition. */
-@Command(
+@CommandLine.Command(
     name = "plug-in",
     description = "Deploy a custom seat-booking entity type as a plugin jar.",
     mixinStandardHelpOptions = true)
 public final class PlugIn implements ExampleMain {
   private static final Duration LIMIT = Duration.ofSeconds(30);
-  private static final String HALL = "/v1/entities/hall/opera";
+  private static final String HALL = "opera";
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -51,8 +51,8 @@ public final class PlugIn implements ExampleMain {
   }
 
   private static boolean tell(NodesInJvm nodes, PrintWriter out) throws InterruptedException {
-    NodeClient one = nodes.clients().get(0);
-    NodeClient two = nodes.clients().get(1);
+    ConvergeClient one = nodes.clients().get(0);
+    ConvergeClient two = nodes.clients().get(1);
     say(out, "1. node-1: ada books A1. " + book(one, "A1", "ada"));
     Await.until(LIMIT, () -> holder(two, "A1"), "ada"::equals);
     say(out, "   node-2: bob also tries to book A1. " + book(two, "A1", "bob"));
@@ -73,29 +73,31 @@ public final class PlugIn implements ExampleMain {
     return holder(one, "B7").equals("ada") && seats(one).equals(seats(two));
   }
 
-  private static String book(NodeClient node, String seat, String person) {
+  private static String book(ConvergeClient node, String seat, String person) {
+    Command booking = Command.of("book").with("seat", seat).with("person", person);
     try {
-      node.post(HALL, Map.of("command", "book", "seat", seat, "person", person)).join();
+      node.entities("hall").run(HALL, booking).toCompletableFuture().join();
       return "200: booked for " + person + ".";
     } catch (CompletionException e) {
-      if (e.getCause() instanceof NodeException no) {
+      if (e.getCause() instanceof ProblemException no) {
         return no.status() + ": seat " + seat + " is taken.";
       }
       throw e;
     }
   }
 
-  private static JsonNode seats(NodeClient node) {
-    return node.get(HALL).join().at("/state/seats");
+  private static JsonNode seats(ConvergeClient node) {
+    return node.entities("hall").get(HALL).toCompletableFuture().join().state().path("seats");
   }
 
-  private static String holder(NodeClient node, String seat) {
+  private static String holder(ConvergeClient node, String seat) {
     return seats(node).path(seat).asText();
   }
 
-  private static String story(NodeClient node) {
+  private static String story(ConvergeClient node) {
     StringBuilder story = new StringBuilder();
-    for (JsonNode event : node.get(HALL + "/history").join().path("events")) {
+    JsonNode history = node.entities("hall").history(HALL, 0, 100).toCompletableFuture().join();
+    for (JsonNode event : history.path("events")) {
       story
           .append("   ")
           .append(event.at("/dot/replica").asText())

@@ -1,7 +1,8 @@
 package dev.converge.examples.readmodel;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.examples.NodeClient;
+import dev.converge.client.ConvergeClient;
+import dev.converge.client.Entity;
 import java.math.BigDecimal;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -15,11 +16,11 @@ final class Comparison {
   private Comparison() {}
 
   /** Returns one line for each cart whose state or event count differs. */
-  static List<String> differences(CartTables tables, NodeClient node, Collection<String> carts)
+  static List<String> differences(CartTables tables, ConvergeClient node, Collection<String> carts)
       throws SQLException {
     List<String> differences = new ArrayList<>();
     for (String cart : carts) {
-      String entity = shown(node.get("/v1/entities/cart/" + NodeClient.segment(cart)).join());
+      String entity = shown(node.entities("cart").get(cart).toCompletableFuture().join());
       String rows = shown(tables, cart);
       if (!entity.equals(rows)) {
         differences.add(cart + ": the tables have " + rows + ", but the entity has " + entity);
@@ -28,16 +29,13 @@ final class Comparison {
     return differences;
   }
 
-  private static String shown(JsonNode entity) {
+  private static String shown(Entity entity) {
     Map<String, BigDecimal> items = new TreeMap<>();
-    for (Map.Entry<String, JsonNode> item : entity.at("/state/items").properties()) {
+    for (Map.Entry<String, JsonNode> item : entity.state().path("items").properties()) {
       items.put(item.getKey(), item.getValue().decimalValue());
     }
-    long events = 0;
-    for (JsonNode sequence : entity.path("version")) {
-      events += sequence.asLong();
-    }
-    return shown(events, items, entity.at("/state/checkedOut").asBoolean());
+    long events = entity.version().values().stream().mapToLong(Long::longValue).sum();
+    return shown(events, items, entity.state().path("checkedOut").asBoolean());
   }
 
   private static String shown(CartTables tables, String cart) throws SQLException {

@@ -1,10 +1,9 @@
 package dev.converge.examples.readmodel;
 
-import dev.converge.examples.NodeClient;
+import dev.converge.client.ConvergeClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,14 +21,13 @@ public final class Follower {
 
   /** Runs the consumer. */
   public static void main(String[] args) throws Exception {
-    HttpClient http = NodeClient.newHttpClient();
-    List<NodeClient> nodes =
-        Arrays.stream(args).skip(2).map(url -> new NodeClient(URI.create(url), http)).toList();
+    List<URI> nodes = Arrays.stream(args).skip(2).map(URI::create).toList();
     Thread parent = new Thread(Follower::endWithInput, "parent");
     parent.setDaemon(true);
     parent.start();
-    try (CartTables tables = CartTables.open(Path.of(args[0]), args[1])) {
-      Projection projection = new Projection(nodes, tables, Projection.PAGE);
+    try (ConvergeClient client = ConvergeClient.builder().nodes(nodes).build();
+        CartTables tables = CartTables.open(Path.of(args[0]), args[1])) {
+      Projection projection = new Projection(client, tables, Projection.PAGE);
       System.out.println("FOLLOWS");
       while (true) {
         if (!projection.step()) {
@@ -51,7 +49,7 @@ public final class Follower {
   }
 
   /** Starts a consumer process and waits until it is ready. */
-  static Process start(Path database, String from, List<NodeClient> nodes) {
+  static Process start(Path database, String from, List<URI> nodes) {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -63,7 +61,7 @@ public final class Follower {
                 Follower.class.getName(),
                 database.toString(),
                 from));
-    nodes.forEach(node -> command.add(node.url().toString()));
+    nodes.forEach(node -> command.add(node.toString()));
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
     builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));

@@ -1,15 +1,14 @@
 package dev.converge.examples.readmodel;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.examples.NodeClient;
-import dev.converge.examples.NodeException;
+import dev.converge.client.ConvergeClient;
+import dev.converge.client.ProblemException;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.concurrent.CompletionException;
 
 /**
  * Applies final events from the feed to the tables, one page at a time. A cursor is valid on every
- * node, so a failed request is retried on the next node. Not thread-safe.
+ * node, so the client can fail over between pages. Not thread-safe.
  */
 final class Projection {
   /** The number of events per transaction. */
@@ -17,13 +16,12 @@ final class Projection {
 
   private static final int GONE = 410;
 
-  private final List<NodeClient> nodes;
+  private final ConvergeClient client;
   private final CartTables tables;
   private final int pageSize;
-  private int node;
 
-  Projection(List<NodeClient> nodes, CartTables tables, int pageSize) {
-    this.nodes = List.copyOf(nodes);
+  Projection(ConvergeClient client, CartTables tables, int pageSize) {
+    this.client = client;
     this.tables = tables;
     this.pageSize = pageSize;
   }
@@ -31,7 +29,7 @@ final class Projection {
   /**
    * Returns the cursor at the current end of the feed. Events that become final later follow it.
    */
-  static String end(NodeClient node) {
+  static String end(ConvergeClient node) {
     return page(node, "end", 1).path("next").asText();
   }
 
@@ -51,24 +49,18 @@ final class Projection {
   }
 
   private JsonNode next(String from) {
-    for (int tries = 1; ; tries++) {
-      try {
-        return page(nodes.get(node), from, pageSize);
-      } catch (CompletionException e) {
-        if (e.getCause() instanceof NodeException no && no.status() == GONE) {
-          throw new IllegalStateException(
-              "events after the cursor are no longer in the journal; start with a new database", e);
-        }
-        if (tries == nodes.size()) {
-          throw e;
-        }
-        node = (node + 1) % nodes.size();
+    try {
+      return page(client, from, pageSize);
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof ProblemException problem && problem.status() == GONE) {
+        throw new IllegalStateException(
+            "events after the cursor are no longer in the journal; start with a new database", e);
       }
+      throw e;
     }
   }
 
-  private static JsonNode page(NodeClient node, String from, int limit) {
-    return node.get("/v1/feed?type=cart&limit=" + limit + "&from=" + NodeClient.segment(from))
-        .join();
+  private static JsonNode page(ConvergeClient client, String from, int limit) {
+    return client.feedPage("cart", from, limit).toCompletableFuture().join();
   }
 }

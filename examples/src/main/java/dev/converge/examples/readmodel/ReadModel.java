@@ -1,9 +1,9 @@
 package dev.converge.examples.readmodel;
 
+import dev.converge.client.ConvergeClient;
 import dev.converge.examples.Await;
 import dev.converge.examples.ClusterOption;
 import dev.converge.examples.ExampleCluster;
-import dev.converge.examples.NodeClient;
 import dev.converge.examples.NodesInJvm;
 import dev.converge.examples.onlineretail.Basket;
 import dev.converge.node.cli.ExampleMain;
@@ -58,7 +58,7 @@ public final class ReadModel implements ExampleMain {
     PrintWriter out = spec.commandLine().getOut();
     Path folder = Files.createTempDirectory("converge-example-");
     try (ExampleCluster open = cluster.open(out)) {
-      return run(open.nodes(), folder.resolve("carts"), out) ? 0 : 1;
+      return run(open, folder.resolve("carts"), out) ? 0 : 1;
     } catch (CompletionException e) {
       throw new StartupException("The example failed: " + e.getCause(), e);
     } finally {
@@ -66,14 +66,15 @@ public final class ReadModel implements ExampleMain {
     }
   }
 
-  private boolean run(List<NodeClient> nodes, Path database, PrintWriter out)
+  private boolean run(ExampleCluster open, Path database, PrintWriter out)
       throws SQLException, InterruptedException {
+    List<ConvergeClient> nodes = open.clients();
     String from = Projection.end(nodes.get(0));
     List<Basket> all = Basket.read(baskets);
     Sales sales =
         new Sales(nodes, "read-model-" + Long.toString(System.currentTimeMillis(), 36) + "-");
     AtomicInteger commands = new AtomicInteger();
-    Process follower = Follower.start(database, from, nodes);
+    Process follower = Follower.start(database, from, open.urls());
     try {
       say(out, "A consumer (pid " + follower.pid() + ") projects GET /v1/feed into H2.");
       int parts = kills + 1;
@@ -88,7 +89,7 @@ public final class ReadModel implements ExampleMain {
           say(
               out,
               "Killed the consumer after " + commands + " commands to " + nodes.size() + " nodes.");
-          follower = Follower.start(database, from, nodes);
+          follower = Follower.start(database, from, open.urls());
           say(out, "A new consumer (pid " + follower.pid() + ") resumes from the stored cursor.");
         }
         CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new)).join();
@@ -97,14 +98,16 @@ public final class ReadModel implements ExampleMain {
       follower.destroyForcibly().waitFor();
     }
     say(out, "Sent " + commands + " commands. Consuming the remaining events and verifying.");
-    return compare(nodes, database, from, all.stream().map(sales::cart).toList(), out);
+    return compare(open, database, from, all.stream().map(sales::cart).toList(), out);
   }
 
   private static boolean compare(
-      List<NodeClient> nodes, Path database, String from, List<String> carts, PrintWriter out)
+      ExampleCluster open, Path database, String from, List<String> carts, PrintWriter out)
       throws SQLException, InterruptedException {
-    try (CartTables tables = CartTables.open(database, from)) {
-      Projection projection = new Projection(nodes, tables, Projection.PAGE);
+    List<ConvergeClient> nodes = open.clients();
+    try (ConvergeClient client = ConvergeClient.builder().nodes(open.urls()).build();
+        CartTables tables = CartTables.open(database, from)) {
+      Projection projection = new Projection(client, tables, Projection.PAGE);
       List<String> different =
           Await.until(LIMIT, () -> differences(projection, tables, nodes, carts), List::isEmpty);
       different.forEach(line -> say(out, "  " + line));
@@ -128,13 +131,13 @@ public final class ReadModel implements ExampleMain {
 
   /** Consumes the feed to its end, and returns the carts that differ on any node. */
   private static List<String> differences(
-      Projection projection, CartTables tables, List<NodeClient> nodes, List<String> carts) {
+      Projection projection, CartTables tables, List<ConvergeClient> nodes, List<String> carts) {
     try {
       while (projection.step()) {
         // Continue to the end of the feed.
       }
       List<String> all = new ArrayList<>();
-      for (NodeClient node : nodes) {
+      for (ConvergeClient node : nodes) {
         all.addAll(Comparison.differences(tables, node, carts));
         if (!all.isEmpty()) {
           break;

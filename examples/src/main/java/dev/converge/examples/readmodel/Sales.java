@@ -1,11 +1,11 @@
 package dev.converge.examples.readmodel;
 
-import dev.converge.examples.NodeClient;
+import dev.converge.client.CartClient;
+import dev.converge.client.ConvergeClient;
 import dev.converge.examples.onlineretail.Basket;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -14,11 +14,11 @@ import java.util.concurrent.CompletableFuture;
  * carts are checked out.
  */
 final class Sales {
-  private final List<NodeClient> nodes;
+  private final List<ConvergeClient> nodes;
   private final String prefix;
 
   /** Creates a workload whose cart ids start with {@code prefix}. */
-  Sales(List<NodeClient> nodes, String prefix) {
+  Sales(List<ConvergeClient> nodes, String prefix) {
     this.nodes = List.copyOf(nodes);
     this.prefix = prefix;
   }
@@ -38,35 +38,24 @@ final class Sales {
       for (int i = side; i < items.size(); i += 2) {
         String item = items.get(i);
         int at = isShared ? home + side : home;
-        all =
-            all.thenCompose(before -> command(basket, at, add(item, 1 + item.length() % 3)))
-                .thenRun(done);
+        all = all.thenCompose(before -> on(at, basket).add(item, 1 + item.length() % 3)).thenRun(done);
       }
       sides.add(all);
     }
     CompletableFuture<?> all = CompletableFuture.allOf(sides.toArray(CompletableFuture<?>[]::new));
     if (basket.line() % 4 == 0) {
-      Map<String, ?> remove = Map.of("command", "remove", "item", items.get(0));
-      all = all.thenCompose(before -> command(basket, home, remove)).thenRun(done);
+      all = all.thenCompose(before -> on(home, basket).remove(items.get(0))).thenRun(done);
     }
     if (basket.line() % 5 == 0) {
-      Map<String, ?> set =
-          Map.of("command", "setQuantity", "item", items.get(items.size() - 1), "quantity", 7);
-      all = all.thenCompose(before -> command(basket, home + 1, set)).thenRun(done);
+      String last = items.get(items.size() - 1);
+      all = all.thenCompose(before -> on(home + 1, basket).setQuantity(last, 7)).thenRun(done);
     } else if (!isShared && basket.line() % 2 == 0) {
-      Map<String, ?> checkout = Map.of("command", "checkout");
-      all = all.thenCompose(before -> command(basket, home, checkout)).thenRun(done);
+      all = all.thenCompose(before -> on(home, basket).checkout()).thenRun(done);
     }
     return all;
   }
 
-  private static Map<String, ?> add(String item, int quantity) {
-    return Map.of("command", "add", "item", item, "quantity", quantity);
-  }
-
-  private CompletableFuture<?> command(Basket basket, int node, Map<String, ?> command) {
-    return nodes
-        .get(node % nodes.size())
-        .post("/v1/entities/cart/" + NodeClient.segment(cart(basket)), command);
+  private CartClient on(int node, Basket basket) {
+    return nodes.get(node % nodes.size()).cart(cart(basket));
   }
 }

@@ -1,23 +1,25 @@
 package dev.converge.examples.shoppingcart;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.examples.NodeClient;
-import dev.converge.examples.NodeException;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.client.ConvergeClient;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /** Accesses one {@code orset} key through one node, and partitions that node. Thread-safe. */
 final class SharedSet {
-  private final NodeClient node;
+  private final ConvergeClient node;
+  private final String key;
   private final String name;
-  private final String path;
 
-  SharedSet(NodeClient node, String key) {
+  SharedSet(ConvergeClient node, String key) {
     this.node = node;
-    this.path = "/v1/data/" + NodeClient.segment(key);
-    this.name = node.get("/v1/cluster").join().path("self").asText();
+    this.key = key;
+    this.name = node.cluster().toCompletableFuture().join().path("self").asText();
   }
 
   /** Returns the node's name. */
@@ -26,15 +28,11 @@ final class SharedSet {
   }
 
   void add(String element) {
-    change("add", element);
+    node.store().add(key, element).toCompletableFuture().join();
   }
 
   void remove(String element) {
-    change("remove", element);
-  }
-
-  private void change(String operation, String element) {
-    node.post(path, Map.of("type", "orset", "op", operation, "element", element)).join();
+    node.store().remove(key, element).toCompletableFuture().join();
   }
 
   /**
@@ -43,36 +41,42 @@ final class SharedSet {
    */
   List<String> elements() {
     List<String> elements = new ArrayList<>();
-    for (JsonNode element : read().path("value")) {
-      elements.add(element.asText());
-    }
+    node.store()
+        .get(key)
+        .toCompletableFuture()
+        .join()
+        .ifPresent(set -> set.value().forEach(element -> elements.add(element.asText())));
     return elements;
   }
 
-  private JsonNode read() {
-    return node.get(path)
-        .exceptionally(
-            failure -> {
-              Throwable cause =
-                  failure instanceof CompletionException ? failure.getCause() : failure;
-              if (cause instanceof NodeException e && e.status() == 404) {
-                return com.fasterxml.jackson.databind.node.MissingNode.getInstance();
-              }
-              throw new CompletionException(cause);
-            })
-        .join();
+  void forget() {
+    node.store().delete(key).toCompletableFuture().join();
   }
 
   /** Partitions the node from {@code others}, in both directions. */
   void cutFrom(List<String> others) {
-    node.post("/v1/faults/partition", Map.of("from", others)).join();
+    ObjectNode body = JsonNodeFactory.instance.objectNode();
+    ArrayNode from = body.putArray("from");
+    others.forEach(from::add);
+    fault("POST", "/v1/faults/partition", body);
   }
 
   void heal() {
-    node.delete("/v1/faults").join();
+    fault("DELETE", "/v1/faults", null);
   }
 
-  void forget() {
-    node.delete(path).join();
+  /** Fault injection is for tests and demos, so the client has no typed method for it. */
+  private void fault(String method, String path, @Nullable JsonNode body) {
+    node.send(method, path, body, BodyHandlers.ofString())
+        .thenAccept(
+            response -> {
+              if (response.statusCode() / 100 != 2) {
+                throw new IllegalStateException(
+                    "%s %s: %d %s"
+                        .formatted(method, response.uri(), response.statusCode(), response.body()));
+              }
+            })
+        .toCompletableFuture()
+        .join();
   }
 }

@@ -35,12 +35,12 @@ public final class ShoppingCartOrset implements ExampleMain {
   public Integer call() throws StartupException, InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
     try (ExampleCluster open = cluster.open(out)) {
-      if (open.nodes().size() < 3) {
+      if (open.clients().size() < 3) {
         throw new StartupException("This example requires three nodes. Specify --url three times.");
       }
       String key = "example-cart-" + Long.toString(System.currentTimeMillis(), 36);
       List<SharedSet> nodes =
-          open.nodes().subList(0, 3).stream().map(node -> new SharedSet(node, key)).toList();
+          open.clients().subList(0, 3).stream().map(node -> new SharedSet(node, key)).toList();
       return new Story(nodes, Duration.ofSeconds(timeout), out).tell() ? 0 : 1;
     } catch (CompletionException e) {
       throw new StartupException("The example failed: " + e.getCause(), e);

@@ -2,8 +2,8 @@ package dev.converge.examples.takeover;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.client.ConvergeClient;
 import dev.converge.examples.JsonEvents;
-import dev.converge.examples.NodeClient;
 import dev.converge.examples.NodesInJvm;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.RestartingNode;
@@ -108,9 +108,7 @@ public final class TakeOver implements ExampleMain {
 
   private static boolean goOn(NodeConfig config, PrintWriter out) throws StartupException {
     ConvergeNode node = ConvergeNode.start(config, ConfigFactory.empty());
-    try {
-      NodeClient client =
-          new NodeClient(URI.create("http://" + config.http()), NodeClient.newHttpClient());
+    try (ConvergeClient client = ConvergeClient.of(URI.create("http://" + config.http()))) {
       say(
           out,
           "3. A node starts on the migrated data. It has the same carts, each with its history:");
@@ -119,8 +117,8 @@ public final class TakeOver implements ExampleMain {
       found.forEach((cart, events) -> say(out, "   " + cart + ": " + events));
 
       say(out, "4. Ada adds another item, now through the node's HTTP API:");
-      client.post(path("ada"), Map.of("command", "add", "item", "bread", "quantity", 1)).join();
-      JsonNode items = client.get(path("ada")).join().at("/state/items");
+      client.cart("ada").add("bread", 1).toCompletableFuture().join();
+      JsonNode items = client.entities("cart").get("ada").toCompletableFuture().join().state().path("items");
       say(out, "   " + items);
       return found.equals(SALES) && items.path("bread").asInt() == 1 && items.size() == 2;
     } finally {
@@ -128,17 +126,14 @@ public final class TakeOver implements ExampleMain {
     }
   }
 
-  private static List<OldCart.Event> history(NodeClient node, String cart) {
+  private static List<OldCart.Event> history(ConvergeClient node, String cart) {
     JsonEvents<OldCart.Event> json = new JsonEvents<>(OldCart.Event.class);
     List<OldCart.Event> events = new ArrayList<>();
-    for (JsonNode event : node.get(path(cart) + "/history").join().path("events")) {
+    JsonNode history = node.entities("cart").history(cart, 0, 100).toCompletableFuture().join();
+    for (JsonNode event : history.path("events")) {
       events.add(json.read(event.path("event").toString()));
     }
     return events;
-  }
-
-  private static String path(String cart) {
-    return "/v1/entities/cart/" + cart;
   }
 
   private static void say(PrintWriter out, String line) {

@@ -4,22 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.examples.Await;
-import dev.converge.examples.NodeClient;
-import dev.converge.examples.NodeException;
+import dev.converge.client.Command;
+import dev.converge.client.ConvergeClient;
+import dev.converge.client.Entity;
+import dev.converge.client.ProblemException;
 import dev.converge.examples.NodesInJvm;
 import dev.converge.examples.Run;
+import dev.converge.node.json.Json;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -28,8 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the {@code examples/plugin} jar on two nodes in this JVM. */
 class PlugInTest {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
-
   @TempDir private Path folder;
 
   @Test
@@ -54,35 +54,36 @@ class PlugInTest {
     Files.write(plugins.resolve("cut-off.jar"), Arrays.copyOf(whole, whole.length / 2));
 
     try (NodesInJvm nodes = NodesInJvm.start(1, List.of(), plugins)) {
-      NodeClient node = nodes.clients().get(0);
-      JsonNode hall =
-          node.post("/v1/entities/hall/h", Map.of("command", "book", "seat", "A1", "person", "ada"))
-              .join();
-      assertThat(hall.at("/state/seats/A1").asText()).isEqualTo("ada");
-      JsonNode type = node.get("/v1/types/hall").join();
+      ConvergeClient node = nodes.clients().get(0);
+      Command book = Command.of("book").with("seat", "A1").with("person", "ada");
+      Entity hall = node.entities("hall").run("h", book).toCompletableFuture().join();
+      assertThat(hall.state().at("/seats/A1").asText()).isEqualTo("ada");
+      JsonNode type = get(node, "/v1/types/hall");
       assertThat(type.at("/commands/book/required"))
           .hasToString("[\"command\",\"person\",\"seat\"]");
       assertThat(type.at("/state/properties/seats/type").asText()).isEqualTo("object");
-      assertThat(node.get("/v1/openapi.json").join().at("/paths").has("/v1/entities/hall/{id}"))
+      assertThat(get(node, "/v1/openapi.json").at("/paths").has("/v1/entities/hall/{id}"))
           .isTrue();
-      assertThat(node.get("/health/live").join().path("status").asText()).isEqualTo("live");
+      assertThat(get(node, "/health/live").path("status").asText()).isEqualTo("live");
     }
     Files.write(plugins.resolve("seats.jar"), new byte[] {1, 2, 3});
     try (NodesInJvm nodes = NodesInJvm.start(1, List.of(), plugins)) {
-      NodeClient node = nodes.clients().get(0);
-      assertThatThrownBy(() -> node.get("/v1/entities/hall/h").join())
+      ConvergeClient node = nodes.clients().get(0);
+      assertThatThrownBy(() -> node.entities("hall").get("h").toCompletableFuture().join())
           .cause()
-          .isInstanceOfSatisfying(NodeException.class, no -> assertThat(no.status()).isEqualTo(404))
+          .isInstanceOfSatisfying(ProblemException.class, no -> assertThat(no.status()).isEqualTo(404))
           .hasMessageContaining(
               "entity type 'hall' not found; available types: [cart, converge.telemetry, counter, list, text, value]");
-      node.post("/v1/entities/counter/c", Map.of("command", "increment")).join();
-      assertThat(
-              Await.until(
-                  LIMIT,
-                  () -> node.get("/v1/entities/counter/c").join().at("/state/value").asInt(),
-                  value -> value == 1))
-          .isEqualTo(1);
+      node.counter("c").increment(1).toCompletableFuture().join();
+      assertThat(node.counter("c").get().toCompletableFuture().join().intValue()).isEqualTo(1);
     }
+  }
+
+  private static JsonNode get(ConvergeClient node, String path) {
+    HttpResponse<byte[]> response =
+        node.send("GET", path, null, BodyHandlers.ofByteArray()).toCompletableFuture().join();
+    assertThat(response.statusCode()).as(path).isEqualTo(200);
+    return Json.read(response.body());
   }
 
   /** The plug-in is a standalone project, so this module's build does not run its tests. */

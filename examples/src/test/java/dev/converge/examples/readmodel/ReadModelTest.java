@@ -2,11 +2,13 @@ package dev.converge.examples.readmodel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.client.CartClient;
+import dev.converge.client.ConvergeClient;
 import dev.converge.examples.Await;
-import dev.converge.examples.NodeClient;
 import dev.converge.examples.NodesInJvm;
 import dev.converge.examples.Run;
 import dev.converge.examples.onlineretail.Basket;
+import dev.converge.node.ConvergeNode;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -27,6 +30,7 @@ class ReadModelTest {
   private static final long SEED = 20261121;
 
   private static NodesInJvm cluster;
+  private static ConvergeClient client;
 
   /** Simulates a crash of the consumer process. */
   private static final class Killed extends RuntimeException {
@@ -36,12 +40,16 @@ class ReadModelTest {
   @BeforeAll
   static void start() throws Exception {
     cluster = NodesInJvm.start(2, List.of());
-    // The client retries until the nodes are ready.
-    cluster.clients().forEach(node -> node.get("/health/ready").join());
+    client = ConvergeClient.builder().nodes(cluster.urls()).build();
+    for (ConvergeNode node : cluster.nodes()) {
+      boolean isReady = Await.until(LIMIT, node::isReady, ready -> ready);
+      assertThat(isReady).isTrue();
+    }
   }
 
   @AfterAll
   static void stop() {
+    client.close();
     cluster.close();
   }
 
@@ -74,7 +82,7 @@ class ReadModelTest {
         continue;
       }
       try {
-        Projection projection = new Projection(cluster.clients(), tables, 1 + random.nextInt(10));
+        Projection projection = new Projection(client, tables, 1 + random.nextInt(10));
         while (projection.step()) {
           // Continue to the end of the feed.
         }
@@ -94,7 +102,7 @@ class ReadModelTest {
   private static List<String> differences(CartTables tables, List<String> carts)
       throws SQLException {
     List<String> all = new ArrayList<>();
-    for (NodeClient node : cluster.clients()) {
+    for (ConvergeClient node : cluster.clients()) {
       all.addAll(Comparison.differences(tables, node, carts));
     }
     return all;
@@ -113,38 +121,34 @@ class ReadModelTest {
 
   /** Writes concurrent quantity updates, a removal concurrent with an addition, and a checkout. */
   private static void writeOnBothSidesOfACut(String cart) throws InterruptedException {
-    String path = "/v1/entities/cart/" + cart;
-    NodeClient one = cluster.clients().get(0);
-    NodeClient two = cluster.clients().get(1);
-    one.post(path, add("tea", 2)).join();
-    one.post(path, add("milk", 1)).join();
-    Await.until(LIMIT, () -> two.get(path).join(), got -> got.at("/state/items").size() == 2);
+    ConvergeClient first = cluster.clients().get(0);
+    CartClient one = first.cart(cart);
+    CartClient two = cluster.clients().get(1).cart(cart);
+    join(one.add("tea", 2));
+    join(one.add("milk", 1));
+    Await.until(LIMIT, () -> join(two.get()), got -> got.items().size() == 2);
     cluster.nodes().get(1).faults().cut(Set.of("node-1"));
-    one.post(path, add("tea", 5)).join();
-    one.post(path, set("milk", 3)).join();
-    one.post(path, Map.of("command", "checkout")).join();
-    two.post(path, Map.of("command", "remove", "item", "tea")).join();
-    two.post(path, set("milk", 4)).join();
+    join(one.add("tea", 5));
+    join(one.setQuantity("milk", 3));
+    join(one.checkout());
+    join(two.remove("tea"));
+    join(two.setQuantity("milk", 4));
     cluster.nodes().get(1).faults().heal();
     Await.until(
         LIMIT,
-        () -> one.get(path).join(),
-        got -> got.at("/version/node-2").asInt() == 2 && got.at("/version/node-1").asInt() == 5);
-    assertThat(one.get("/v1/conflicts").join().toString()).contains(cart);
+        () -> join(first.entities("cart").get(cart)).version(),
+        Map.of("node-1", 5L, "node-2", 2L)::equals);
+    assertThat(join(first.conflicts()).toString()).contains(cart);
   }
 
-  private static Map<String, ?> add(String item, int quantity) {
-    return Map.of("command", "add", "item", item, "quantity", quantity);
-  }
-
-  private static Map<String, ?> set(String item, int quantity) {
-    return Map.of("command", "setQuantity", "item", item, "quantity", quantity);
+  private static <T> T join(CompletionStage<T> call) {
+    return call.toCompletableFuture().join();
   }
 
   @Test
   void theExampleKillsAProcessAndFindsNoDifference() {
     List<String> options = new ArrayList<>(List.of("--baskets", "10", "--kills", "1"));
-    cluster.clients().forEach(node -> options.addAll(List.of("--url", node.url().toString())));
+    cluster.urls().forEach(url -> options.addAll(List.of("--url", url.toString())));
     Run run = Run.of(new ReadModel(), options.toArray(new String[0]));
 
     assertThat(run.lines())
@@ -160,14 +164,14 @@ class ReadModelTest {
     String from = Projection.end(cluster.clients().get(0));
     write(1, "second-");
     try (CartTables tables = CartTables.open(folder.resolve("carts"), from)) {
-      Projection projection = new Projection(cluster.clients(), tables, 1_000);
+      Projection projection = new Projection(client, tables, 1_000);
       Await.until(LIMIT, () -> moved(projection, tables), cursor -> !cursor.equals(from));
 
       assertThat(
               org.assertj.core.api.Assertions.catchThrowable(
                   () ->
                       tables.take(
-                          from, cluster.clients().get(0).get("/v1/feed?from=" + from).join())))
+                          from, join(client.feedPage("", from, 1_000)))))
           .hasMessageContaining("another consumer is writing");
     }
   }
