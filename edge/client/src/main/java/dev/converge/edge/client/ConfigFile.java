@@ -1,5 +1,8 @@
 package dev.converge.edge.client;
 
+import static dev.converge.edge.client.shell.ConfigReader.number;
+import static dev.converge.edge.client.shell.ConfigReader.part;
+import static dev.converge.edge.client.shell.ConfigReader.time;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,12 +11,11 @@ import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.edge.client.crypto.Keyring;
+import dev.converge.edge.client.shell.ConfigReader;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
-import dev.converge.node.json.Json;
 import java.io.File;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,22 +24,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.crypto.SecretKey;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** {@link EdgeConfig} as JSON. Everything has a usual value, and what is not known is an error. */
 final class ConfigFile {
-  private static final Pattern TIME = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
-  private static final Map<String, Duration> UNITS =
-      Map.of(
-          "ms", Duration.ofMillis(1),
-          "s", Duration.ofSeconds(1),
-          "m", Duration.ofMinutes(1),
-          "h", Duration.ofHours(1),
-          "d", Duration.ofDays(1));
   private static final Set<String> READY_MADE = Set.of("cart", "counter");
 
   /** Nodes may declare document types of these names, so only the file can say which is meant. */
@@ -48,17 +40,10 @@ final class ConfigFile {
   private ConfigFile() {}
 
   static EdgeConfig read(File file) {
-    try {
-      return read(Json.read(Files.readAllBytes(file.toPath())), file.getAbsoluteFile());
-    } catch (IOException e) {
-      throw new IllegalArgumentException("cannot read " + file + ": " + e.getMessage(), e);
-    } catch (BadInputException | IllegalArgumentException e) {
-      throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
-    }
+    return ConfigReader.read(file, all -> read(all, file.getAbsoluteFile()));
   }
 
-  private static EdgeConfig read(JsonNode json, File file) {
-    Fields all = Fields.of("the configuration", json);
+  private static EdgeConfig read(Fields all, File file) {
     Fields storage = part(all, "storage");
     Fields transport = part(all, "transport");
     String folder = storage.has("folder") ? storage.text("folder") : "device";
@@ -144,10 +129,6 @@ final class ConfigFile {
     return ConfiguredPath.resolve(file.getParentFile(), path);
   }
 
-  private static Fields part(Fields all, String name) {
-    return Fields.of("'" + name + "'", all.has(name) ? all.any(name) : Json.object());
-  }
-
   private static Settings settings(Fields storage, Fields transport) {
     Settings usual = Settings.DEFAULT;
     Fields backoff = part(transport, "backoff");
@@ -195,32 +176,5 @@ final class ConfigFile {
             type.flag("coalesce", false) ? Coalescer.readyMade() : null);
     type.end();
     return config.read(name, read).write(name, write);
-  }
-
-  private static int number(Fields fields, String field, int usual) {
-    BigInteger number = fields.positive(field, BigInteger.valueOf(usual));
-    if (number.bitLength() >= Integer.SIZE) {
-      throw new BadInputException("'" + field + "' is too large: " + number, field);
-    }
-    return number.intValue();
-  }
-
-  private static long time(Fields fields, String field, long usual) {
-    if (!fields.has(field)) {
-      return usual;
-    }
-    String text = fields.text(field);
-    Matcher time = TIME.matcher(text);
-    if (!time.matches()) {
-      throw new BadInputException(
-          "'"
-              + field
-              + "' must be a duration such as 250ms, 30s, 5m, 2h or 1d, but was '"
-              + text
-              + "'",
-          field);
-    }
-    Duration unit = UNITS.getOrDefault(time.group(2), Duration.ZERO);
-    return unit.multipliedBy(Long.parseLong(time.group(1))).toMillis();
   }
 }

@@ -1,15 +1,12 @@
 package dev.converge.edge.client.telemetry;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.node.json.BadInputException;
+import static dev.converge.edge.client.shell.ConfigReader.amount;
+
+import dev.converge.edge.client.shell.ConfigReader;
 import dev.converge.node.json.Fields;
-import dev.converge.node.json.Json;
 import dev.converge.telemetry.ReadingSchemas;
 import dev.converge.telemetry.Segment;
 import java.io.File;
-import java.io.IOException;
-import java.math.BigInteger;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -67,30 +64,20 @@ public record TelemetryOptions(
    * @throws IllegalArgumentException if the file cannot be read or is invalid
    */
   public static TelemetryOptions read(File file) {
-    try {
-      JsonNode section = Json.read(Files.readAllBytes(file.toPath())).get("telemetry");
-      Fields fields = Fields.of("'telemetry'", section == null ? Json.object() : section);
-      TelemetryOptions options =
-          DEFAULT
-              .segmentAge(
-                  Duration.ofMillis(number(fields, "segmentAgeMs", DEFAULT.segmentAge.toMillis())))
-              .snapshotInterval(
-                  Duration.ofMillis(
-                      number(fields, "snapshotIntervalMs", DEFAULT.snapshotInterval.toMillis())))
-              .retention(
-                  Duration.ofDays(number(fields, "retentionDays", DEFAULT.retention.toDays())),
-                  number(fields, "maxBytes", DEFAULT.maxBytes));
-      fields.end();
-      return options;
-    } catch (IOException | BadInputException | IllegalArgumentException | ArithmeticException e) {
-      throw new IllegalArgumentException("cannot read " + file + ": " + e.getMessage(), e);
-    }
+    return ConfigReader.read(file, all -> of(ConfigReader.part(all, "telemetry")));
   }
 
-  private static long number(Fields fields, String name, long ifAbsent) {
-    return fields.has(name)
-        ? fields.notNegative(name).min(BigInteger.valueOf(Long.MAX_VALUE)).longValue()
-        : ifAbsent;
+  private static TelemetryOptions of(Fields section) {
+    long ageMillis = amount(section, "segmentAgeMs", DEFAULT.segmentAge.toMillis());
+    long intervalMillis =
+        amount(section, "snapshotIntervalMs", DEFAULT.snapshotInterval.toMillis());
+    long days = amount(section, "retentionDays", DEFAULT.retention.toDays());
+    long bytes = amount(section, "maxBytes", DEFAULT.maxBytes);
+    section.end();
+    return DEFAULT
+        .segmentAge(Duration.ofMillis(ageMillis))
+        .snapshotInterval(Duration.ofMillis(intervalMillis))
+        .retention(Duration.ofDays(days), bytes);
   }
 
   /** Returns a copy with the time after which a segment is sealed even if it is not full. */
