@@ -39,9 +39,10 @@
     <!-- Fixed, so that the same sources give the same jars. -->
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- Tests with this tag run with -Pfull alone. -->
-    <long.forms>full</long.forms>
-    <!-- With it, tests of random histories play all their seeds instead of the first ones. -->
+    <!-- The first test tier; the profiles selected-tests, ci and full widen it. See CONTRIBUTING.md. -->
+    <tests.excluded>integration,full</tests.excluded>
+    <!-- Randomized tests run a prefix of their seeds when tests.quick is set, and more seeds when tests.full is. -->
+    <tests.quick>true</tests.quick>
     <tests.full>false</tests.full>
     <!-- For test JVMs that start nodes and wait for them: the second compiler costs them more than it gives. -->
     <waiting.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</waiting.jvm>
@@ -493,9 +494,12 @@
           <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
-          <excludedGroups>${long.forms}</excludedGroups>
+          <excludedGroups>${tests.excluded}</excludedGroups>
           <systemPropertyVariables>
+            <tests.quick>${tests.quick}</tests.quick>
             <tests.full>${tests.full}</tests.full>
+            <!-- Our rules compare names only, so ArchUnit need not import the JDK and the libraries. -->
+            <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
           </systemPropertyVariables>
           <includes>
             <include>**/*Test.java</include>
@@ -538,10 +542,30 @@
   </build>
 
   <profiles>
+    <!-- If several of the next three are active, the last one decides. -->
+    <profile>
+      <!-- A test that is named with -Dtest runs whatever its tier. -->
+      <id>selected-tests</id>
+      <activation>
+        <property><name>test</name></property>
+      </activation>
+      <properties>
+        <tests.excluded>none</tests.excluded>
+        <tests.quick>false</tests.quick>
+      </properties>
+    </profile>
+    <profile>
+      <id>ci</id>
+      <properties>
+        <tests.excluded>full</tests.excluded>
+        <tests.quick>false</tests.quick>
+      </properties>
+    </profile>
     <profile>
       <id>full</id>
       <properties>
-        <long.forms>none</long.forms>
+        <tests.excluded>none</tests.excluded>
+        <tests.quick>false</tests.quick>
         <waiting.jvm/>
         <tests.full>true</tests.full>
       </properties>

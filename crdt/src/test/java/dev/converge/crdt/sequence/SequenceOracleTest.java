@@ -17,7 +17,9 @@ class SequenceOracleTest {
   void crowdedText() {
     // As many histories as it takes to tell FugueMax from Fugue.
     Oracle.agrees(
-        Integer.getInteger("converge.cases", Property.FULL_CASES),
+        Boolean.getBoolean("tests.quick")
+            ? Property.cases()
+            : Integer.getInteger("converge.cases", Property.FULL_CASES),
         Edits.crowdedText(),
         Text::toString,
         new FugueMaxSpecification(true));

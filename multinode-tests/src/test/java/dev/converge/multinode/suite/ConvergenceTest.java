@@ -71,6 +71,22 @@ class ConvergenceTest extends Scenario {
     }
   }
 
+  @Test
+  void aMajorityReadAtAnyNodeSeesTheMajorityWritesOfAllNodes() {
+    group.runOnAll(
+        node -> {
+          JsonHttp own = own(node);
+          Map<String, ?> increment = Map.of("type", "gcounter", "op", "increment", "by", 1);
+          for (int round = 1; round <= 5; round++) {
+            own.post("/v1/data/lockstep?write=majority", increment).expectSuccess();
+            node.barrier("written in round " + round);
+            JsonNode read = own.get("/v1/data/lockstep?read=majority").expectSuccess().body();
+            assertThat(read.path("value").asInt()).isEqualTo(round * node.names().size());
+            node.barrier("read in round " + round);
+          }
+        });
+  }
+
   private void batch(int node, List<Map<String, ?>> operations) {
     for (int from = 0; from < operations.size(); from += BATCH) {
       List<Map<String, ?>> part =

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
  * start again from what they stored, and events come that had not seen what has gone.
  */
 class ReleaseTest {
-  private static final int RUNS = 300;
+  private static final int RUNS = Boolean.getBoolean("tests.quick") ? 60 : 300;
   private static final VersionVector NO_FLOOR = VersionVector.empty();
 
   private static <S> void check(EntityModel<S, Note> model, int part, int maxSize) {

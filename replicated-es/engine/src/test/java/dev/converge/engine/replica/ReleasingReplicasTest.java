@@ -18,18 +18,22 @@ import org.junit.jupiter.api.Test;
 class ReleasingReplicasTest {
   private static final int RUNS = 80;
 
-  private static <S> ReleasingCluster.Counts check(EntityModel<S, Note> model) {
+  private static <S> void check(EntityModel<S, Note> model) {
+    check(model, Boolean.getBoolean("tests.quick") ? RUNS / 5 : RUNS);
+  }
+
+  private static <S> ReleasingCluster.Counts check(EntityModel<S, Note> model, int runs) {
     ReleasingCluster.Counts counts = new ReleasingCluster.Counts();
     Seeds.check(
         ReleasingReplicasTest.class,
-        RUNS,
+        runs,
         seed -> new ReleasingCluster<>(model, new Random(seed), counts).run());
     return counts;
   }
 
   @Test
   void aReplicaThatLetsGoDecidesAsOneThatKeepsAll() {
-    ReleasingCluster.Counts counts = check(Models.append(Models.capricious(false)));
+    ReleasingCluster.Counts counts = check(Models.append(Models.capricious(false)), RUNS);
     System.out.println("released " + counts);
     if (Long.getLong("converge.seed") == null) {
       assertThat(counts.released).isPositive();

@@ -96,7 +96,8 @@ class FinalOrderTest {
   @Test
   void anyPagesAnyRestartsAndAnyGrowthGiveEachEventOnceInTheOneOrder() {
     Long one = Long.getLong("converge.seed");
-    for (long seed = one == null ? 1 : one; seed <= (one == null ? 400 : one); seed++) {
+    long seeds = Boolean.getBoolean("tests.quick") ? 80 : 400;
+    for (long seed = one == null ? 1 : one; seed <= (one == null ? seeds : one); seed++) {
       Random random = new Random(seed);
       Logs logs = new Logs();
       List<FeedPlace> given = new ArrayList<>();

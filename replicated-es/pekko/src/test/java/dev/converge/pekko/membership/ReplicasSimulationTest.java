@@ -48,7 +48,7 @@ class ReplicasSimulationTest {
     int acknowledged = 0;
     int powerLosses = 0;
     Long one = Long.getLong("converge.seed");
-    long seeds = Long.getLong("converge.seeds", 25);
+    long seeds = Long.getLong("converge.seeds", Boolean.getBoolean("tests.quick") ? 8 : 25);
     for (long seed = one == null ? 1 : one; seed <= (one == null ? seeds : one); seed++) {
       SimBooks books = new SimRun(seed, SimFault.NONE).run();
       retirements += books.retirements;
