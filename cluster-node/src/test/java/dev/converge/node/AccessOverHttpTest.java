@@ -57,6 +57,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -65,6 +66,7 @@ import org.slf4j.LoggerFactory;
  * Every route of a whole node, as its own description lists them, held to who asks. A route that is
  * added later is in here by itself.
  */
+@Tag("integration")
 class AccessOverHttpTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 

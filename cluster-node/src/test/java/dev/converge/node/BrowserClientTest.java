@@ -26,11 +26,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the tests of {@code edge/js}: on Node.js, and the client and its page in Chromium. */
+@Tag("integration")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class BrowserClientTest {
   @TempDir private Path folder;

@@ -12,10 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The warnings about a node's configuration, in a browser. */
+@Tag("integration")
 class ConsoleWarningsTest {
   @Test
   void theHealthPageWarnsWhileJwtsNeedNoScopes(@TempDir Path folder) throws Exception {

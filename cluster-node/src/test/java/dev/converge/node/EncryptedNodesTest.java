@@ -46,10 +46,12 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes that encrypt all that they say, and who gets in. */
+@Tag("integration")
 class EncryptedNodesTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String TOPOLOGY = "/v1/internal/topology";

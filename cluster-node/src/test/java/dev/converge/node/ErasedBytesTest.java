@@ -19,10 +19,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Searches the files of running nodes for what was erased or deleted. */
+@Tag("integration")
 class ErasedBytesTest {
   private static final String ERASED = "erased-jane@example.org";
   private static final String DELETED = "deleted-joe@example.org";

@@ -32,10 +32,12 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Small requests to a real node whose responses would be very large. */
+@Tag("integration")
 class ExpensiveRequestsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final HttpClient HTTP =

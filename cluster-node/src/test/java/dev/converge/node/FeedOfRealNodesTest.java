@@ -30,10 +30,12 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The feed over HTTP, with real replication and real housekeeping. */
+@Tag("integration")
 class FeedOfRealNodesTest {
   record Tick(int times) {}
 

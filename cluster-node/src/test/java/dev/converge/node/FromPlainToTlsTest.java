@@ -22,10 +22,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that are restarted with TLS one after the other, and written to all the time. */
+@Tag("integration")
 class FromPlainToTlsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Key<dev.converge.crdt.CausalPNCounter> KEY =

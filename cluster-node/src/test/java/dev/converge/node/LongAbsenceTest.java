@@ -30,10 +30,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Devices come back after every event that they had seen or missed has left the journal. */
+@Tag("integration")
 class LongAbsenceTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -19,6 +19,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * add tea, change the price and delete the note. All settings are the defaults; the browser client
  * takes part where Chromium is installed.
  */
+@Tag("integration")
 class OfflineHorizonTest {
   private static final List<String> TYPES = List.of("cart", "contract", "note");
 

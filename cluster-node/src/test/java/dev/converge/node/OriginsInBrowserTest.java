@@ -21,10 +21,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a browser lets pages of other origins do with a node, where one is installed. */
+@Tag("integration")
 class OriginsInBrowserTest {
   /** Tries each door, and shows what came of it. */
   private static final String PAGE =

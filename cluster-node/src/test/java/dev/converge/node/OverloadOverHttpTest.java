@@ -34,10 +34,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real node whose command handlers block every thread that entities have. */
+@Tag("integration")
 class OverloadOverHttpTest {
   private static final Duration LIMIT = Duration.ofSeconds(40);
   private static final HttpClient HTTP =

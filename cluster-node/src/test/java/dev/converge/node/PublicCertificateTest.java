@@ -38,10 +38,12 @@ import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes with certificates as public CAs issue them: for servers only. */
+@Tag("integration")
 class PublicCertificateTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int PORT = FreePorts.row(6, new Random());

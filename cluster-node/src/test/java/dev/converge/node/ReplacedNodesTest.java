@@ -11,10 +11,12 @@ import dev.converge.node.lifecycle.TestClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The offline horizon in a cluster whose nodes are all replaced within it. */
+@Tag("integration")
 class ReplacedNodesTest {
   private static final JsonNode ADD = json("{'command':'add','item':'tea'}");
 

@@ -15,10 +15,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Rights to bounded counters while real nodes restart, are retired, and come back. */
+@Tag("integration")
 class RetiredRightsTest {
   private static final String TAKE_OVER = "'op':'take-over','from':'node-3'";
 

@@ -25,10 +25,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Handlers and resolvers see the revision that wrote an event, wherever it is folded. */
+@Tag("integration")
 class RevisionInEventsTest {
   record Paid(long cents) {}
 

@@ -27,10 +27,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes are restarted, one after the other, and clients behind a balancer notice nothing. */
+@Tag("integration")
 class RollingRestartTest {
   private static final int CLIENTS = 3;
   private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -27,10 +27,12 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Signing in with a browser, at a node that asks who one is. */
+@Tag("integration")
 class SignInTest {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 

@@ -31,10 +31,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A device that goes from one gateway to another, some of them cut off. */
+@Tag("integration")
 class SyncOverThreeNodesTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -25,12 +25,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Good, bad and malformed tokens over each transport, with the logs at their most verbose. */
+@Tag("integration")
 class TokensInLogsTest {
   /** Takes what a program would log of the errors that it gets. */
   private static final Logger PROGRAM = LoggerFactory.getLogger(TokensInLogsTest.class);

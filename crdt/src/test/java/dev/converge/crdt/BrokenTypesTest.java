@@ -23,9 +23,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Types that are wrong in the ways that tempt: the suites must report each of them. */
+@Tag("integration")
 class BrokenTypesTest {
   private static Op op(Kind kind, Rng rng) {
     return new Op(kind, rng.letter(), rng.letter(), BigInteger.valueOf(1 + rng.below(9)));

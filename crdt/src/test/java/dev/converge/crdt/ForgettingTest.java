@@ -16,6 +16,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -167,6 +168,7 @@ class ForgettingTest {
   }
 
   @Test
+  @Tag("integration")
   void forgettingWhateverIsSeenHereIsReported() {
     assertThatThrownBy(
             () ->

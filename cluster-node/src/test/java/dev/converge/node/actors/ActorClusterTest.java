@@ -21,9 +21,11 @@ import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three parts of an actor cluster in this JVM, which ask each other without a network. */
+@Tag("integration")
 class ActorClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Config SETTINGS =

@@ -39,12 +39,14 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A backup's bytes: whole, damaged, cut off, of the first form, and in each database. */
+@Tag("integration")
 class BackupFileTest {
   private static final ReplicaId B = new ReplicaId("node-2", 5);
   private static final ReplicaId C = new ReplicaId("node-3", 6);

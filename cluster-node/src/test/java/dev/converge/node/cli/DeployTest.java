@@ -33,11 +33,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** A rolling deploy of a fixed handler on two real nodes, as an operator sees it. */
+@Tag("integration")
 class DeployTest {
   record Paid(long cents) {}
 

@@ -15,12 +15,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher and its nodes as real processes, with fake nodes inside. */
+@Tag("integration")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs setsid")
 class LocalCommandProcessTest {
   @TempDir Path folder;

@@ -27,11 +27,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** A probe of two nodes, which at times do not hear each other. */
+@Tag("integration")
 class ProbeCommandTest {
   @TempDir private static Path folder;
   private static final List<ConvergeNode> NODES = new ArrayList<>();

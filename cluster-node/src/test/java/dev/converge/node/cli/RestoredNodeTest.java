@@ -40,11 +40,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** From a node that is written to, by a file, to nodes on other databases. */
+@Tag("integration")
 class RestoredNodeTest {
   private static final int WRITERS = 4;
   private static final int COUNTERS = 7;

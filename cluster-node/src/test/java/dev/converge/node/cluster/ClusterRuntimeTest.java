@@ -23,9 +23,11 @@ import org.apache.pekko.actor.Terminated;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two nodes over real sockets in this JVM. */
+@Tag("integration")
 class ClusterRuntimeTest {
   private static final Duration LIMIT = Duration.ofSeconds(40);
 

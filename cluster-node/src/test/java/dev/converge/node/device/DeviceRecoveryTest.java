@@ -55,11 +55,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Java devices at a real node whose scopes, users, types and history change. */
+@Tag("integration")
 @Timeout(300)
 class DeviceRecoveryTest {
   private static final JsonNode ADD = Json.object().put("command", "add").put("items", 1);

@@ -11,10 +11,12 @@ import dev.converge.node.json.Json;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The steps of {@code docs/fleets.md} for devices that are too old or stuck, with real clients. */
+@Tag("integration")
 class RunbookTest {
   private static final JsonNode INCREMENT = Json.object().put("command", "increment");
   private static OneGateway gateway;

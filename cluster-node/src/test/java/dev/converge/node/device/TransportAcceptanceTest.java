@@ -12,10 +12,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@link TransportContract} over each transport, directly and behind load balancers. */
+@Tag("integration")
 @EnabledIf(
     value = "dev.converge.node.cli.local.LocalBroker#isInstalled",
     disabledReason = "Mosquitto is not installed")

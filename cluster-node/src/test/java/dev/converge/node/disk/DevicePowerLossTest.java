@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A device with {@code survivingPowerLoss()} keeps every write whose call has returned, whichever
  * system call was its last. The method is that of {@link EveryMomentTest}.
  */
+@Tag("integration")
 class DevicePowerLossTest {
   private static final long SEED = Long.getLong("converge.seed", 1L);
   private static final int WRITES = 10;

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>One process writes while {@code strace} looks on. From its calls the folder is built again as
  * it was after each of them, and opened as a node does. {@code -Dconverge.seed=N} for other losses.
  */
+@Tag("integration")
 class EveryMomentTest {
   private static final long SEED = Long.getLong("converge.seed", 1L);
 

@@ -18,10 +18,12 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Actor systems of a program's own, in one Pekko cluster, each with a node. */
+@Tag("integration")
 class ConvergeTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -24,8 +24,10 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class LargeAnswersTest {
   private final ActorSystem system = ActorSystem.create("answers");
   private final CallerQuota unsent = new CallerQuota((10 << 20) / 4);

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Ninety days of real nodes, databases and devices with the default settings: see {@link
  * Lifecycle}.
  */
+@Tag("integration")
 class LifecycleTest {
   private static final long FIRST = Long.getLong("converge.seed", 1);
   private static final long SEEDS =

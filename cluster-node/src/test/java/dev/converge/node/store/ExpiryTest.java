@@ -21,12 +21,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys that nobody writes, with a time and a network of the test's own. */
+@Tag("integration")
 class ExpiryTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final List<Rule> RULES =

@@ -16,9 +16,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Stores over real cluster systems in this JVM, on loopback, a data center per node. */
+@Tag("integration")
 class ReplicatedStoreTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final Consistency MAJORITY = Consistency.majority(Duration.ofSeconds(10));

@@ -11,11 +11,13 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The steps of takeovers from a retired node, interleaved with everything else. */
+@Tag("integration")
 class TakeoverTest {
   private static final Key<BoundedCounterValue> KEY = Key.of("k", StoreType.BOUNDEDCOUNTER);
 

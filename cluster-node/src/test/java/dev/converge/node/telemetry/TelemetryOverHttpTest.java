@@ -53,6 +53,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real devices and queries against one node. */
+@Tag("integration")
 class TelemetryOverHttpTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String ALL = "token-of-the-operator";

@@ -29,9 +29,11 @@ import org.apache.pekko.cluster.ddata.Replicator;
 import org.apache.pekko.pattern.Patterns;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three systems, each with Pekko's own Replicator, and a set between them. */
+@Tag("integration")
 class ReplicatorTest {
   private static final Key<ReplicatedValue<ORSet<String>>> TAGS = ReplicatedValue.key("tags");
   private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -15,9 +15,11 @@ import dev.converge.node.config.NodeConfig.Resolver;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 class EdgeFleetTest {
   @Test
   void everyWriteOfASmallFleetIsConfirmedAndReachesItsTeam(@TempDir Path folder) throws Exception {

@@ -3,9 +3,11 @@ package dev.converge.examples.edgenotes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.examples.Run;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs three node processes and two devices. */
+@Tag("integration")
 class EdgeNotesTest {
   @Test
   void twoPhonesEndWithTheSameNoteThoughOneWasOfflineAndItsNodeWasKilled() {

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.converge.examples.Run;
 import dev.converge.node.cli.local.LocalBroker;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class FeedToMqttTest {
   @Test
   void aSubscriberGetsTheFeedOnceAndInOrderThoughTheCopierIsKilled() {

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.examples.FakeCluster;
 import dev.converge.examples.FakeCluster.Fault;
 import dev.converge.examples.Run;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class OnlineRetailTest {
   @Test
   void aClusterThatKeepsEverythingHasNoDifferences() throws Exception {

@@ -3,9 +3,11 @@ package dev.converge.examples.ordernumbers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.examples.Run;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs three nodes and their actors in this JVM. */
+@Tag("integration")
 class OrderNumbersTest {
   @Test
   void oneClerkNumbersTheOrdersOfAllNodesAndAnotherGoesOnWhereItEnded() {

@@ -10,9 +10,11 @@ import java.util.List;
 import org.apache.pekko.actor.Kill;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs nodes in this JVM, with a persistent actor that uses the first node's journal. */
+@Tag("integration")
 class WarehouseTest {
   @Test
   void theActorGoesOnWhereItWasWhenItsNodeStartsAgain() {

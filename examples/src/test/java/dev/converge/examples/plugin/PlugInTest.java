@@ -25,10 +25,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the {@code examples/plugin} jar on two nodes in this JVM. */
+@Tag("integration")
 class PlugInTest {
   @TempDir private Path folder;
 

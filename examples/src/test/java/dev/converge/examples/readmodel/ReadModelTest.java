@@ -21,10 +21,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Consumes the feed of two nodes in this JVM. */
+@Tag("integration")
 class ReadModelTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final long SEED = 20261121;

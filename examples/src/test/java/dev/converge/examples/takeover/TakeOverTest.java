@@ -3,9 +3,11 @@ package dev.converge.examples.takeover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.examples.Run;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs a Pekko Persistence application on H2, and then a node in this JVM. */
+@Tag("integration")
 class TakeOverTest {
   @Test
   void aNodeHasTheHistoriesOfTheOldApplicationAndGoesOn() {

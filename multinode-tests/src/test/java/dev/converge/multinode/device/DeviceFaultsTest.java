@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dconverge.device.results}, and is not run again. {@code -Dconverge.device.faults=loss} picks
  * faults by a pattern; over a broker they are called {@code mqtt loss} and so on.
  */
+@Tag("integration")
 class DeviceFaultsTest {
   private static final List<String> NODES = List.of("node-1", "node-2", "node-3");
   private static final String RATES = System.getProperty("converge.device.rates", "20");

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * seconds a seed, {@code -Dconverge.seeds=6} for so many seeds, {@code -Dconverge.seed=N} for the
  * first.
  */
+@Tag("integration")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NemesisTest {

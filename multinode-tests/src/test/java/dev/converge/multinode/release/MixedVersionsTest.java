@@ -26,10 +26,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node of a release and one of today in one cluster, until the old one is replaced. */
+@Tag("integration")
 class MixedVersionsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String PROFILE = "/v1/entities/profile/p";

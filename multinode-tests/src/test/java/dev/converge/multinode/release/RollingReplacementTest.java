@@ -17,10 +17,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes of the first release become today's, one after the other, while clients write. */
+@Tag("integration")
 class RollingReplacementTest {
   private static final List<String> ENTITIES = List.of("counter/all", "cart/all", "profile/all");
 

@@ -26,9 +26,11 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The Java client against three nodes, of which some are down. */
+@Tag("integration")
 @ThreeNodes
 class ClientTest extends Scenario {
   ClientTest(MultiNode group) {

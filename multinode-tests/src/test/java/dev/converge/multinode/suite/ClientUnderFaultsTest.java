@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * counts as often as the client has said. {@code -Dconverge.calls=100000} for so many calls, with
  * stops that are longer than a subscription waits; {@code -Dconverge.seed=N} for other faults.
  */
+@Tag("integration")
 @ThreeNodes
 class ClientUnderFaultsTest extends Scenario {
   private static final int CALLS = Integer.getInteger("converge.calls", 1_500);

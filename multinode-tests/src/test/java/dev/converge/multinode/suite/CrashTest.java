@@ -46,6 +46,7 @@ class CrashTest extends Scenario {
   }
 
   @Test
+  @Tag("integration")
   void allCrashAndStartInAnyOrderToOneClusterWithAllData() {
     List<int[]> orders =
         List.of(
@@ -72,7 +73,7 @@ class CrashTest extends Scenario {
     awaitSame("after all orders", "counter/cold", (int) value, all);
   }
 
-  @Tag("full")
+  @Tag("integration")
   @Test
   void aRollingRestartUnderLoadLosesNothing() throws InterruptedException {
     nodes.increment(1, "rolling", 1);
@@ -103,7 +104,7 @@ class CrashTest extends Scenario {
     nodes.awaitValue("after it", "rolling", 4, all);
   }
 
-  @Tag("full")
+  @Tag("integration")
   @Test
   void theMiddleNodeIsRestartedInsideAPartitionAndConvergesAfterwards() {
     command(2, "cart/inside", Map.of("command", "add", "item", "before", "quantity", 1));

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes whose PostgreSQL database goes back by some commits, or gets another owner. */
+@Tag("integration")
 class DatabaseFailoverTest {
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final int LOST = 10;

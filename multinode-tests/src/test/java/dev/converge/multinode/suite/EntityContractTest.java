@@ -8,9 +8,11 @@ import dev.converge.multinode.suite.Http.Answer;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The HTTP contract of entities, line by line. */
+@Tag("integration")
 @ThreeNodes
 class EntityContractTest extends HttpContract {
   EntityContractTest(MultiNode group) {

@@ -10,9 +10,11 @@ import java.lang.management.MemoryType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The readiness of a process whose heap is full of live data. */
+@Tag("integration")
 @MultiNodeTest(nodes = "node-1", node = ConvergeTestNode.class, jvmFlags = "-Xmx256m")
 class FullHeapTest extends Scenario {
   /** Filled in the node's process. */

@@ -10,9 +10,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The HTTP contract of errors, of the node itself, and of its description. */
+@Tag("integration")
 @ThreeNodes
 class HttpContractTest extends HttpContract {
   HttpContractTest(MultiNode group) {

@@ -21,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
  * else than 500, and goes on. {@code -Dconverge.fuzz=N} sends N, {@code -Dconverge.seed=N} another
  * row of them. The node's heap is 256 MiB, so what leaks ends it in a long run.
  */
+@Tag("integration")
 @MultiNodeTest(
     nodes = {"node-1"},
     node = ConvergeTestNode.class)

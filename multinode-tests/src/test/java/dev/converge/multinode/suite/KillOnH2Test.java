@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node on H2 is killed under load; see {@link Kills} for options. */
-@Tag("full")
+@Tag("integration")
 @MultiNodeTest(
     nodes = "node-1",
     node = ConvergeTestNode.class,

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes on PostgreSQL are killed under load; see {@link Kills} for options. */
-@Tag("full")
+@Tag("integration")
 class KillOnPostgresqlTest {
   @TempDir Path folder;
 

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node alone is killed under load; see {@link Kills} for options. */
-@Tag("full")
+@Tag("integration")
 @MultiNodeTest(nodes = "node-1", node = ConvergeTestNode.class)
 class KillTest extends Scenario {
   KillTest(MultiNode group) {

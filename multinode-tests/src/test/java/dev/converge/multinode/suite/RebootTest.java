@@ -13,10 +13,12 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One node is down, and a second one reboots and loses the end of its journal. */
+@Tag("integration")
 @MultiNodeTest(
     nodes = {"node-1", "node-2", "node-3"},
     node = ConvergeTestNode.class,

@@ -16,6 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Replicas that come and go, end to end: retirement, join, lost disk, an old backup put back; one
  * after the other on the same nodes. {@code docs/operations.md} has a section for each.
  */
+@Tag("integration")
 @MultiNodeTest(
     nodes = {"node-1", "node-2", "node-3", "node-4"},
     startedLater = "node-4",

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes with two versions of an entity's events, upgraded one after the other. */
-@Tag("full")
+@Tag("integration")
 @MultiNodeTest(
     nodes = {"node-1", "node-2"},
     node = TallyTestNode.class)

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.multinode.MultiNode;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a cluster of three real nodes promises, over HTTP, while nodes die and links are cut. */
+@Tag("integration")
 @ThreeNodes
 class SkeletonAcceptanceTest extends Scenario {
   SkeletonAcceptanceTest(MultiNode group) {

@@ -11,9 +11,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The HTTP contract of the store, line by line. */
+@Tag("integration")
 @ThreeNodes
 class StoreContractTest extends HttpContract {
   private static final Pattern LIST = Pattern.compile("\\[([^]]*)]");

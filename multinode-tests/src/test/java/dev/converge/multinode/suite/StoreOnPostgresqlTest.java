@@ -24,9 +24,11 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The store's tables get another owner, or go back by some commits. */
+@Tag("integration")
 class StoreOnPostgresqlTest {
   private static final AtomicLong PROCESSES = new AtomicLong(1);
   private static EmbeddedPostgres server;

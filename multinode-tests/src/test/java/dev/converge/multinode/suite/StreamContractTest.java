@@ -15,9 +15,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The HTTP contract of what is followed: events, a socket, the feed. */
+@Tag("integration")
 @ThreeNodes
 class StreamContractTest extends HttpContract {
   StreamContractTest(MultiNode group) {

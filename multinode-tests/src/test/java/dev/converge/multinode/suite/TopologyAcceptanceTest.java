@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
  * writes, and in the end they are one cluster again by themselves with nothing lost. Speaks HTTP
  * only.
  */
-@Tag("full")
+@Tag("integration")
 @ThreeNodes
 class TopologyAcceptanceTest extends Scenario {
   TopologyAcceptanceTest(MultiNode group) {

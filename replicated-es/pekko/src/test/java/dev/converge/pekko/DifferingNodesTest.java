@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes whose handler counted every cent twice, and the deploy that fixes it. */
+@Tag("integration")
 class DifferingNodesTest {
   private static final EntityType<Paid, Paid, Balance> FAULTY = balance("ledger", 2);
   private static final EntityType<Paid, Paid, Balance> FIXED =

@@ -26,10 +26,12 @@ import org.apache.pekko.stream.javadsl.JavaFlowSupport;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An entity is erased at one node; whatever others do meanwhile, nothing of it comes back. */
+@Tag("integration")
 class EntityErasureTest {
   private static final EntityType<Append, Appended, List<String>> NOTES = Notes.TYPE;
   private static final String SECRET = "jane@example.org";

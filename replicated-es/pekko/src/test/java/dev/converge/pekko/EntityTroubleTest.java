@@ -28,10 +28,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What entities do when something is wrong, or not there yet. */
+@Tag("integration")
 class EntityTroubleTest {
   @TempDir Path folder;
   private TestCluster cluster;

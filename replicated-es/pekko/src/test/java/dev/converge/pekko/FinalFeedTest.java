@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The feed of final events on real databases. */
+@Tag("integration")
 class FinalFeedTest {
   private static final EntityType<Append, Appended, List<String>> NOTES =
       Notes.TYPE.withStates(new TypeReference<List<String>>() {});

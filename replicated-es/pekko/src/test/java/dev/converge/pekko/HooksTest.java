@@ -22,10 +22,12 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Hooks across deploys, restarts, retirements and failures. */
+@Tag("integration")
 class HooksTest {
   private static final EntityType<Paid, Paid, Balance> PLAIN = Deploys.balance("ledger", 1);
 

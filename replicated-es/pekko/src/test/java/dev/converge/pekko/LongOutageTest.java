@@ -29,10 +29,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One entity takes many times more events than fit its share of memory while a node is cut off. */
+@Tag("integration")
 @SuppressWarnings("NullAway.Init") // the loop of the set-up runs at least once
 class LongOutageTest {
   private static final int ROUNDS = 16;

@@ -6,9 +6,11 @@ import dev.converge.node.http.Requests;
 import dev.converge.node.http.Requests.Answer;
 import dev.converge.node.http.Router;
 import dev.converge.node.store.Node;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Writes that a node has alone until another one comes. */
+@Tag("integration")
 class LateWritesTest {
   private static final String INCREMENT = "{'type':'gcounter','op':'increment'}";
   private static final String BATCH =

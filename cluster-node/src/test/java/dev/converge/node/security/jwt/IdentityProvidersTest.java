@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The manual's recipes, each with a stand-in issuer whose tokens and keys have the provider's
  * shape.
  */
+@Tag("integration")
 class IdentityProvidersTest {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final String UUID = "123e4567-e89b-12d3-a456-426614174000";

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A process that is killed while it writes, at any moment, as phones do with apps. */
+@Tag("integration")
 class KilledDeviceTest {
   private static final int MOST_WRITES = 100;
   private static final int NANOS_IN_MICRO = 1_000;

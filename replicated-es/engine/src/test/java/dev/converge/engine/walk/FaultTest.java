@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import dev.converge.engine.walk.Scope.Event;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The walk is worth its time only if it notices a protocol that is broken. The shortest way to each
  * fault is printed.
  */
+@Tag("integration")
 class FaultTest {
   private static final int LIMIT = 1_000_000;
   private static final int A = 0;

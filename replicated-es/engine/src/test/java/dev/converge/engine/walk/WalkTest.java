@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.engine.walk.Scope.Event;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -82,6 +83,7 @@ class WalkTest {
   }
 
   @Test
+  @Tag("integration")
   void whatIsFinalSurvivesTheRetirementOfItsAuthor() {
     assertSomethingIsFinal(
         FULL
@@ -96,6 +98,7 @@ class WalkTest {
   }
 
   @Test
+  @Tag("integration")
   void aReplicaJoinsWhileOthersWrite() {
     assertSomethingIsFinal(
         FULL ? walk(of(A, B, C), Scopes.JOIN, Scopes.JOIN_ANYWHERE) : walk(of(A, C), Scopes.JOIN));

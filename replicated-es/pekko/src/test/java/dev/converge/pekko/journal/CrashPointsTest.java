@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * what their tables have. Each life goes on from what a kill has left of the one before, and ends
  * with a close, which is looked at as well.
  */
+@Tag("integration")
 class CrashPointsTest {
   private static final int WRITERS = 4;
   private static final int READERS = 2;

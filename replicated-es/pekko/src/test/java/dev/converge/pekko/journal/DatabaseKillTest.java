@@ -8,6 +8,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The database keeps what it has committed when the process is killed: real processes, few moments.
  * {@link CrashPointsTest} looks at every moment.
  */
+@Tag("integration")
 class DatabaseKillTest {
   @TempDir Path folder;
 

@@ -15,12 +15,14 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Entities are found by their runs, and by what is in memory, whenever the node was stopped. */
+@Tag("integration")
 @ParameterizedClass
 @EnumSource(TestDatabase.Kind.class)
 class EntityRunsTest {

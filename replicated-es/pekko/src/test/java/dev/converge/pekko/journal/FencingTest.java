@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * database, and goes on: {@code -Dconverge.pause=60s} for a minute, else short. How often: {@code
  * -Dconverge.pauses}.
  */
+@Tag("integration")
 class FencingTest {
   private static final Duration PAUSE =
       Duration.parse("PT" + System.getProperty("converge.pause", "1s"));

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A journal keeps all that it has acknowledged when its process is killed, also while it carries an
  * H2 file over. {@code -Dconverge.kills=300} for more, {@code -Dconverge.seed=N} for others.
  */
+@Tag("integration")
 class JournalKillTest {
   private static final int KILLS =
       Integer.getInteger("converge.kills", Boolean.getBoolean("tests.full") ? 5 : 3);

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A commit that comes late: {@code -Dconverge.late=30s} for half a minute, else short. What comes
  * after it waits or fails, and never passes.
  */
+@Tag("integration")
 @ParameterizedClass
 @EnumSource(TestDatabase.Kind.class)
 class LateCommitTest {

@@ -12,12 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** All that one replica has stored, given to another that is empty. */
+@Tag("integration")
 class LogTransferTest {
   private static final ReplicaId B = new ReplicaId("b", 1);
   private static final ReplicaId C = new ReplicaId("c", 1);

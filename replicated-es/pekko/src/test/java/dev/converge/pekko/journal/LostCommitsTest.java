@@ -15,12 +15,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A server that fails over to a standby: to one that lacks the last commits, or is not promoted.
  */
+@Tag("integration")
 class LostCommitsTest {
   @TempDir Path folder;
 

@@ -20,12 +20,14 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Deleted rows leave an SQLite file that is in use, and all others stay intact. */
+@Tag("integration")
 class ScrubbedFileTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final List<String> TABLES = List.of("by_row", "by_key");

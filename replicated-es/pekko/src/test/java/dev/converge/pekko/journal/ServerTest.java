@@ -11,10 +11,12 @@ import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a PostgreSQL server, and what is in it, may be like. */
+@Tag("integration")
 class ServerTest {
   @TempDir Path folder;
 

@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a journal takes of the disk when events come all the time, and old ones are let go. */
+@Tag("integration")
 class SteadyLoadTest {
   private static final int ROUNDS = 40;
   private static final int EVENTS = 2_000;

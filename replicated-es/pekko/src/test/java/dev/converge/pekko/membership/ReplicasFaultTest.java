@@ -3,9 +3,11 @@ package dev.converge.pekko.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.EnumSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The shell's duties broken on purpose: the simulation has to notice. */
+@Tag("integration")
 class ReplicasFaultTest {
   @Test
   void everyPlantedFaultIsCaught() {

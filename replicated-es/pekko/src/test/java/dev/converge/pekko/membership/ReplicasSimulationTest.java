@@ -2,6 +2,7 @@ package dev.converge.pekko.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +21,7 @@ class ReplicasSimulationTest {
   }
 
   @Test
+  @Tag("integration")
   void theSameHoldsWhenServersFailOverToStandbysThatLackTheLastCommits() {
     int failovers = 0;
     for (long seed = 1; seed <= Long.getLong("converge.seeds", 25); seed++) {
@@ -29,6 +31,7 @@ class ReplicasSimulationTest {
   }
 
   @Test
+  @Tag("integration")
   void theSameHoldsWhenAnotherNodeIsDownWhileOneReboots() {
     int successions = 0;
     long first = Long.getLong("converge.seed", 1);

@@ -33,10 +33,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** The shell with its threads, over a transport in memory. */
+@Tag("integration")
 class PeerLinkTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final LinkSettings.Timing QUICK =

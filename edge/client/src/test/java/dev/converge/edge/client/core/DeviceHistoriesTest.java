@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -49,6 +50,7 @@ class DeviceHistoriesTest {
 
   @ParameterizedTest
   @EnumSource(Fault.class)
+  @Tag("integration")
   void each_planted_mistake_is_found(Fault fault) {
     int found = 0;
     for (long seed = 1; seed <= 3_000 && found == 0; seed++) {

@@ -24,10 +24,12 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an H2 file has is in the SQLite file that takes its place, whenever that was cut short. */
+@Tag("integration")
 class CarriedFileTest {
   @TempDir Path folder;
 

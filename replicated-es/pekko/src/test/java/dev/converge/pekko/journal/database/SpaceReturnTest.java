@@ -17,10 +17,12 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What was deleted leaves the disk, with no other write to bring that about. */
+@Tag("integration")
 class SpaceReturnTest {
   private static final int LARGE = 24 << 20;
 
