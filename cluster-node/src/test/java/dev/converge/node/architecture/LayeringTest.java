@@ -8,6 +8,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.time.Instant;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -126,8 +128,28 @@ class LayeringTest {
         .check(ALL);
   }
 
+  /** The listed classes pace or poll deliberately; all others must wait for a signal. */
   @Test
-  void nothing_sleeps_and_nobody_reads_the_clock_on_the_quiet() {
+  void only_the_listed_classes_pause_their_thread() {
+    String pausing =
+        String.join(
+            "|", "CommitPace", "Connections", "DrainCommand", "LastRows", "NodeWiring", "ProbeCommand");
+    noClasses()
+        .that()
+        .haveNameNotMatching(".*\\.(" + pausing + ")(\\$.*)?")
+        .should()
+        .callMethod(TimeUnit.class, "sleep", long.class)
+        .orShould()
+        .callMethod(Thread.class, "sleep", long.class, int.class)
+        .orShould()
+        .callMethod(LockSupport.class, "parkNanos", long.class)
+        .orShould()
+        .callMethod(LockSupport.class, "parkNanos", Object.class, long.class)
+        .check(ALL);
+  }
+
+  @Test
+  void nothing_calls_thread_sleep_and_cores_read_no_clock_or_random_source() {
     noClasses()
         .that()
         .resideOutsideOfPackages("dev.converge.examples..")
