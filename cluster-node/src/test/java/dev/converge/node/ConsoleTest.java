@@ -156,7 +156,7 @@ class ConsoleTest {
     String tag = get("/console/design.css").headers().firstValue("ETag").orElseThrow();
     assertThat(get("/console/design.css", "If-None-Match", tag).statusCode()).isEqualTo(304);
     assertThat(get("/console/logo.svg", "If-None-Match", tag).statusCode()).isEqualTo(200);
-    for (String name : List.of("none.js", "..%2Findex.html", "..%2F..%2Fopenapi.txt", "js")) {
+    for (String name : List.of("none.js", "..%2Findex.html", "..%2F..%2Fopenapi.json", "js")) {
       assertThat(get("/console/" + name).statusCode()).as(name).isEqualTo(404);
     }
   }

@@ -1,7 +1,7 @@
 package dev.converge.node.http;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.node.http.ApiTable.Operation;
+import dev.converge.node.http.ApiSpec.Operation;
 import dev.converge.node.json.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,7 +104,7 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
 
   /**
    * Runs a route's handler under the request's preconditions. A write evaluates them itself if
-   * {@link ApiTable} lists the headers for it. {@link Caching} evaluates {@code If-None-Match} of a
+   * {@link ApiSpec} lists the headers for it. {@link Caching} evaluates {@code If-None-Match} of a
    * read.
    *
    * @throws Problem 400 if the route cannot evaluate them
@@ -152,18 +152,16 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
   }
 
   private static boolean streams(Call call, Operation operation) {
-    List<String> answers = operation.answers();
-    return answers.contains("101")
-        || answers.contains("200:application/x-ndjson")
-        || answers.contains("200:application/octet-stream")
-        || (answers.contains("200:text/event-stream")
-            && (answers.size() == 1 || EventStream.isWanted(call)));
+    List<String> types = operation.mediaTypes();
+    return operation.statuses().contains("101")
+        || types.contains("application/x-ndjson")
+        || types.contains("application/octet-stream")
+        || (types.contains("text/event-stream")
+            && (types.size() == 1 || EventStream.isWanted(call)));
   }
 
   private static Optional<Operation> operation(Router.Route route) {
-    return ApiTable.operations().stream()
-        .filter(it -> it.method().equals(route.method()) && it.path().equals(route.pattern()))
-        .findFirst();
+    return ApiSpec.operation(route.method(), route.pattern());
   }
 
   private static Problem unsupported(String header, Router.Route route) {

@@ -112,9 +112,9 @@ public final class Router {
    */
   public Router add(String method, String pattern, Access access, Handler handler) {
     boolean showsValues =
-        ApiTable.operations().stream()
-            .filter(one -> one.method().equals(method) && one.path().equals(pattern))
-            .anyMatch(one -> one.query().contains(NumbersAsText.PARAMETER));
+        ApiSpec.operation(method, pattern)
+            .filter(operation -> operation.query().contains(NumbersAsText.PARAMETER))
+            .isPresent();
     routes.add(new Parted(new Route(method, pattern, access, handler, showsValues)));
     return this;
   }

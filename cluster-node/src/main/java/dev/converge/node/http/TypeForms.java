@@ -45,9 +45,8 @@ public final class TypeForms {
   }
 
   /**
-   * Returns the schemas {@code Operation}, {@code KeyOperation} and {@code Value}: one of what the
-   * types have each, such as {@code TextInsert} and {@code TextValue}; and {@code Written}, which
-   * is a value unless that is too large for the answer to a write.
+   * Returns the schemas of each store type, such as {@code TextInsert} and {@code TextValue}, and
+   * their unions {@code Operation} and {@code Value}.
    */
   static Map<String, ObjectNode> ofStore() {
     Map<String, ObjectNode> schemas = new LinkedHashMap<>();
@@ -74,8 +73,6 @@ public final class TypeForms {
     }
     schemas.put("Operation", oneOf(all));
     schemas.put("Value", oneOf(values, "type", StoreType.names()));
-    // Not one of both: for readers that pass over fields, a value is also a large one.
-    schemas.put("Written", oneOf("anyOf", List.of("Value", "LargeValue")));
     return schemas;
   }
 
@@ -94,7 +91,7 @@ public final class TypeForms {
               schemas.put(className(name, command), schema);
             });
     schemas.put(className(name, "command"), oneOf(all, "command", type.commands()));
-    ObjectNode entity = ApiTable.schema("Entity");
+    ObjectNode entity = ApiSpec.schema("Entity");
     entity.withObjectProperty("properties").set("state", Schemas.named(className(name, "state")));
     schemas.put(className(name, "entity"), entity);
     schemas.put(className(name, "state"), type.stateSchema());
@@ -102,12 +99,8 @@ public final class TypeForms {
   }
 
   private static ObjectNode oneOf(List<String> names) {
-    return oneOf("oneOf", names);
-  }
-
-  private static ObjectNode oneOf(String keyword, List<String> names) {
     ObjectNode schema = Json.object();
-    ArrayNode each = schema.putArray(keyword);
+    ArrayNode each = schema.putArray("oneOf");
     names.forEach(name -> each.add(Schemas.named(name)));
     return schema;
   }

@@ -1,5 +1,6 @@
 package dev.converge.node.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -21,6 +22,7 @@ import dev.converge.node.store.StoreType;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.FinalHooks;
 import dev.converge.pekko.NodeClock;
+import io.swagger.v3.parser.OpenAPIV3Parser;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.List;
@@ -142,6 +144,39 @@ class OpenApiTest {
     assertThat(text.at("/operations/insert/properties/units/enum")).hasSize(2);
     assertThat(requests.call("GET", "/v1/types", "").text()).contains("[\"cart\",\"counter\"]");
     assertThat(requests.call("GET", "/v1/types/none", "").status()).isEqualTo(404);
+  }
+
+  @Test
+  void theFileAndTheServedDocumentAreValidOpenApi() throws Exception {
+    String file = new String(StaticFiles.resource(ApiSpec.FILE).orElseThrow(), UTF_8);
+    assertThat(violations(file)).isEmpty();
+    assertThat(violations(requests.call("GET", OpenApi.PATH, "").text())).isEmpty();
+    assertThat(violations(file.replace("\"getKey\"", "\"getKeys\"")))
+        .anyMatch(message -> message.contains("operationId"));
+  }
+
+  private static List<String> violations(String document) {
+    return new OpenAPIV3Parser().readContents(document).getMessages();
+  }
+
+  @Test
+  void servedOperationsAreSelfContainedAndLimitedToTheRoutesOfTheNode() throws Exception {
+    JsonNode paths = requests.call("GET", OpenApi.PATH, "").body().path("paths");
+    assertThat(paths.has("/v1/faults")).isFalse();
+    JsonNode any = paths.path("/v1/entities/{type}/{id}").path("post");
+    assertThat(any.path("parameters").findValuesAsText("name")).startsWith("type", "id", "write");
+    assertThat(any.at("/responses/429/headers/Retry-After/schema/type").asText())
+        .isEqualTo("integer");
+    assertThat(any.path("x-access").asText()).isEqualTo("write");
+    assertThat(any.path("security")).hasToString("[{\"token\":[]},{}]");
+
+    JsonNode cart = paths.path("/v1/entities/cart/{id}").path("post");
+    assertThat(cart.path("parameters").findValuesAsText("name")).startsWith("id", "write");
+    assertThat(cart.findValuesAsText("$ref"))
+        .containsOnly(
+            "#/components/schemas/CartCommand",
+            "#/components/schemas/CartEntity",
+            "#/components/schemas/Problem");
   }
 
   @Test

@@ -5,7 +5,7 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.http.AccessGuard;
 import dev.converge.node.http.Answers;
-import dev.converge.node.http.ApiTable;
+import dev.converge.node.http.ApiSpec;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * {@code /v1/nodes/{node}/...}: some routes of another node, asked through this one. The console
  * shows all nodes this way with one address, one certificate and one sign-in.
  *
- * <p>Only the routes that {@link ApiTable} lists below this path are relayed, and only to
+ * <p>Only the routes that {@link ApiSpec} lists below this path are relayed, and only to
  * configured peers. Each takes the role and scopes of its original here, and the peer checks the
  * caller's token again: this node lends no rights of its own. Thread-safe.
  */
@@ -67,22 +67,21 @@ final class RelayRoutes {
   void addTo(Router router) {
     for (Router.Route original : router.routes()) {
       String pattern = original.pattern().replaceFirst("^/v1", PREFIX);
-      for (ApiTable.Operation relayed : ApiTable.operations()) {
-        if (pattern.startsWith(PREFIX)
-            && relayed.path().equals(pattern)
-            && relayed.method().equals(original.method())) {
-          router.add(
-              original.method(),
-              pattern,
-              original.access(),
-              call -> relay(call, original, relayed));
-        }
+      if (pattern.startsWith(PREFIX)) {
+        ApiSpec.operation(original.method(), pattern)
+            .ifPresent(
+                relayed ->
+                    router.add(
+                        original.method(),
+                        pattern,
+                        original.access(),
+                        call -> relay(call, original, relayed)));
       }
     }
   }
 
   private CompletionStage<HttpResponse> relay(
-      Call call, Router.Route original, ApiTable.Operation relayed) {
+      Call call, Router.Route original, ApiSpec.Operation relayed) {
     call.onlyQuery(relayed.query().toArray(String[]::new));
     String node = call.path().getOrDefault("node", "");
     for (String header : NOT_RELAYED) {

@@ -1,4 +1,4 @@
-// The parts of the HTTP API that the console reads (see openapi.txt), and its own shared shapes.
+// The parts of the HTTP API that the console reads (see openapi.json), and its own shared shapes.
 
 declare global {
   interface JSON {
