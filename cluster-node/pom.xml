@@ -215,10 +215,16 @@
       <artifactId>logback-classic</artifactId>
     </dependency>
     <dependency>
-      <!-- Programs with a cluster of their own bring it. -->
+      <!-- For ActorCluster: singletons and topics. LMDB is only for durable Distributed Data. -->
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-typed_${scala.binary}</artifactId>
-      <scope>test</scope>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.lmdbjava</groupId>
+          <artifactId>lmdbjava</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.zonky.test</groupId>

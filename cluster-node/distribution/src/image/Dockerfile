@@ -15,7 +15,7 @@ WORKDIR /var/lib/converge
 VOLUME /var/lib/converge
 # By default the heap is only a quarter of the container's memory. CONVERGE_JAVA_OPTS adds to this.
 ENV CONVERGE_DEFAULT_JAVA_OPTS=-XX:MaxRAMPercentage=60
-# HTTPS; remoting and replication between nodes.
+# HTTPS; replication between nodes; the Pekko cluster for plugins.
 EXPOSE 8551 25551 25552
 ENTRYPOINT ["converge"]
 CMD ["node", "--config", "/opt/converge/conf/container.conf"]

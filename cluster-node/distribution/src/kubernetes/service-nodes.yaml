@@ -10,4 +10,4 @@ spec:
   ports:
     - { name: https, port: 8551 }
     - { name: remote, port: 25551 }
-    - { name: link, port: 25552 }
+    - { name: actors, port: 25552 }

@@ -37,7 +37,7 @@ spec:
           ports:
             - { name: https, containerPort: 8551 }
             - { name: remote, containerPort: 25551 }
-            - { name: link, containerPort: 25552 }
+            - { name: actors, containerPort: 25552 }
           # Allows ten minutes, because a node loads its entire store before it listens.
           startupProbe:
             httpGet: { scheme: HTTPS, port: https, path: /health/live }

@@ -14,7 +14,6 @@ import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.connection.ConnectionSettings;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.connection.Secret;
-import dev.converge.pekko.peer.PeerTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -75,7 +74,7 @@ final class ConvergeStoreSide implements StoreSide {
     stores.add(store);
     PeerConnections own =
         PeerConnections.start(system, name, ConnectionSettings.at("127.0.0.1", Secret.NONE));
-    store.connect(own.channel(0, PeerTransport.NONE), Set::of);
+    store.connect(own.channel(0), Set::of);
     connections.forEach(
         (peer, theirs) -> {
           own.call(peer, theirs.address());

@@ -2,15 +2,31 @@ package dev.converge.node;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.node.cluster.LinkAddresses;
+import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.http.HttpApi;
 import dev.converge.node.security.RemotingTls;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.journal.JournalDatabase;
 import java.util.Map;
+import java.util.Optional;
 
 /** The Pekko settings of a node's actor systems. */
 final class ActorSettings {
+  /** Plugins must neither end the node's process nor fill its log, also on a loaded machine. */
+  private static final String PLUGIN_DEFAULTS =
+      """
+      pekko {
+        jvm-exit-on-fatal-error = off
+        log-dead-letters = off
+        logger-startup-timeout = 60s
+        loglevel = WARNING
+        remote.artery.bind.bind-timeout = 60s
+      }
+      """;
+
   private ActorSettings() {}
 
   static Config ofNode(NodeConfig config, Config raw, JournalDatabase database) {
@@ -29,10 +45,35 @@ final class ActorSettings {
         .withFallback(ConfigFactory.load());
   }
 
-  /** Returns the cluster system's settings; the node manages loggers and hooks in both systems. */
-  static Config ofCluster(NodeConfig config, Config raw) {
-    return remotingTls(config)
-        .withFallback(raw.hasPath("pekko") ? raw.withOnlyPath("pekko") : ConfigFactory.empty());
+  /**
+   * Returns the settings of the Pekko cluster for plugins; empty if it would listen on loopback,
+   * where peers on other hosts cannot reach it.
+   */
+  static Optional<Config> ofPlugins(NodeConfig config, NetworkConfig network, Config raw) {
+    Endpoint remote = config.remote();
+    String host = network.actorsHost();
+    if (host.isEmpty()) {
+      // Pekko remoting has no authentication other than TLS.
+      boolean isProtected = config.tls().isPresent() || remote.isLoopback();
+      if (!isProtected
+          && config.peers().stream().anyMatch(peer -> !peer.remote().host().equals(remote.host()))) {
+        return Optional.empty();
+      }
+      host = isProtected ? remote.host() : "127.0.0.1";
+    }
+    String bindHost = host.equals(remote.host()) ? LinkAddresses.bindHost(config, raw) : host;
+    // The node's pekko.remote settings describe the link's port.
+    Config shared = raw.withOnlyPath("pekko").withoutPath("pekko.remote");
+    return Optional.of(
+        ConfigFactory.parseMap(
+                Map.of(
+                    "pekko.remote.artery.canonical.hostname", host,
+                    "pekko.remote.artery.canonical.port", network.actorsPort(),
+                    "pekko.remote.artery.bind.hostname", bindHost,
+                    "pekko.remote.artery.bind.port", ""))
+            .withFallback(remotingTls(config))
+            .withFallback(shared)
+            .withFallback(ConfigFactory.parseString(PLUGIN_DEFAULTS)));
   }
 
   static Config ofProgram(NodeConfig config, Config settings) {

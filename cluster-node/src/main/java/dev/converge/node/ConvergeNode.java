@@ -9,6 +9,7 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.health.Cause;
+import dev.converge.node.lifecycle.OptionalLibrary;
 import dev.converge.node.lifecycle.RunningNode;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.store.DistributedData;
@@ -39,9 +40,8 @@ import org.slf4j.LoggerFactory;
  * A Converge node embedded in this JVM. It runs the replicated entities with their database, the
  * store, the HTTP API and cluster membership. Several nodes can run in one JVM.
  *
- * <p>A node has two actor systems: its own, which runs for the lifetime of the node, and the
- * cluster system, which is replaced when clusters merge. Writes do not depend on the cluster
- * system. Thread-safe.
+ * <p>A node has one actor system, without remoting. Nodes replicate over their own connections, and
+ * join a Pekko cluster only for application actors; see {@link #startActors}. Thread-safe.
  */
 public final class ConvergeNode implements RunningNode, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
@@ -118,7 +118,8 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
       List<? extends EntityType<?, ?, ?>> ownTypes,
       LongSupplier wallMillis)
       throws StartupException {
-    return start(new NodeSetup(config, raw, List.copyOf(ownTypes), List.of(), wallMillis));
+    return start(
+        new NodeSetup(config, raw, List.copyOf(ownTypes), List.of(), wallMillis, true, false));
   }
 
   /**
@@ -165,13 +166,18 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
       NodeWiring wiring = new NodeWiring(setup, parts);
       ConvergeNode node = new ConvergeNode(config, parts, wiring);
       node.departure = wiring.serve(node::transition, node::isLeaving, node::leave);
+      if (setup.runsActorPlugins() && wiring.network.startsActors()) {
+        PluginActors actors = new PluginActors(node, setup, wiring);
+        parts.add("plugin actors", actors::stop);
+        actors.start();
+      }
       node.ready = true;
       if (node.isAskedToLeave) {
         node.leave();
       }
       wiring.ended.thenAccept(node::fail);
-      LOG.info(
-          "{} is ready: HTTP on {}, data in {}", config.name(), config.http(), config.dataDir());
+      String http = setup.hasHttp() ? "HTTP on " + config.http() : "no HTTP";
+      LOG.info("{} is ready: {}, data in {}", config.name(), http, config.dataDir());
       return node;
     } catch (StartupException e) {
       parts.stop();
@@ -237,9 +243,11 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    * address.
    *
    * @param name the other node's configured name
-   * @param remote the other node's remoting address
+   * @param remote the other node's remote address
+   * @throws IllegalStateException if this node has not opened its remote port yet, and cannot
    */
   public void introduce(String name, Endpoint remote) {
+    wiring.connections.listen();
     wiring.replication.replicas().introduce(name, remote.toString());
   }
 
@@ -254,9 +262,14 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    *     with each replacement that is started after a network partition has caused this node to be
    *     removed from the Pekko cluster
    * @return the cluster member, which stops with the node unless it is closed earlier
-   * @throws IllegalStateException if the node is stopping
+   * @throws IllegalStateException if the node is stopping, or {@code pekko-cluster-typed} is not on
+   *     the class path
    */
   public ActorCluster startActors(Config settings, Consumer<ActorSystem<Void>> program) {
+    Optional<String> missing = OptionalLibrary.PEKKO_CLUSTER.missing("startActors");
+    if (missing.isPresent()) {
+      throw new IllegalStateException(missing.get());
+    }
     synchronized (parts) {
       if (!ready) {
         throw new IllegalStateException(config.name() + " is stopping");
@@ -271,6 +284,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
               program,
               wiring.ended);
       parts.add("actors", actors::close);
+      wiring.cluster.showActors(actors::members);
       return actors;
     }
   }

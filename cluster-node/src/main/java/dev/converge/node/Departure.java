@@ -2,6 +2,7 @@ package dev.converge.node;
 
 import dev.converge.node.http.HttpApi;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -16,19 +17,21 @@ import java.util.concurrent.TimeoutException;
  * @param http has said already that it is not ready
  * @param rows what others are to have
  */
-record Departure(Duration time, HttpApi http, LastRows rows) {
+record Departure(Duration time, Optional<HttpApi> http, LastRows rows) {
   /**
    * Blocks until the node may stop.
    *
    * @param trouble completes if the node cannot go on, and has no time to lose
    */
   void await(Future<?> trouble) throws InterruptedException {
-    http.leave();
+    http.ifPresent(HttpApi::leave);
     Duration half = time.dividedBy(2);
     try {
       trouble.get(half.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException stillWell) {
-      http.moveStreams(half);
+      if (http.isPresent()) {
+        http.get().moveStreams(half);
+      }
       rows.await();
     } catch (ExecutionException | CancellationException e) {
       // Trouble as well.

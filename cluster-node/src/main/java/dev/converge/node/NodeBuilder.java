@@ -25,6 +25,8 @@ public final class NodeBuilder {
   private final List<HostedType<?, ?, ?>> served = new ArrayList<>();
   private Config settings = ConfigFactory.empty();
   private LongSupplier wallMillis = System::currentTimeMillis;
+  private boolean hasHttp = true;
+  private boolean runsActorPlugins;
 
   NodeBuilder(NodeConfig config) {
     this.config = config;
@@ -77,6 +79,26 @@ public final class NodeBuilder {
   }
 
   /**
+   * Omits the HTTP API, and with it the console and device sync. The node then opens only its
+   * remote port, and none while it has no peers. Other nodes can join it only if it lists a peer or
+   * {@link ConvergeNode#introduce} was called.
+   */
+  public NodeBuilder withoutHttp() {
+    hasHttp = false;
+    return this;
+  }
+
+  /**
+   * Joins a Pekko cluster once the node is ready and runs the {@link ActorPlugin}s in it, as a
+   * standalone node does; see {@code converge.actors}. Use either this or {@link
+   * ConvergeNode#startActors}.
+   */
+  public NodeBuilder withActorPlugins() {
+    runsActorPlugins = true;
+    return this;
+  }
+
+  /**
    * Starts the node.
    *
    * @throws StartupException if the node cannot start; anything already started is stopped
@@ -98,6 +120,7 @@ public final class NodeBuilder {
   private NodeSetup setup() {
     List<EntityType<?, ?, ?>> unserved = new ArrayList<>(hosted);
     served.forEach(type -> unserved.remove(type.type()));
-    return new NodeSetup(config, settings, unserved, List.copyOf(served), wallMillis);
+    return new NodeSetup(
+        config, settings, unserved, List.copyOf(served), wallMillis, hasHttp, runsActorPlugins);
   }
 }

@@ -13,10 +13,14 @@ import java.util.function.LongSupplier;
  * @param raw settings that win over the node's own
  * @param ownTypes the program's entity types for use in Java alone
  * @param servedTypes those that HTTP clients and devices may use too
+ * @param hasHttp whether the node serves HTTP and devices
+ * @param runsActorPlugins whether it joins the Pekko cluster for plugins
  */
 record NodeSetup(
     NodeConfig config,
     Config raw,
     List<EntityType<?, ?, ?>> ownTypes,
     List<HostedType<?, ?, ?>> servedTypes,
-    LongSupplier wallMillis) {}
+    LongSupplier wallMillis,
+    boolean hasHttp,
+    boolean runsActorPlugins) {}

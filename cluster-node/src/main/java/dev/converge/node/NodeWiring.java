@@ -4,8 +4,10 @@ import com.typesafe.config.Config;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.node.backup.NodeBackup;
-import dev.converge.node.cluster.ClusterListener;
+import dev.converge.node.cluster.Channels;
 import dev.converge.node.cluster.ClusterRuntime;
+import dev.converge.node.cluster.LinkAddresses;
+import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.CrdtTypes;
 import dev.converge.node.entity.DocumentSettings;
@@ -30,6 +32,8 @@ import dev.converge.node.metrics.NodeMetrics;
 import dev.converge.node.metrics.NodeState;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.NodeTls;
+import dev.converge.node.storage.Incarnations;
+import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.store.StoreLimits;
 import dev.converge.node.sync.DeviceRegistry;
@@ -46,21 +50,16 @@ import dev.converge.pekko.NodeParts;
 import dev.converge.pekko.ReplicaHome;
 import dev.converge.pekko.Replication;
 import dev.converge.pekko.connection.AddressExchange;
+import dev.converge.pekko.connection.ConnectionSettings;
 import dev.converge.pekko.connection.PeerConnections;
-import dev.converge.pekko.connection.Secret;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.memory.MemoryBudget;
-import dev.converge.pekko.peer.ArteryPeerTransport;
-import dev.converge.pekko.peer.PeerStatus;
-import dev.converge.pekko.peer.PeerTransport;
 import dev.converge.pekko.trace.WriteTraces;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -85,10 +84,6 @@ import org.slf4j.LoggerFactory;
 final class NodeWiring {
   private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
 
-  /** Channels of the connections, the same at all nodes. */
-  private static final int ENTITIES = 0;
-
-  private static final int STORE = 1;
   private static final Duration WRITE_GRACE = Duration.ofSeconds(4);
   private static final Duration POLL = Duration.ofMillis(20);
 
@@ -104,12 +99,14 @@ final class NodeWiring {
   final ReplicatedStore store;
   final ClusterRuntime cluster;
   final Replication replication;
+  final PeerConnections connections;
+  final NetworkConfig network;
+  final ClassLoader plugins;
+  private final boolean hasHttp;
   private final Readiness readiness;
   private final HealthMonitor monitor;
   final NodeMetrics metrics = new NodeMetrics(this::state);
   private final JournalDatabase database;
-  private final PeerConnections connections;
-  private final Secret secret;
   private final Telemetry telemetry;
   private final Optional<TelemetryService> readings;
   private final NodeConfig config;
@@ -127,7 +124,14 @@ final class NodeWiring {
     this.wallMillis = setup.wallMillis();
     this.parts = parts;
     OptionalLibrary.requireFor(config);
-    Exposure.check(config);
+    network = NetworkConfig.from(raw);
+    hasHttp = setup.hasHttp();
+    if (hasHttp) {
+      Exposure.check(config);
+    } else if (config.edge().enabled() && config.edge().mqtt().isPresent()) {
+      throw new StartupException(
+          config.name() + " cannot start: converge.edge.mqtt needs the HTTP API, which is omitted");
+    }
     DataFolderLock lock = DataFolderLock.acquire(config.dataDir());
     parts.add("data directory lock", lock::close);
     config.tls().ifPresent(files -> NodeTls.of(files).configure(!config.peers().isEmpty(), raw));
@@ -149,11 +153,10 @@ final class NodeWiring {
           StartedParts.await(system.getWhenTerminated());
         });
 
+    plugins = Plugins.in(config.entities().plugins());
     DocumentSettings documents = new DocumentSettings(database, config.documents());
     List<HostedType<?, ?, ?>> served =
-        new ArrayList<>(
-            documents.applyTo(
-                ReadyMadeTypes.with(config.documents(), Plugins.in(config.entities().plugins()))));
+        new ArrayList<>(documents.applyTo(ReadyMadeTypes.with(config.documents(), plugins)));
     served.addAll(setup.servedTypes());
     TelemetryService.addType(served, setup.ownTypes());
     hosted = CrdtTypes.addedTo(served, setup.ownTypes(), config.entities());
@@ -161,18 +164,18 @@ final class NodeWiring {
     hosted.forEach(type -> types.add(type.type()));
     types.add(DeviceRegistry.TYPE);
     NodeClock clock = new NodeClock(wallMillis);
-    ArteryPeerTransport transport = new ArteryPeerTransport(config.name(), addresses(config));
-    secret = Secret.of(raw);
-    connections =
-        PeerConnections.start(
-            system.classicSystem(), config.name(), ConnectionKeys.settings(raw, config));
+    ConnectionSettings link = LinkAddresses.settings(config, network, raw);
+    connections = PeerConnections.create(system.classicSystem(), config.name(), link);
     parts.add("peer connections", connections::close);
-    config.peers().forEach(peer -> connections.expect(peer.name()));
+    if (hasHttp || !config.peers().isEmpty()) {
+      connections.listen();
+    }
+    config.peers().forEach(peer -> connections.expect(peer.name(), peer.remote().toString()));
     replication =
         new Replication(
             home,
-            connections.channel(ENTITIES, transport),
-            addresses(config).keySet(),
+            connections.channel(Channels.ENTITIES),
+            config.peers().stream().map(NodeConfig.Peer::name).collect(Collectors.toSet()),
             clock,
             NodeStorage.settings(config, raw));
     parts.add("replication", replication::close);
@@ -192,9 +195,7 @@ final class NodeWiring {
     documents.start(questions, replication.replicas(), system.executionContext(), entities::reload);
     parts.add("document settings", documents::close);
     replication.start(entities.side());
-    CompletableFuture<Throwable> addressesEnded = new CompletableFuture<>();
-    AddressExchange addresses =
-        AddressExchange.start(replication.link(), connections, addressesEnded);
+    AddressExchange addresses = AddressExchange.start(replication.link(), connections, ended);
     parts.add("addresses", addresses::close);
     readings = TelemetryService.start(config, hosted, entities, database, wallMillis, ended);
     readings.ifPresent(service -> parts.add("telemetry", service::close));
@@ -212,29 +213,25 @@ final class NodeWiring {
             config.name(),
             incarnations,
             clock,
-            config.peers().size() + 1,
+            Math.max(config.peers().size() + 1, storedMembers(replication.replicas())),
             StoreLimits.DEFAULT.withValues(config.maxValueBytes()),
             system.executionContext()::execute,
             NodeStorage.openStore(config),
             NodeStorage.expiry(config));
     parts.add("store", store::close);
     store.retiredWhere(replication.replicas()::isRetired);
-    store.connect(
-        connections.channel(STORE, PeerTransport.NONE), () -> members(replication.replicas()));
+    store.connect(connections.channel(Channels.STORE), () -> members(replication.replicas()));
     cluster =
-        ClusterRuntime.start(
+        new ClusterRuntime(
             config,
-            ActorSettings.ofCluster(config, raw),
-            List.of(new PeerLinkListener(transport), new StoreListener(store)),
-            new SecretCheck(config.name(), secret, connections, replication.link())::admits);
-    parts.add("cluster", cluster::stop);
-    connections.cutWhere(cluster.faults()::isCut);
-    cluster.exchangeConnections(connections.address(), connections::call);
-    cluster.reachableWhere(
-        name -> {
-          PeerStatus status = replication.link().status().get(name);
-          return status != null && status.isUp();
-        });
+            hasHttp,
+            link.secret(),
+            replication.replicas(),
+            replication.link(),
+            connections,
+            ended);
+    parts.add("discovery", cluster::close);
+    cluster.start();
 
     readiness =
         new Readiness(
@@ -250,9 +247,7 @@ final class NodeWiring {
             database.ended(),
             replication.ended(),
             housekeeping.ended(),
-            addressesEnded,
             store.ended(),
-            cluster.ended(),
             system
                 .getWhenTerminated()
                 .thenApply(done -> new IllegalStateException("its actor system has terminated")))
@@ -284,6 +279,11 @@ final class NodeWiring {
             lastRows.report();
           }
         });
+    replication.over().thenAccept(over::complete);
+    if (!hasHttp) {
+      awaitWrites(replication.replicas());
+      return new Departure(config.drainTime(), Optional.empty(), lastRows);
+    }
     Optional<Edge> edge =
         config.edge().enabled() ? Optional.of(startEdge(metrics.sync())) : Optional.empty();
     NodeBackup backup =
@@ -307,11 +307,6 @@ final class NodeWiring {
         HttpApi.start(
             system, config, hosted, entities.backlog(), metrics.http(), telemetry.api(), routes);
     parts.add("HTTP", () -> StartedParts.await(http.stop(StartedParts.STEP_LIMIT.minusSeconds(1))));
-    Introduction introduction =
-        Introduction.start(
-            config, replication.replicas(), secret, connections::refusesSecret, ended);
-    parts.add("introduction", introduction::close);
-    replication.over().thenAccept(over::complete);
     awaitWrites(replication.replicas());
     if (edge.isPresent() && config.edge().mqtt().isPresent()) {
       MqttProvider provider = MqttProvider.load();
@@ -327,7 +322,7 @@ final class NodeWiring {
               ended);
       parts.add("MQTT", mqtt::close);
     }
-    return new Departure(config.drainTime(), http, lastRows);
+    return new Departure(config.drainTime(), Optional.of(http), lastRows);
   }
 
   Health health() {
@@ -400,15 +395,18 @@ final class NodeWiring {
         + new TreeSet<>(rules.sealed());
   }
 
-  private static Map<String, String> addresses(NodeConfig config) {
-    Map<String, String> addresses = new HashMap<>();
-    config
-        .peers()
-        .forEach(
-            peer ->
-                addresses.put(
-                    peer.name(), "pekko://" + ClusterRuntime.SYSTEM + "@" + peer.remote()));
-    return addresses;
+  /**
+   * Returns the size of the stored replica set. It can exceed the configured nodes, and a store that
+   * believes itself alone does not wait for what peers hold of its earlier runs.
+   */
+  private static int storedMembers(Replicas replicas) {
+    // The request is queued behind the task that loads the set.
+    return replicas
+        .status()
+        .toCompletableFuture()
+        .orTimeout(StartedParts.STEP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .handle((status, error) -> members(replicas).size())
+        .join();
   }
 
   /** Returns the names of the present set of replicas; none while this node belongs to no set. */
@@ -417,35 +415,5 @@ final class NodeWiring {
     return set == null
         ? Set.of()
         : set.members().stream().map(ReplicaId::name).collect(Collectors.toSet());
-  }
-
-  /**
-   * A listener that routes peer messages over the current cluster system where there is no direct
-   * connection.
-   */
-  private record PeerLinkListener(ArteryPeerTransport transport) implements ClusterListener {
-    @Override
-    public void systemStarted(org.apache.pekko.actor.ActorSystem system) {
-      transport.attach(system);
-    }
-
-    @Override
-    public CompletionStage<Void> systemStopping(org.apache.pekko.actor.ActorSystem system) {
-      transport.detach();
-      return CompletableFuture.completedFuture(null);
-    }
-  }
-
-  /** The store keeps its state itself and spreads it through whatever cluster system there is. */
-  private record StoreListener(ReplicatedStore store) implements ClusterListener {
-    @Override
-    public void systemStarted(org.apache.pekko.actor.ActorSystem system) {
-      store.attach(system);
-    }
-
-    @Override
-    public CompletionStage<Void> systemStopping(org.apache.pekko.actor.ActorSystem system) {
-      return store.detach();
-    }
   }
 }

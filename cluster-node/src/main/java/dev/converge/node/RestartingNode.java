@@ -49,7 +49,7 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
    */
   public static RestartingNode start(NodeConfig config, Config raw, LongSupplier wallMillis)
       throws StartupException {
-    return start(new NodeSetup(config, raw, List.of(), List.of(), wallMillis));
+    return start(new NodeSetup(config, raw, List.of(), List.of(), wallMillis, true, false));
   }
 
   static RestartingNode start(NodeSetup setup) throws StartupException {

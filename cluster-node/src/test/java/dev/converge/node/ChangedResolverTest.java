@@ -14,6 +14,7 @@ import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.json.Json;
+import dev.converge.node.storage.OfflineRestore;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes and their link secrets, over the link and over remoting. */
+/** Nodes and their link secrets. */
 @Tag("integration")
 class LinkSecretTest {
   private static final Duration LIMIT = Duration.ofSeconds(90);
@@ -151,7 +151,7 @@ class LinkSecretTest {
   }
 
   @Test
-  void nodesWithOneSecretReplicateOverRemotingIfTheLinkPortIsUnreachable() {
+  void nodesWithOneSecretReplicateOverTheRemotePortIfTheLinkPortIsUnreachable() {
     // Nothing listens on the port that they announce.
     String blocked = OLD + ", port = " + port + ", bind-port = ";
     startBoth(blocked + (port + 7), blocked + (port + 8));
@@ -159,6 +159,6 @@ class LinkSecretTest {
     write(2, "second");
     awaitAt(2, "first");
     awaitAt(1, "second");
-    assertThat(log.containing(" is connected to ")).isEmpty();
+    assertThat(log.containing("cannot replicate with")).isEmpty();
   }
 }

@@ -2,11 +2,15 @@ package dev.converge.node.actors;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
+import dev.converge.node.cluster.ClusterView.MemberView;
 import dev.converge.pekko.PeerQuestions;
 import dev.converge.pekko.threads.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -16,9 +20,12 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
+import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,8 +40,12 @@ public final class ActorCluster implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ActorCluster.class);
   private static final String NAME = "converge-actors";
   private static final String TOPIC = "actor-cluster";
+  private static final String ROLE = "converge-node-";
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
+
+  /** The number of attempts to join, a minute's worth, after which a warning is logged. */
+  private static final int WARN_AFTER = 120;
 
   /** The time limit for shutdown; a graceful leave takes about 2 s. */
   private static final Duration END_LIMIT = Duration.ofSeconds(15);
@@ -44,11 +55,15 @@ public final class ActorCluster implements AutoCloseable {
   private final IntSupplier nodes;
   private final Config settings;
   private final Consumer<ActorSystem<Void>> program;
+  private final Optional<ClassLoader> loader;
   private final Worker thread;
   private volatile ActorSystem<Void> system;
 
   /** Nodes that had a system when they were asked last. */
   private volatile Set<String> present = Set.of();
+
+  /** Confined to the thread. */
+  private int attempts;
 
   private ActorCluster(
       String node,
@@ -56,7 +71,9 @@ public final class ActorCluster implements AutoCloseable {
       IntSupplier nodes,
       Config settings,
       Consumer<ActorSystem<Void>> program,
+      Optional<ClassLoader> loader,
       CompletableFuture<Throwable> ended) {
+    this.loader = loader;
     this.node = node;
     this.peers = peers;
     this.nodes = nodes;
@@ -83,23 +100,71 @@ public final class ActorCluster implements AutoCloseable {
       Config settings,
       Consumer<ActorSystem<Void>> program,
       CompletableFuture<Throwable> ended) {
-    ActorCluster cluster = new ActorCluster(node, peers, nodes, settings, program, ended);
-    peers.answer(TOPIC, question -> CompletableFuture.completedFuture(cluster.seat().toBytes()));
-    cluster.thread.repeat(Duration.ZERO, PAUSE, cluster::look);
-    return cluster;
+    return new ActorCluster(node, peers, nodes, settings, program, Optional.empty(), ended).run();
+  }
+
+  /** Works like the other {@code start}, and loads classes and defaults with {@code loader}. */
+  public static ActorCluster start(
+      String node,
+      PeerQuestions peers,
+      IntSupplier nodes,
+      Config settings,
+      Consumer<ActorSystem<Void>> program,
+      ClassLoader loader,
+      CompletableFuture<Throwable> ended) {
+    return new ActorCluster(node, peers, nodes, settings, program, Optional.of(loader), ended)
+        .run();
+  }
+
+  private ActorCluster run() {
+    peers.answer(TOPIC, question -> CompletableFuture.completedFuture(seat().toBytes()));
+    thread.repeat(Duration.ZERO, PAUSE, this::look);
+    return this;
   }
 
   private ActorSystem<Void> begin() {
-    ClassLoader loader = ActorCluster.class.getClassLoader();
+    ClassLoader resources = loader.orElse(ActorCluster.class.getClassLoader());
     Config config =
         settings
-            .withFallback(ConfigFactory.defaultOverrides(loader))
-            .withFallback(ConfigFactory.parseResources(loader, "converge-actors.conf"))
-            .withFallback(ConfigFactory.defaultReferenceUnresolved(loader))
+            .withFallback(ConfigFactory.defaultOverrides(resources))
+            .withFallback(ConfigFactory.parseResources(resources, "converge-actors.conf"))
+            .withFallback(ConfigFactory.defaultReferenceUnresolved(resources))
             .resolve();
-    ActorSystem<Void> next = ActorSystem.create(Behaviors.empty(), NAME, config);
+    List<String> roles = new ArrayList<>(config.getStringList("pekko.cluster.roles"));
+    roles.add(ROLE + node);
+    BootstrapSetup setup =
+        BootstrapSetup.create(
+            config.withValue("pekko.cluster.roles", ConfigValueFactory.fromIterable(roles)));
+    if (loader.isPresent()) {
+      setup = setup.withClassloader(loader.get());
+    }
+    ActorSystem<Void> next = ActorSystem.create(Behaviors.empty(), NAME, setup);
     program.accept(next);
     return next;
+  }
+
+  /** Returns the members of the Pekko cluster by node name; none before this node has joined. */
+  public List<MemberView> members() {
+    Cluster cluster = cluster();
+    if (cluster.isTerminated()) {
+      return List.of();
+    }
+    CurrentClusterState state = cluster.state();
+    List<MemberView> members = new ArrayList<>();
+    for (Member member : state.getMembers()) {
+      String address = member.address().hostPort().replaceFirst("^.*@", "");
+      String name =
+          member.getRoles().stream()
+              .filter(role -> role.startsWith(ROLE))
+              .map(role -> role.substring(ROLE.length()))
+              .findFirst()
+              .orElse(address);
+      boolean isReachable = !state.getUnreachable().contains(member);
+      long uid = member.uniqueAddress().longUid();
+      members.add(new MemberView(name, address, member.status().toString(), isReachable, uid));
+    }
+    members.sort(Comparator.comparing(MemberView::name));
+    return List.copyOf(members);
   }
 
   /** Returns the current actor system. Do not retain it, because it may be replaced. */
@@ -126,6 +191,15 @@ public final class ActorCluster implements AutoCloseable {
     if (system.getWhenTerminated().toCompletableFuture().isDone()) {
       LOG.info("{}: the actor system has terminated; starting a new one", node);
       system = begin();
+    }
+    attempts = isMember() ? 0 : attempts + 1;
+    if (attempts == WARN_AFTER) {
+      LOG.warn(
+          "{} has not joined the Pekko cluster for application actors yet; replication is not"
+              + " affected. Check that a majority of the nodes runs it, and that the other nodes"
+              + " can reach {}",
+          node,
+          cluster().selfAddress());
     }
     if (!isMember() && !cluster().isTerminated()) {
       List<Seat> others = others();

@@ -58,7 +58,7 @@ final class LocalCommand implements Callable<Integer> {
       names = "--remote-port",
       paramLabel = "PORT",
       description =
-          "Remoting port of the first node. The others use the following ports. Default:"
+          "Replication port of the first node. The others use the following ports. Default:"
               + " ${DEFAULT-VALUE}.")
   private int remotePort = 25551;
 

@@ -1,6 +1,5 @@
 package dev.converge.node.cli;
 
-import dev.converge.node.OfflineMigration;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig;
@@ -10,6 +9,7 @@ import dev.converge.node.entity.JsonMigration;
 import dev.converge.node.entity.Plugins;
 import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.storage.OfflineMigration;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.migration.JdbcOldEvents;
 import dev.converge.pekko.migration.Migration;

@@ -1,6 +1,5 @@
 package dev.converge.node.cli;
 
-import dev.converge.node.OfflineRestore;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.backup.BackupException;
 import dev.converge.node.backup.Restoring;
@@ -9,6 +8,7 @@ import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.storage.OfflineRestore;
 import dev.converge.pekko.journal.JournalException;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -4,34 +4,20 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorSystem;
 
 /**
- * A listener for the lifecycle of {@link ClusterRuntime}'s actor system. At any time there is at
- * most one system; the calls come as {@code systemStarted(a), systemStopping(a), systemStarted(b),
- * ...}, never two at once, on threads of the runtime.
+ * A listener for the lifecycle of an application's clustered actor system. Only {@code
+ * ReplicatedStore.listener()} returns one; a node calls none.
  */
 public interface ClusterListener {
-  /**
-   * Signals a running cluster system that has not begun to join; restore here what the previous
-   * system handed over. Should return soon; the node joins only afterwards.
-   *
-   * @param system the new system
-   */
+  /** Signals a running system that has not begun to join. */
   void systemStarted(ActorSystem system);
 
   /**
-   * Signals that the system is about to end, for a merge or because the node stops. Take what must
-   * not be lost out of it and stop using it. Called once per system, on a thread that may not be
-   * blocked.
+   * Signals that the system is about to terminate.
    *
-   * @param system the system
-   * @return completes when the system may end; it ends in any case after {@link
-   *     ClusterRuntime#HAND_OVER_LIMIT}
+   * @return a stage that completes when the system may terminate
    */
   CompletionStage<Void> systemStopping(ActorSystem system);
 
-  /**
-   * Signals that members, their status or their reachability have changed. Must not block.
-   *
-   * @param view what the node sees now
-   */
+  /** Signals that members, their status or their reachability have changed. Must not block. */
   default void viewChanged(ClusterView view) {}
 }

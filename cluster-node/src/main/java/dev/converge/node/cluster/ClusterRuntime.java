@@ -1,461 +1,219 @@
 package dev.converge.node.cluster;
 
-import com.typesafe.config.Config;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.node.cluster.ClusterView.MemberView;
-import dev.converge.node.cluster.topology.Phase;
-import dev.converge.node.cluster.topology.Topology;
-import dev.converge.node.cluster.topology.TopologyEffect;
-import dev.converge.node.cluster.topology.TopologyInput;
-import dev.converge.node.cluster.topology.TopologySettings;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.pekko.LinkQuestions;
+import dev.converge.pekko.connection.PeerConnections;
+import dev.converge.pekko.connection.Secret;
+import dev.converge.pekko.membership.Replicas;
+import dev.converge.pekko.peer.PeerLink;
 import dev.converge.pekko.threads.Worker;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
-import java.util.function.Predicate;
-import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.Address;
-import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.MemberStatus;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a node's cluster system and keeps the node in one cluster with its peers: finds them, joins
- * them, founds a cluster where there is none, and merges with another one by replacing the system.
- * A thin shell around {@link Topology}: one thread feeds it what is seen and does what it says.
- *
- * <p>The node's HTTP server must serve {@link #endpoint()} to the peers; until it does, they take
- * the node for dead and the node founds a cluster of its own. Thread-safe.
+ * Finds a node's peers, and describes its cluster. It keeps no membership of its own: members are
+ * those of the replica set, and the link tells which are reachable. Thread-safe.
  */
 public final class ClusterRuntime implements AutoCloseable {
-  /** The name of every cluster system, which is part of its address. */
-  public static final String SYSTEM = ClusterSystem.NAME;
-
-  /** The time limit for listeners to hand over in {@link ClusterListener#systemStopping}. */
-  public static final Duration HAND_OVER_LIMIT = Duration.ofSeconds(10);
-
-  private static final Logger LOG = LoggerFactory.getLogger("dev.converge.cluster");
-  private static final Duration TICK = Duration.ofMillis(200);
-  private static final Duration START_AGAIN_AFTER = Duration.ofMillis(500);
-  private static final Comparator<MemberView> BY_NAME =
-      Comparator.comparing(MemberView::name).thenComparing(MemberView::uid);
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterRuntime.class);
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration CONNECT_LIMIT = Duration.ofMillis(800);
 
   private final NodeConfig config;
-  private final Config overrides;
-  private final Map<String, Endpoint> addresses = new HashMap<>();
-  private final List<ClusterListener> listeners;
-  private final Predicate<String> isAdmitted;
+  private final Replicas replicas;
+  private final PeerLink link;
+  private final LinkQuestions questions;
+  private final PeerConnections connections;
   private final Faults faults;
-  private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
-  private final Worker loop = new Worker("converge-topology", 1, ended);
-  private final Worker merger = new Worker("converge-merge", 1, ended);
-  private volatile ClusterSystem system;
-  private volatile Topology topology;
+  private final PeerSearch search;
+  private final PeerDirectory directory;
+  private final Introduction introduction;
+  private final Worker timer;
+  private volatile Supplier<List<MemberView>> actors = List::of;
 
-  /** Pekko's view of the members; confined to the loop. */
-  private ClusterView members;
+  /** Confined to the timer. */
+  private boolean hasFailedToListen;
 
-  private volatile ClusterView view;
-  private volatile Predicate<String> isReachable = this::answers;
-  private volatile Predicate<String> isPeer = name -> false;
-  private volatile @Nullable String connections;
-  private volatile BiConsumer<String, String> onConnections = (peer, address) -> {};
-  private final AtomicBoolean stopped = new AtomicBoolean();
-
-  private ClusterRuntime(
+  /**
+   * Creates a runtime that does nothing until it is started.
+   *
+   * @param hasHttp whether this node serves HTTP
+   * @param ended completed with the error that terminates the background thread
+   */
+  public ClusterRuntime(
       NodeConfig config,
-      Config overrides,
-      List<ClusterListener> listeners,
-      Predicate<String> isAdmitted,
-      TopologySettings settings) {
+      boolean hasHttp,
+      Secret secret,
+      Replicas replicas,
+      PeerLink link,
+      PeerConnections connections,
+      CompletableFuture<Throwable> ended) {
     this.config = config;
-    this.isAdmitted = isAdmitted;
-    this.overrides = overrides;
-    this.listeners = List.copyOf(listeners);
-    this.faults = new Faults(config);
-    config.peers().forEach(peer -> addresses.put(peer.name(), peer.remote()));
-    this.system = ClusterSystem.start(config, overrides);
-    this.topology = Topology.start(config.name(), settings, now(), system.uid());
-    this.members = look();
-    this.view = members;
+    this.replicas = replicas;
+    this.link = link;
+    this.questions = new LinkQuestions(link);
+    this.connections = connections;
+    this.faults = new Faults(config, link::peers);
+    Supplier<PeerHttp> http = PeerHttp.lazy(config, CONNECT_LIMIT);
+    this.search = new PeerSearch(config, connections, http, faults);
+    this.directory = new PeerDirectory(config, hasHttp, questions);
+    this.introduction = new Introduction(config, replicas, secret, connections, http);
+    this.timer = new Worker("converge-discovery", 1, ended);
   }
 
-  /**
-   * Starts the cluster system and begins to look for the peers. Does not wait for them.
-   *
-   * @param config the node's configuration
-   * @param overrides settings of the cluster system that win over ours, such as {@code
-   *     pekko.remote.artery}
-   * @param listeners told about each cluster system, in this order; the first system is already
-   *     started for them when this returns
-   * @return the runtime
-   * @throws IllegalStateException if the remote address cannot be listened on
-   */
-  public static ClusterRuntime start(
-      NodeConfig config, Config overrides, List<ClusterListener> listeners) {
-    return start(config, overrides, listeners, TopologySettings.DEFAULT);
+  /** Begins to look for the peers, without waiting for them. */
+  public void start() {
+    connections.cutWhere(faults::isCut);
+    connections.onNewWay(directory::renew);
+    introduction.start();
+    // Peers that are running have usually connected by then, so no HTTP client is needed.
+    timer.repeat(PAUSE.dividedBy(2), PAUSE, this::look);
   }
 
-  /**
-   * Works like {@link #start(NodeConfig, Config, List)}, and ignores the reports of some peers.
-   *
-   * @param isAdmitted is asked, by one thread, at each response of a peer
-   */
-  public static ClusterRuntime start(
-      NodeConfig config,
-      Config overrides,
-      List<ClusterListener> listeners,
-      Predicate<String> isAdmitted) {
-    ClusterRuntime runtime =
-        new ClusterRuntime(config, overrides, listeners, isAdmitted, TopologySettings.DEFAULT);
-    runtime.run();
-    return runtime;
+  private void look() {
+    Set<String> peers = link.peers();
+    if (!peers.isEmpty()) {
+      listen();
+    }
+    directory.look();
+    search.look(peers);
+    introduction.repeat();
   }
 
-  static ClusterRuntime start(
-      NodeConfig config,
-      Config overrides,
-      List<ClusterListener> listeners,
-      TopologySettings settings) {
-    ClusterRuntime runtime =
-        new ClusterRuntime(config, overrides, listeners, peer -> true, settings);
-    runtime.run();
-    return runtime;
+  /** Opens the port of a node that started alone, but remembers peers from an earlier run. */
+  private void listen() {
+    try {
+      connections.listen();
+    } catch (IllegalStateException e) {
+      if (!hasFailedToListen) {
+        LOG.error("{} cannot replicate: {}", config.name(), e.getMessage());
+      }
+      hasFailedToListen = true;
+    }
   }
 
-  /**
-   * Returns the cluster as this node sees it; at most a quarter of a second old.
-   *
-   * @return the view
-   */
+  /** Returns the cluster as this node sees it. */
   public ClusterView view() {
-    return view;
+    Map<String, Long> incarnations = incarnations();
+    Set<String> reachable = new TreeSet<>(questions.peers());
+    reachable.add(config.name());
+    Set<String> names = new TreeSet<>(reachable);
+    names.addAll(incarnations.keySet());
+    List<MemberView> members = new ArrayList<>();
+    for (String name : names) {
+      String outside = name.equals(config.name()) ? ClusterView.OUT : "Joining";
+      members.add(
+          new MemberView(
+              name,
+              addressOf(name),
+              incarnations.containsKey(name) ? "Up" : outside,
+              reachable.contains(name),
+              incarnations.getOrDefault(name, 0L)));
+    }
+    List<String> absent =
+        config.peers().stream()
+            .map(Peer::name)
+            .filter(name -> !names.contains(name) && !replicas.isRetired(name))
+            .sorted()
+            .toList();
+    return new ClusterView(config.name(), clusterId(), members, absent);
   }
 
-  /**
-   * Shows peers as reachable where this says so, and those among the members that Pekko has not
-   * yet, or not now. Without it, Pekko decides, which takes seconds longer to see a cut and its
-   * end.
-   *
-   * @param isReachable gets configured names
-   */
-  public void reachableWhere(Predicate<String> isReachable) {
-    this.isReachable = isReachable;
-    this.isPeer = isReachable;
+  /** Returns the latest incarnation of each member of the replica set, by name. */
+  private Map<String, Long> incarnations() {
+    ReplicaSet set = replicas.set();
+    Map<String, Long> incarnations = new TreeMap<>();
+    if (set != null) {
+      set.voters().forEach(member -> incarnations.put(member.name(), member.incarnation()));
+    }
+    return incarnations;
   }
 
-  /**
-   * Tells the peers where this node takes connections for what it replicates, and hears from them
-   * where they do.
-   *
-   * @param address {@code host:port}
-   * @param peers gets the name of a peer and its address, again and again
-   */
-  public void exchangeConnections(String address, BiConsumer<String, String> peers) {
-    connections = address;
-    onConnections = peers;
+  private @Nullable UUID clusterId() {
+    ReplicaSet first = replicas.firstSet();
+    if (first == null) {
+      return null;
+    }
+    String founders =
+        first.members().stream().map(ReplicaId::toString).collect(Collectors.joining(" "));
+    return UUID.nameUUIDFromBytes(founders.getBytes(StandardCharsets.UTF_8));
   }
 
-  /**
-   * Returns the endpoint that answers peers over HTTP.
-   *
-   * @return the endpoint
-   */
+  private String addressOf(String name) {
+    return name.equals(config.name())
+        ? config.remote().toString()
+        : directory
+            .find(name)
+            .map(peer -> peer.remote().toString())
+            .or(() -> connections.standardAddress(name))
+            .orElse("");
+  }
+
+  /** Returns the addresses of a peer; empty if it is unknown or has no HTTP API. */
+  public Optional<Peer> httpPeer(String name) {
+    return directory.find(name).filter(PeerHttp::isServedBy);
+  }
+
+  /** Returns the members of the Pekko cluster for application actors; none if there is none. */
+  public List<MemberView> actors() {
+    return actors.get();
+  }
+
+  /** Sets the source of {@link #actors}. */
+  public void showActors(Supplier<List<MemberView>> members) {
+    actors = members;
+  }
+
+  /** Returns the endpoint that answers peers over HTTP. */
   public TopologyEndpoint endpoint() {
-    return new TopologyEndpoint(() -> topology.report(), connections, faults);
+    return new TopologyEndpoint(
+        config.name(), connections::address, faults::isCut, search::isOutdated);
   }
 
-  /**
-   * Cuts between this node and its peers.
-   *
-   * @return the faults
-   */
+  /** Returns the simulated partitions between this node and its peers. */
   public Faults faults() {
     return faults;
   }
 
   /**
-   * Returns the present cluster system. Do not keep it: use a {@link ClusterListener} for what
-   * lives in it.
+   * Drops the connection to a member, as a simulated fault. The member is reconnected
+   * automatically; only a retirement removes it from the replica set.
    *
-   * @return the system
-   */
-  public ActorSystem system() {
-    return system.actorSystem();
-  }
-
-  /**
-   * Removes a member that is gone for good. If it lives after all, it comes back by a merge.
-   *
-   * @param name its configured name
-   * @throws IllegalArgumentException if it is this node, or no member
+   * @throws IllegalArgumentException if it is this node, or not a member
    */
   public void remove(String name) {
-    ClusterSystem present = system;
-    Address address = null;
-    for (Member member : present.members()) {
-      address = member.dataCenter().equals(name) ? member.address() : address;
-    }
-    if (address == null || name.equals(config.name())) {
+    if (name.equals(config.name())) {
       throw new IllegalArgumentException(
-          name.equals(config.name())
-              ? "A node cannot remove itself; send the request to another node, or stop"
-                  + " this one"
-              : name + " is not a member of the cluster of " + config.name());
+          "A node cannot remove itself; send the request to another node, or stop this one");
     }
-    LOG.info("Removing {} from the cluster", name);
-    present.down(address);
-  }
-
-  /**
-   * Leaves the cluster and ends its system, after the listeners have handed over. Takes a few
-   * seconds at most while the listeners are quick, also when no peer can be reached. Idempotent.
-   */
-  public void stop() {
-    if (stopped.getAndSet(true)) {
-      return;
+    if (view().member(name).isEmpty()) {
+      throw new IllegalArgumentException(
+          name + " is not a member of the cluster of " + config.name());
     }
-    loop.shutdownNow();
-    merger.shutdown();
-    try {
-      // A merge under way comes to its end first: it ends with a new system, or sees `stopped`.
-      merger.awaitTermination(HAND_OVER_LIMIT.plusSeconds(25).toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    handOver(system);
-    system.leave();
-    system.end();
-    LOG.info("{} left the cluster", config.name());
-  }
-
-  /** Completes if one of its threads met an {@link Error}: the node would look for no peer more. */
-  public CompletionStage<Throwable> ended() {
-    return ended;
+    LOG.warn("Dropping the connection to {}, as requested through /v1/faults", name);
+    connections.disconnect(name, "it was removed by fault injection");
   }
 
   @Override
   public void close() {
-    stop();
-  }
-
-  private void run() {
-    started(system);
-    PeerHttp http = PeerProbe.http(config);
-    for (Peer peer : config.peers()) {
-      new PeerProbe(config.name(), peer, http, faults, loop, this::answered).start();
-    }
-    loop.repeat(Duration.ZERO, TICK, this::tick);
-  }
-
-  private void started(ClusterSystem fresh) {
-    faults.apply(fresh);
-    long uid = fresh.uid();
-    fresh.onQuarantined(
-        by -> {
-          if (!loop.isShutdown()) {
-            loop.execute(() -> apply(new TopologyInput.Quarantined(uid, by)));
-          }
-        });
-    for (ClusterListener listener : listeners) {
-      safely("start", () -> listener.systemStarted(fresh.actorSystem()));
-    }
-  }
-
-  // ---- on the loop ----
-
-  private void tick() {
-    safely(
-        "run the periodic membership check",
-        () -> {
-          if (!(topology.phase() instanceof Phase.Merging)) {
-            apply(new TopologyInput.MembershipSeen(system.membership()));
-          }
-          apply(new TopologyInput.Tick(now(), UUID.randomUUID()));
-          publish();
-        });
-  }
-
-  private void answered(TopologyJson.Answer answer) {
-    if (isAdmitted.test(answer.report().name())) {
-      apply(new TopologyInput.PeerAnswered(now(), answer.report()));
-    }
-    // The address is used in any case: the handshake there is what proves the secret.
-    String address = answer.connections();
-    if (address != null) {
-      onConnections.accept(answer.report().name(), address);
-    }
-  }
-
-  private void apply(TopologyInput input) {
-    Topology.Step step = topology.step(input);
-    topology = step.state();
-    for (TopologyEffect effect : step.effects()) {
-      if (effect instanceof TopologyEffect.JoinPeers join) {
-        List<Endpoint> peers = new ArrayList<>();
-        join.names().forEach(name -> peers.add(addresses.get(name)));
-        system.join(peers);
-      } else if (effect instanceof TopologyEffect.JoinSelf) {
-        system.joinSelf();
-      } else if (effect instanceof TopologyEffect.Replace replace) {
-        merger.execute(() -> replace(replace.reason()));
-      }
-    }
-  }
-
-  private void publish() {
-    ClusterView before = members;
-    ClusterView after = look();
-    view = withPeers(after);
-    if (!after.equals(before)) {
-      members = after;
-      ClusterLog.changed(before, after);
-      for (ClusterListener listener : listeners) {
-        safely("notify a listener of a membership change", () -> listener.viewChanged(after));
-      }
-    }
-  }
-
-  private ClusterView look() {
-    Topology state = topology;
-    ClusterSystem present = system;
-    UUID id = state.phase() instanceof Phase.In in ? in.clusterId() : null;
-    List<MemberView> members = new ArrayList<>();
-    for (Member member : id == null ? List.<Member>of() : present.members()) {
-      String name = member.dataCenter();
-      boolean reachable = name.equals(config.name()) || isReachable.test(name);
-      members.add(
-          new MemberView(
-              name,
-              member.address().hostPort().replaceFirst("^.*@", ""),
-              member.status().toString(),
-              reachable,
-              member.uniqueAddress().longUid()));
-    }
-    if (members.stream().noneMatch(member -> member.name().equals(config.name()))) {
-      String status =
-          state.phase() instanceof Phase.Merging ? ClusterView.MERGING : ClusterView.OUT;
-      members.add(
-          new MemberView(
-              config.name(), config.remote().toString(), status, true, state.membership().uid()));
-    }
-    members.sort(BY_NAME);
-    List<String> absent =
-        addresses.keySet().stream()
-            .filter(name -> members.stream().noneMatch(member -> member.name().equals(name)))
-            .sorted()
-            .toList();
-    return new ClusterView(config.name(), id, members, absent);
-  }
-
-  /** Adds the peers that the node talks to although they are not Pekko members. */
-  private ClusterView withPeers(ClusterView seen) {
-    List<MemberView> all = new ArrayList<>(seen.members());
-    List<String> absent = new ArrayList<>();
-    for (String name : seen.absent()) {
-      if (isPeer.test(name)) {
-        String address = String.valueOf(addresses.get(name));
-        all.add(new MemberView(name, address, MemberStatus.joining().toString(), true, 0));
-      } else {
-        absent.add(name);
-      }
-    }
-    all.sort(BY_NAME);
-    return new ClusterView(seen.self(), seen.clusterId(), all, absent);
-  }
-
-  /** Returns whether a peer is reachable over remoting and, if configured here, over HTTP. */
-  private boolean answers(String name) {
-    return !system.unreachable().contains(name)
-        && (!addresses.containsKey(name)
-            || topology.livePeers().stream().anyMatch(peer -> peer.name().equals(name)));
-  }
-
-  // ---- on the merger ----
-
-  private void replace(String reason) {
-    long begun = now();
-    LOG.info("Cluster merge started: {}. The node continues to serve requests", reason);
-    ClusterSystem old = system;
-    handOver(old);
-    long handedOver = now();
-    if (!old.end()) {
-      LOG.warn("The old cluster system did not terminate in time; trying to bind its port anyway");
-    }
-    ClusterSystem fresh = startForSure();
-    system = fresh;
-    started(fresh);
-    LOG.info(
-        "Cluster merge: new cluster system started after {} ms (handover: {} ms); joining",
-        now() - begun,
-        handedOver - begun);
-    if (!loop.isShutdown()) {
-      loop.execute(() -> apply(new TopologyInput.SystemStarted(now(), fresh.uid())));
-    }
-  }
-
-  private void handOver(ClusterSystem old) {
-    List<CompletableFuture<?>> stages = new ArrayList<>();
-    for (ClusterListener listener : listeners) {
-      safely(
-          "start the handover",
-          () -> stages.add(listener.systemStopping(old.actorSystem()).toCompletableFuture()));
-    }
-    try {
-      CompletableFuture.allOf(stages.toArray(CompletableFuture[]::new))
-          .get(HAND_OVER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (Exception e) {
-      LOG.error("The handover did not complete; continuing without it", e);
-    }
-  }
-
-  /**
-   * Starts a cluster system, retrying without limit, since a node without one would stay cut off.
-   */
-  private ClusterSystem startForSure() {
-    for (int attempt = 1; ; attempt++) {
-      try {
-        return ClusterSystem.start(config, overrides);
-      } catch (IllegalStateException e) {
-        if (stopped.get()) {
-          throw e;
-        }
-        if (attempt % 20 == 1) {
-          LOG.warn("{} Retrying", e.getMessage());
-        }
-        CompletableFuture.runAsync(
-                () -> {},
-                CompletableFuture.delayedExecutor(
-                    START_AGAIN_AFTER.toMillis(), TimeUnit.MILLISECONDS))
-            .join();
-      }
-    }
-  }
-
-  private static void safely(String what, Runnable action) {
-    try {
-      action.run();
-    } catch (RuntimeException e) {
-      LOG.error("Failed to {}", what, e);
-    }
-  }
-
-  private static long now() {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    timer.shutdownNow();
   }
 }

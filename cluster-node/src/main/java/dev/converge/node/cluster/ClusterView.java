@@ -9,29 +9,28 @@ import org.jspecify.annotations.Nullable;
  * One node's view of the cluster. Immutable.
  *
  * @param self this node's name
- * @param clusterId the id of this node's cluster; null while it is not in a cluster
- * @param members the cluster's members, always including this node, and other configured nodes that
- *     this node is connected to, sorted by name
- * @param absent the names of the remaining configured nodes
+ * @param clusterId the id of this node's replica set; null while it is not in one
+ * @param members the members of the replica set, this node, and other nodes that this node is
+ *     connected to, sorted by name
+ * @param absent the names of the remaining configured nodes, except retired ones
  */
 public record ClusterView(
     String self, @Nullable UUID clusterId, List<MemberView> members, List<String> absent) {
   /** The status of a node that is not in a cluster. */
   public static final String OUT = "Out";
 
-  /** The status of a node whose cluster system is being replaced. */
+  /** A status that only nodes of releases 1 and 2 report. */
   public static final String MERGING = "Merging";
 
   /**
    * A member of the cluster.
    *
    * @param name its configured name
-   * @param address its remoting address, {@code host:port}
-   * @param status its Pekko member status, such as {@code Up} or {@code WeaklyUp}. A connected node
-   *     that is not a member is reported as {@code Joining}. The local node can also be {@link
-   *     #OUT} or {@link #MERGING}
+   * @param address its remote address, {@code host:port}
+   * @param status {@code Up} for a member of the replica set. A connected node that is not a member
+   *     is {@code Joining}, and the local node is then {@link #OUT}
    * @param reachable whether the local node can communicate with it
-   * @param uid the id of its cluster system; 0 if it is not a member
+   * @param uid the incarnation of its replica; 0 if it is not a member
    */
   public record MemberView(
       String name, String address, String status, boolean reachable, long uid) {}
@@ -42,8 +41,8 @@ public record ClusterView(
   }
 
   /**
-   * Returns the first reachable member in name order. The result is informational: each node leads
-   * its own Pekko data center, and Converge does not use this leader to coordinate anything.
+   * Returns the first reachable member in name order. The result is informational: Converge has
+   * no leader.
    *
    * @return the member's name; empty while this node is not in a cluster
    */

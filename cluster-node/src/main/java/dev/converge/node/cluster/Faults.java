@@ -1,35 +1,27 @@
 package dev.converge.node.cluster;
 
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.config.NodeConfig.Peer;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.apache.pekko.actor.Address;
-import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /**
  * Simulates network partitions between this node and its peers, for tests and demonstrations. A
- * partition drops all remoting traffic to and from the peer, on the control, ordinary and large
- * streams, and rejects the peer's probes. It survives a cluster merge and ends when the process
- * exits. Creating it on one side is enough to block both directions. Thread-safe.
+ * partition drops all replication traffic to and from the peer, and rejects the peer's probes. It
+ * does not affect the Pekko cluster of application actors, and ends when the node stops. Creating
+ * it on one side is enough to block both directions. Thread-safe.
  */
 public final class Faults {
   private final boolean enabled;
   private final String self;
-  private final Map<String, Address> peers = new HashMap<>();
+  private final Supplier<Set<String>> peers;
   private final Set<String> cut = new TreeSet<>();
   private volatile Set<String> published = Set.of();
-  private @Nullable ClusterSystem system;
 
-  Faults(NodeConfig config) {
-    enabled = config.faultsEnabled();
-    self = config.name();
-    for (Peer peer : config.peers()) {
-      peers.put(peer.name(), ClusterSystem.address(peer.remote()));
-    }
+  Faults(NodeConfig config, Supplier<Set<String>> peers) {
+    this.enabled = config.faultsEnabled();
+    this.self = config.name();
+    this.peers = peers;
   }
 
   /**
@@ -42,20 +34,20 @@ public final class Faults {
    */
   public synchronized void cut(Set<String> names) {
     requireEnabled();
+    Set<String> known = new TreeSet<>(peers.get());
     for (String name : names) {
-      if (!peers.containsKey(name)) {
+      if (!known.contains(name)) {
         throw new IllegalArgumentException(
             "Cannot partition "
                 + self
                 + " from "
                 + name
                 + ", which is not a peer; its peers are "
-                + String.join(", ", new TreeSet<>(peers.keySet())));
+                + String.join(", ", known));
       }
     }
     cut.addAll(names);
     published = Set.copyOf(cut);
-    names.forEach(name -> throttle(name, true));
   }
 
   /**
@@ -68,7 +60,6 @@ public final class Faults {
     requireEnabled();
     if (cut.remove(name)) {
       published = Set.copyOf(cut);
-      throttle(name, false);
     }
   }
 
@@ -79,7 +70,6 @@ public final class Faults {
    */
   public synchronized void heal() {
     requireEnabled();
-    cut.forEach(name -> throttle(name, false));
     cut.clear();
     published = Set.of();
   }
@@ -101,29 +91,6 @@ public final class Faults {
    */
   public Set<String> cutOff() {
     return published;
-  }
-
-  /** Puts the cuts on a new system, before it joins anybody. */
-  synchronized void apply(ClusterSystem fresh) {
-    system = fresh;
-    cut.forEach(name -> throttle(name, true));
-  }
-
-  @SuppressWarnings(
-      "deprecation") // Artery takes the commands of the old transport, and has no others.
-  private void throttle(String name, boolean closed) {
-    Address address = peers.get(name);
-    if (system != null && address != null) {
-      system
-          .transport()
-          .managementCommand(
-              new ThrottlerTransportAdapter.SetThrottle(
-                  address,
-                  ThrottlerTransportAdapter.bothDirection(),
-                  closed
-                      ? ThrottlerTransportAdapter.blackholeThrottleMode()
-                      : ThrottlerTransportAdapter.unthrottledThrottleMode()));
-    }
   }
 
   private void requireEnabled() {

@@ -9,6 +9,8 @@ import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP client for requests to peers, with the node's certificate if it has one. Thread-safe.
@@ -44,6 +46,26 @@ public final class PeerHttp {
             .orElseGet(() -> PlainHttp.client(connectLimit)),
         tls.isPresent() ? "https" : "http",
         tls);
+  }
+
+  /** Returns a supplier that creates the client at its first use, since the client has a thread. */
+  public static Supplier<PeerHttp> lazy(NodeConfig config, Duration connectLimit) {
+    return new Supplier<>() {
+      private @Nullable PeerHttp created;
+
+      @Override
+      public synchronized PeerHttp get() {
+        if (created == null) {
+          created = of(config, connectLimit);
+        }
+        return created;
+      }
+    };
+  }
+
+  /** Returns whether a peer has an HTTP API. */
+  static boolean isServedBy(NodeConfig.Peer peer) {
+    return !peer.http().equals(peer.remote());
   }
 
   public HttpClient client() {

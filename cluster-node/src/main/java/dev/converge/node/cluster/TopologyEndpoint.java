@@ -1,10 +1,15 @@
 package dev.converge.node.cluster;
 
-import dev.converge.node.cluster.topology.PeerReport;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.node.json.Json;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The responses to peers at {@link #PATH}. Thread-safe and non-blocking. */
+/**
+ * The responses to peers at {@link #PATH}, which tell them where this node accepts connections.
+ * Thread-safe and non-blocking.
+ */
 public final class TopologyEndpoint {
   /** The path, for GET. */
   public static final String PATH = "/v1/internal/topology";
@@ -12,14 +17,25 @@ public final class TopologyEndpoint {
   /** The request header in which a peer says its name. */
   public static final String FROM_HEADER = "Converge-From";
 
-  private final Supplier<PeerReport> report;
-  private final @Nullable String connections;
-  private final Faults faults;
+  /** The remedy for a peer that can only replicate over Pekko remoting. */
+  static final String UPGRADE_STEP =
+      "upgrade all nodes from release 1 to release 2 (5a07fdc5) first, or stop them all and"
+          + " upgrade them together";
 
-  TopologyEndpoint(Supplier<PeerReport> report, @Nullable String connections, Faults faults) {
-    this.report = report;
-    this.connections = connections;
-    this.faults = faults;
+  private final String self;
+  private final Supplier<String> address;
+  private final Predicate<String> isCut;
+  private final Predicate<String> isOutdated;
+
+  TopologyEndpoint(
+      String self,
+      Supplier<String> address,
+      Predicate<String> isCut,
+      Predicate<String> isOutdated) {
+    this.self = self;
+    this.address = address;
+    this.isCut = isCut;
+    this.isOutdated = isOutdated;
   }
 
   /**
@@ -38,12 +54,23 @@ public final class TopologyEndpoint {
    * @return the answer
    */
   public Answer answer(@Nullable String from) {
-    if (from != null && faults.isCut(from)) {
+    if (from != null && isCut.test(from)) {
       return new Answer(
           503,
           "application/problem+json",
           "{\"type\":\"about:blank\",\"title\":\"Refused\",\"status\":503,\"detail\":\"refused: cut\"}");
     }
-    return new Answer(200, "application/json", TopologyJson.write(report.get(), connections));
+    // The state and the members describe the Pekko cluster that release 2 runs on the remote port.
+    // With any state but OUT, its nodes would try to join this one there. Release 1 ignores error
+    // responses, but logs a state that it does not know.
+    boolean isRefused = from != null && isOutdated.test(from);
+    ObjectNode json =
+        Json.object()
+            .put("node", self)
+            .put("state", isRefused ? "REFUSED: " + UPGRADE_STEP : "OUT")
+            .put("uid", "0");
+    json.putArray("members");
+    json.putArray("quarantinedBy");
+    return new Answer(200, "application/json", json.put("connections", address.get()).toString());
   }
 }

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * and line, the invalid value and the allowed values.
  */
 public final class ConfigLoader {
-  private static final String REFERENCE = "reference-converge.conf";
+  static final String REFERENCE = "reference-converge.conf";
   private static final String LOCAL_CLUSTER = "local-cluster.conf";
   private static final long KIB = 1024;
   private static final long MIB = 1024 * KIB;
@@ -227,8 +227,12 @@ public final class ConfigLoader {
     }
 
     Section link = converge.section("link");
-    link.number("port", 0, 65_535, "must be a port, or 0 for any free port");
-    link.number("bind-port", 0, 65_535, "must be a port, or 0 to use link.port");
+    Section actors = converge.section("actors");
+    NetworkConfig network = new NetworkConfig(link, actors);
+    if (List.of(http.port(), remote.port()).contains(network.actorsPort())) {
+      actors.problem("port", "must differ from converge.http.port and converge.remote.port");
+    }
+    actors.finish();
     link.text(
         "secret",
         text -> text.isEmpty() || text.length() >= 16,

@@ -15,7 +15,7 @@ import java.util.Set;
  *     dev.converge.crdt.clock.ReplicaId#name()}
  * @param dataDir the data directory; created if absent, and locked while the node runs
  * @param http the listen address of the HTTP API
- * @param remote the listen address of Pekko remoting
+ * @param remote the listen address for connections from other nodes
  * @param peers the other nodes of the cluster, excluding this one
  * @param maxBodyBytes the maximum size of an HTTP request body, in bytes
  * @param faultsEnabled whether {@code /v1/faults} is enabled (for tests and the local cluster only)
@@ -178,10 +178,15 @@ public record NodeConfig(
    * Another node of the cluster.
    *
    * @param name the peer's node name
-   * @param remote the peer's Pekko remoting address
+   * @param remote the address at which the peer accepts connections from other nodes
    * @param http the peer's HTTP API address
    */
-  public record Peer(String name, Endpoint remote, Endpoint http) {}
+  public record Peer(String name, Endpoint remote, Endpoint http) {
+    /** Creates a peer that has no HTTP API. Its {@code http} is the same as {@code remote}. */
+    public Peer(String name, Endpoint remote) {
+      this(name, remote, remote);
+    }
+  }
 
   /**
    * The conflict resolution rules of one document type.

@@ -79,13 +79,13 @@ public final class NodeConfigBuilder {
     return this;
   }
 
-  /** Sets the listen address of Pekko remoting. The host is also advertised to peers. */
+  /** Sets the listen address for connections from other nodes. It is also advertised to them. */
   public NodeConfigBuilder remote(Endpoint where) {
     this.remote = where;
     return this;
   }
 
-  /** Sets the HTTP and remoting ports. The hosts, 127.0.0.1 by default, are unchanged. */
+  /** Sets the HTTP and remote ports. The hosts, 127.0.0.1 by default, are unchanged. */
   public NodeConfigBuilder ports(int httpPort, int remotePort) {
     return http(new Endpoint(http.host(), httpPort))
         .remote(new Endpoint(remote.host(), remotePort));

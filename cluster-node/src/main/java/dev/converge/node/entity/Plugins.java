@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class Plugins {
   private static final Logger LOG = LoggerFactory.getLogger(Plugins.class);
   private static final String SERVICES = "META-INF/services/" + HostedType.class.getName();
+  private static final String ACTORS = "META-INF/services/dev.converge.node.ActorPlugin";
 
   private Plugins() {}
 
@@ -53,7 +54,7 @@ public final class Plugins {
   /** Returns whether a jar can be read; a class loader would skip an unreadable one silently. */
   private static boolean isReadable(Path file) {
     try (JarFile jar = new JarFile(file.toFile())) {
-      if (jar.getEntry(SERVICES) == null) {
+      if (jar.getEntry(SERVICES) == null && jar.getEntry(ACTORS) == null) {
         LOG.warn("plugin {} declares no entity types: it does not contain {}", file, SERVICES);
       }
       return true;

@@ -13,7 +13,7 @@ import java.util.Map;
  *
  * @param name its configured name, the same in each of its lives
  * @param http {@code host:port} of its HTTP API
- * @param remote the same, of its remoting
+ * @param remote the same, of its link
  */
 record Member(String name, Endpoint http, Endpoint remote) {
   static Member of(NodeConfig node) {

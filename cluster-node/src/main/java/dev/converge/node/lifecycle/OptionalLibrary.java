@@ -14,7 +14,8 @@ public enum OptionalLibrary {
   OTEL_SDK(
       "io.opentelemetry:opentelemetry-sdk-extension-autoconfigure",
       "io.opentelemetry.sdk.autoconfigure.AutoConfiguredOpenTelemetrySdk"),
-  PEKKO_CLUSTER("org.apache.pekko:pekko-cluster_2.13", "org.apache.pekko.cluster.Cluster");
+  PEKKO_CLUSTER(
+      "org.apache.pekko:pekko-cluster-typed_2.13", "org.apache.pekko.cluster.typed.Cluster");
 
   private final String artifact;
   private final String className;

@@ -5,10 +5,8 @@ import dev.converge.node.store.bucket.Digest;
 import dev.converge.pekko.threads.Worker;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -35,13 +33,12 @@ final class Expirer implements AutoCloseable {
 
   private final LocalStore store;
   private final Writer writer;
-  private final List<String> others;
   private final @Nullable StoreDatabase database;
   private final LongSupplier millis;
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
   private final Worker timer = new Worker("converge-store-expiry", 1, ended);
 
-  private Set<String> retired = Set.of();
+  private Set<String> others;
   private long lookedAt;
   private long storedAt;
 
@@ -54,12 +51,11 @@ final class Expirer implements AutoCloseable {
   public Expirer(
       LocalStore store,
       Writer writer,
-      Set<String> peers,
       @Nullable StoreDatabase database,
       LongSupplier millis) {
     this.store = store;
     this.writer = writer;
-    this.others = new ArrayList<>(new TreeSet<>(peers));
+    this.others = store.contact().awaited();
     this.database = database;
     this.millis = millis;
     this.lookedAt = millis.getAsLong();
@@ -83,7 +79,7 @@ final class Expirer implements AutoCloseable {
     long now = millis.getAsLong();
     long passed = now - lookedAt;
     lookedAt = now;
-    retired = store.contact().retired();
+    others = store.contact().awaited();
     IdleKeys idle = store.idle();
     boolean isWhole = store.contact().isWhole(now);
     if (isWhole) {
@@ -125,7 +121,7 @@ final class Expirer implements AutoCloseable {
   private long grace(String key, Duration after) {
     long own = weight(writer.replica().name(), key);
     long before =
-        others.stream().filter(name -> !retired.contains(name) && weight(name, key) > own).count();
+        others.stream().filter(name -> weight(name, key) > own).count();
     long grace = Math.min(MOST_GRACE_MILLIS, Math.max(LEAST_GRACE_MILLIS, after.toMillis() / 10));
     return before * grace;
   }

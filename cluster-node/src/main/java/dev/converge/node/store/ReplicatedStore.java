@@ -63,6 +63,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   private volatile Supplier<Set<String>> replicas = Set::of;
   private volatile Predicate<String> isRetired = name -> false;
   private @Nullable ActorRef actor;
+  private @Nullable AttachedTransport attached;
 
   /**
    * Creates an in-memory store.
@@ -142,7 +143,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     if (expiry.rules().isEmpty()) {
       this.expirer = null;
     } else {
-      this.expirer = new Expirer(local, writer, expiry.peers(), database, StoreLoop::now);
+      this.expirer = new Expirer(local, writer, database, StoreLoop::now);
       expirer.ended().thenAccept(ended::complete);
       expirer.start();
     }
@@ -192,13 +193,13 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
    */
   public void retiredWhere(Predicate<String> isRetired) {
     this.isRetired = isRetired;
-    local.contact().membership(isRetired, this::others);
+    local.contact().membership(isRetired, this::otherMembers);
   }
 
   /**
    * Also replicates through {@code system}, with nodes to which there is no direct connection. The
-   * system's configuration must include {@code converge-store.conf}. It need not be a cluster
-   * member yet.
+   * system's configuration must include {@code converge-store.conf}, and name its data center
+   * after this store. It need not be a cluster member yet.
    *
    * @throws IllegalStateException if the store is already attached
    */
@@ -206,10 +207,17 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     if (actor != null) {
       throw new IllegalStateException("the store is already attached; detach it first");
     }
-    actor =
-        ((ExtendedActorSystem) system.classicSystem())
-            .systemActorOf(StoreActor.props(loop.self(), loop), StoreActor.NAME);
-    loop.remoting(actor);
+    AttachedTransport transport = new AttachedTransport(writer.replica().name());
+    loop.connect(transport);
+    try {
+      actor =
+          ((ExtendedActorSystem) system.classicSystem())
+              .systemActorOf(StoreActor.props(transport), StoreActor.NAME);
+    } catch (RuntimeException e) {
+      loop.disconnect(transport);
+      throw e;
+    }
+    attached = transport;
   }
 
   /**
@@ -220,7 +228,10 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   public synchronized CompletionStage<Void> detach() {
     ActorRef ending = actor;
     actor = null;
-    loop.remoting(null);
+    if (attached != null) {
+      loop.disconnect(attached);
+      attached = null;
+    }
     if (ending != null) {
       ending.tell(PoisonPill.getInstance(), ActorRef.noSender());
     }
@@ -297,6 +308,12 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   public int nodes() {
     int size = replicas.get().size();
     return size == 0 ? nodes : size;
+  }
+
+  private Optional<Set<String>> otherMembers() {
+    Set<String> others = new TreeSet<>(replicas.get());
+    // Whoever is not a member itself, or has no replica set yet, goes by its configuration.
+    return others.remove(writer.replica().name()) ? Optional.of(others) : Optional.empty();
   }
 
   /** Returns the other members of the replica set; none if there is no set. */

@@ -1,6 +1,7 @@
 package dev.converge.node.store;
 
 import dev.converge.node.store.bucket.Buckets;
+import dev.converge.node.store.bucket.Contact;
 import dev.converge.node.store.sync.StoreMessage.Wanted;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -8,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -43,10 +45,13 @@ final class RestartGaps {
   /** Buckets that were the same everywhere. */
   private final BitSet known = new BitSet();
 
-  private Set<String> retired = Set.of();
-
   /** The nodes that must be among those that agree. */
   private Set<String> awaited = Set.of();
+
+  private Set<String> retired = Set.of();
+
+  /** The least number of nodes that must agree, which matters until there is a replica set. */
+  private int required;
 
   /** True once this node has been found to be the only one, and all gaps are closed. */
   private boolean isAlone;
@@ -54,7 +59,7 @@ final class RestartGaps {
   /**
    * Creates an empty instance.
    *
-   * @param nodes how many nodes are configured, this one included
+   * @param nodes how many nodes are configured, this one included; used until there is a set
    */
   RestartGaps(LocalStore store, Writer writer, int nodes) {
     this.store = store;
@@ -65,9 +70,12 @@ final class RestartGaps {
 
   /** Takes note of retirements and joins. */
   void refresh() {
-    retired = store.contact().retired();
-    awaited = store.contact().awaited();
-    if (!isAlone && (others == 0 || (others <= retired.size() && awaited.isEmpty()))) {
+    Contact contact = store.contact();
+    Optional<Set<String>> members = contact.members();
+    awaited = members.orElseGet(contact::awaited);
+    retired = contact.retired();
+    required = members.map(Set::size).orElse(others - retired.size());
+    if (!isAlone && ((others == 0 && members.isEmpty()) || isEnough(Set.of()))) {
       isAlone = true;
       for (int i = 0; i < Buckets.COUNT; i++) {
         known.set(i);
@@ -110,7 +118,11 @@ final class RestartGaps {
             agreed.add(name);
           }
         });
-    return agreed.size() >= others - retired.size() && agreed.containsAll(awaited);
+    return isEnough(agreed);
+  }
+
+  private boolean isEnough(Set<String> agreed) {
+    return agreed.size() >= required && agreed.containsAll(awaited);
   }
 
   /** Returns the gaps to ask each peer to close, as this writer's known dots by bucket. */

@@ -9,32 +9,27 @@ import dev.converge.node.store.sync.StoreMessage.Part;
 import dev.converge.node.store.sync.StoreMessage.Sender;
 import dev.converge.node.store.sync.StoreSerializer;
 import dev.converge.node.store.type.WireFormatException;
-import dev.converge.pekko.peer.Envelope;
 import dev.converge.pekko.peer.PeerTransport;
 import dev.converge.pekko.threads.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link StoreSync}, on a thread of its own and as long as the process lives: messages,
- * time, and by which way a peer is spoken to. That is the connection where one stands, else the
- * remoting of the cluster, if there is one and the peer a member. With each change of the way the
- * peer is taken for new, so what was under way is asked for, or said, again. Thread-safe.
+ * Runs the {@link StoreSync} on a thread of its own, with its messages and timers. Whenever a peer's
+ * connection changes, the peer is treated as new, so that messages in flight are repeated.
+ * Thread-safe.
  */
 final class StoreLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreLoop.class);
@@ -55,13 +50,9 @@ final class StoreLoop implements AutoCloseable {
   private final AtomicBoolean isFlushTold = new AtomicBoolean();
 
   private volatile boolean hasMetPeers;
-  private volatile @Nullable PeerTransport connections;
-  private volatile @Nullable ActorRef remoting;
+  private final List<PeerTransport> transports = new CopyOnWriteArrayList<>();
 
   // From here on the thread's own.
-
-  /** The peers reachable by remoting. */
-  private final Set<String> members = new HashSet<>();
 
   /** The number by which the exchange identifies each peer that is up. */
   private final Map<String, Long> lives = new HashMap<>();
@@ -88,35 +79,17 @@ final class StoreLoop implements AutoCloseable {
     this.thread = new Worker("converge-store-exchange", 1, ended);
   }
 
-  /** Talks by these connections from now on, where they stand. */
+  /** Adds a transport. A message takes the first one that reaches its peer. */
   public void connect(PeerTransport transport) {
-    connections = transport;
+    transports.add(transport);
     transport.onReceive(this::received);
     transport.onNewWay(peer -> execute(() -> renew(peer)));
     start();
   }
 
-  /** Talks by the remoting of that system's actor, where no connection stands; null for none. */
-  public void remoting(@Nullable ActorRef actor) {
-    remoting = actor;
-    if (actor != null) {
-      start();
-    }
-  }
-
-  /** Records whether a node is reachable by remoting; called again when it restarts. */
-  public void remoting(String peer, boolean isThere) {
-    execute(
-        () -> {
-          if (isThere) {
-            members.add(peer);
-          } else {
-            members.remove(peer);
-          }
-          if (!isConnected(peer)) {
-            renew(peer);
-          }
-        });
+  /** Removes a transport, which must then report each of its peers as changed. */
+  void disconnect(PeerTransport transport) {
+    transports.remove(transport);
   }
 
   private void start() {
@@ -155,26 +128,14 @@ final class StoreLoop implements AutoCloseable {
   }
 
   private void received(byte[] message) {
-    read(message).ifPresent(this::received);
-  }
-
-  Optional<StoreMessage> read(byte[] message) {
     try {
-      return Optional.of((StoreMessage) SERIALIZER.fromBinary(message, StoreSerializer.MANIFEST));
+      received((StoreMessage) SERIALIZER.fromBinary(message, StoreSerializer.MANIFEST));
     } catch (WireFormatException e) {
       LOG.error("cannot decode a store message from a peer: {}", e.getMessage());
-      return Optional.empty();
     }
   }
 
-  /** Returns the envelope for messages on remoting. */
-  Envelope envelope() {
-    PeerTransport transport = connections;
-    return transport == null ? Envelope.NONE : transport.envelope();
-  }
-
-  /** Handles a received message. */
-  void received(StoreMessage message) {
+  private void received(StoreMessage message) {
     execute(
         () -> {
           String peer = message.from().name();
@@ -201,14 +162,18 @@ final class StoreLoop implements AutoCloseable {
 
   // On the thread
 
-  private boolean isConnected(String peer) {
-    PeerTransport transport = connections;
-    return transport != null && transport.isUp(peer);
+  private @Nullable PeerTransport transportTo(String peer) {
+    for (PeerTransport transport : transports) {
+      if (transport.isUp(peer)) {
+        return transport;
+      }
+    }
+    return null;
   }
 
   private void renew(String peer) {
     Long before = lives.remove(peer);
-    if (isConnected(peer) || members.contains(peer)) {
+    if (transportTo(peer) != null) {
       lives.put(peer, ++lastLife);
       step(new StoreSync.Up(peer, lastLife));
     } else if (before != null) {
@@ -263,18 +228,10 @@ final class StoreLoop implements AutoCloseable {
   }
 
   private void send(Outgoing outgoing) {
-    PeerTransport transport = connections;
-    ActorRef actor = remoting;
-    if (transport != null && transport.isUp(outgoing.peer())) {
-      byte[] message = SERIALIZER.toBinary(new StoreMessage(self, outgoing.body()));
-      transport.send(outgoing.peer(), message);
-    } else if (actor != null) {
-      actor.tell(new StoreActor.Send(outgoing.peer(), outgoing.body()), ActorRef.noSender());
+    PeerTransport transport = transportTo(outgoing.peer());
+    if (transport != null) {
+      transport.send(outgoing.peer(), SERIALIZER.toBinary(new StoreMessage(self, outgoing.body())));
     }
-  }
-
-  public Sender self() {
-    return self;
   }
 
   /** Returns monotonic milliseconds. */

@@ -120,8 +120,7 @@ class LayeringTest {
         .that()
         .resideInAnyPackage(
             "dev.converge.node.entity..",
-            "dev.converge.node.sync..",
-            "dev.converge.node.cluster.topology..")
+            "dev.converge.node.sync..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("org.apache.pekko..", "java.net.http..")
@@ -163,8 +162,7 @@ class LayeringTest {
             "dev.converge.engine..",
             "dev.converge.pekko..",
             "dev.converge.node.entity..",
-            "dev.converge.node.store..",
-            "dev.converge.node.cluster.topology..")
+            "dev.converge.node.store..")
         .should()
         .callMethod(Instant.class, "now")
         .orShould()

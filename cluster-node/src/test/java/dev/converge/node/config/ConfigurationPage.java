@@ -64,8 +64,8 @@ final class ConfigurationPage {
   private static final Map<String, String> NESTED =
       Map.ofEntries(
           Map.entry("peers[].name", "The peer's node name."),
-          Map.entry("peers[].remote.host", "The peer's remoting address."),
-          Map.entry("peers[].remote.port", "The peer's remoting port."),
+          Map.entry("peers[].remote.host", "The peer's remote address."),
+          Map.entry("peers[].remote.port", "The peer's remote port."),
           Map.entry("peers[].http.host", "The peer's HTTP address."),
           Map.entry("peers[].http.port", "The peer's HTTP port."),
           Map.entry(

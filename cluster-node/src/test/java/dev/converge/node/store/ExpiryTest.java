@@ -64,7 +64,7 @@ class ExpiryTest {
               new Subscriptions(Runnable::run),
               new StoreExpiry(RULES, others));
       this.writer = new Writer(ReplicaId.of(name), new NodeClock(() -> now), 1 << 20);
-      this.expirer = new Expirer(store, writer, others, null, () -> now);
+      this.expirer = new Expirer(store, writer, null, () -> now);
       this.exchange = new StoreSync(store, writer, all.size());
     }
 
@@ -252,9 +252,25 @@ class ExpiryTest {
     cut.add("n3");
     pass(Duration.ofSeconds(70));
     assertThat(nodes.get(0).elements("s/a")).isPresent();
-    nodes.forEach(one -> one.store.contact().membership("n3"::equals, Set::of));
+    nodes.forEach(one -> one.store.contact().membership("n3"::equals, Optional::empty));
     pass(Duration.ofSeconds(62));
     assertThat(nodes.subList(0, 2)).extracting(one -> one.store.size()).containsOnly(0);
+  }
+
+  @Test
+  void the_members_of_the_replica_set_are_waited_for_whatever_is_configured() {
+    cluster(2);
+    Set<String> members = new HashSet<>(Set.of("n2", "joined-later"));
+    nodes.get(0).store.contact().membership(name -> false, () -> Optional.of(members));
+    nodes.get(1).expires = false;
+    nodes.get(0).add("s/a", "x");
+    pass(Duration.ofSeconds(130));
+    assertThat(nodes.get(0).elements("s/a")).isPresent();
+
+    members.clear();
+    cut.add("n2");
+    pass(Duration.ofSeconds(62));
+    assertThat(nodes.get(0).store.size()).isZero();
   }
 
   @Test
@@ -327,7 +343,7 @@ class ExpiryTest {
       database.load(store);
       saver = new Saver(store, database, "n1", parts -> {});
       store.onChange(saver::wake);
-      expirer = new Expirer(store, writer, Set.of(), database, () -> now);
+      expirer = new Expirer(store, writer, database, () -> now);
     }
 
     void increment(String key) {

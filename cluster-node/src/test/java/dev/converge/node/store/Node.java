@@ -14,7 +14,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
 import org.jspecify.annotations.Nullable;
 
-/** A store and its cluster system, which can be replaced, as a node has them. */
+/** A store that is attached to a clustered actor system, which can be replaced. */
 public final class Node implements AutoCloseable {
   private static final AtomicLong INCARNATIONS = new AtomicLong();
 
@@ -54,7 +54,7 @@ public final class Node implements AutoCloseable {
                     + "pekko.cluster.multi-data-center.self-data-center = "
                     + name)
             .withFallback(ConfigFactory.parseResources("converge-store.conf"))
-            .withFallback(ConfigFactory.parseResources("converge-cluster.conf"))
+            .withFallback(ConfigFactory.parseResources("attached-cluster.conf"))
             .withFallback(ConfigFactory.load());
     ActorSystem started = ActorSystem.create("converge", config);
     store.attach(started);
@@ -73,7 +73,7 @@ public final class Node implements AutoCloseable {
     return count[0];
   }
 
-  /** Detaches the store and replaces the ActorSystem, as a cluster merge does. */
+  /** Detaches the store and replaces the ActorSystem. */
   void replaceSystem() {
     store.detach().toCompletableFuture().join();
     end();

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 class MixedVersionsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String PROFILE = "/v1/entities/profile/p";
-  private static final String TEXT = "/v1/entities/text/t";
   private static final String HISTORY = "/v1/entities/counter/c/history";
 
   /** Today's classes stand beside jars of other versions of Pekko's modules in this module. */
@@ -99,62 +99,45 @@ class MixedVersionsTest {
     }
   }
 
-  private void writeWhatTheOldOneDoesNotKnow() {
-    first.post(TEXT, Map.of("command", "splice", "index", 0, "text", "hello")).expectSuccess();
-    first.post(PROFILE, Map.of("command", "patch", "fields", Map.of("visits", 1))).expectSuccess();
-    Map<String, Object> edit = Map.of("op", "increment", "path", "visits", "value", 2);
-    first.post(PROFILE, Map.of("command", "edit", "edits", List.of(edit))).expectSuccess();
-    await(() -> second.get(PROFILE).body().toString(), "\"parked\":1");
-    assertThat(second.get(PROFILE).body().toString()).contains("\"visits\":1");
-  }
-
-  private static String forms(JsonHttp node) {
-    return node.get("/v1/replicas").expectSuccess().body().path("forms").toString();
+  private ReleasedNode startFirstRelease(int node) {
+    try {
+      return ReleasedNode.start(Release.FIRST, config(node));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Test
-  void theyAgreeAndWriteWhatBothReadUntilTheOldOneIsReplaced() throws Exception {
-    // The first release has neither a link nor a secret.
-    String link = "converge.link { secret = a-secret-for-the-future, previous-secret = none }";
-    ConvergeNode today =
-        ConvergeNode.start(config(1), ConfigFactory.parseString(link).withFallback(RAW));
+  void aPeerOfTheFirstReleaseIsRefusedWithTheUpgradeStepAndItsDataStillOpens() throws Exception {
+    CompletableFuture<ReleasedNode> starting =
+        CompletableFuture.supplyAsync(() -> startFirstRelease(1));
+    ReleasedNode old = startFirstRelease(2);
     try {
-      ReleasedNode old = ReleasedNode.start(Release.FIRST, config(2));
+      ReleasedNode upgraded = starting.join();
       try {
+        await(() -> first.get("/v1/replicas").body().toString(), "\"refusesWrites\":null");
         write(first, "c", 1);
-        write(second, "c", 10);
-        awaitBoth("/v1/entities/counter/c", "\"value\":11");
+        awaitBoth("/v1/entities/counter/c", "\"value\":1");
         awaitBoth("/v1/entities/counter/c", "\"final\":true");
-        awaitBoth("/v1/data/visits", "\"value\":11");
-        assertThat(forms(first))
-            .isEqualTo("{\"written\":1,\"held\":false,\"read\":{\"node-1\":2,\"node-2\":1}}");
-        writeWhatTheOldOneDoesNotKnow();
       } finally {
+        upgraded.close();
+      }
+      ConvergeNode today = ConvergeNode.start(config(1), RAW);
+      try (today) {
+        await(this::printed, "upgrade all nodes from release 1 to release 2");
+        write(first, "c", 10);
+        write(second, "c", 100);
+        assertThat(today.cluster().member("node-2").orElseThrow().reachable()).isFalse();
+
         old.close();
-      }
-      ConvergeNode replaced = ConvergeNode.start(config(2), RAW);
-      try {
-        awaitBoth("/v1/replicas", "\"written\":2");
-        awaitBoth(PROFILE, "\"visits\":3");
-        awaitBoth(TEXT, "\"text\":\"hello\"");
-        write(first, "c", 100);
-        write(second, "c", 1_000);
-        awaitBoth("/v1/entities/counter/c", "\"value\":1111");
-        awaitBoth("/v1/data/visits", "\"value\":1111");
-      } finally {
-        replaced.stop();
-      }
-      ReleasedNode tooLate = ReleasedNode.start(Release.FIRST, config(2));
-      try {
-        await(
-            () -> first.get("/v1/replicas").body().path("notes").toString(), "node-2 is rejected");
-        await(this::printed, "node-1 speaks versions 2 to 2");
-        assertThat(forms(first)).contains("\"written\":2");
-      } finally {
-        tooLate.close();
+        ConvergeNode replaced = ConvergeNode.start(config(2), RAW);
+        try (replaced) {
+          awaitBoth("/v1/replicas", "\"written\":" + Forms.NEWEST);
+          agreeOn(111, 111);
+        }
       }
     } finally {
-      today.stop();
+      old.kill();
     }
   }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes of the first release become today's, one after the other, while clients write. */
+/** Three nodes of the last release are upgraded one by one, and back, while clients write. */
 @Tag("integration")
 class RollingReplacementTest {
   private static final List<String> ENTITIES = List.of("counter/all", "cart/all", "profile/all");
@@ -41,7 +41,7 @@ class RollingReplacementTest {
   }
 
   @Test
-  void nothingIsLostOrCountedTwiceAndNewerFormsWaitForTheLast() throws Exception {
+  void nothingIsLostOrCountedTwiceThereAndBack() throws Exception {
     Members members = new Members(folder);
     IntStream.rangeClosed(1, 3)
         .mapToObj(node -> CompletableFuture.supplyAsync(() -> start(members, node)))
@@ -51,13 +51,16 @@ class RollingReplacementTest {
 
     for (int node = 1; node <= 3; node++) {
       awaitRounds(5, writes);
-      if (node > 1) {
-        assertThat(written(members)).as("before node " + node + " is replaced").isEqualTo(1);
-      }
       released.get(node - 1).close();
       replaced.add(members.start(node));
+      awaitConnected(members);
     }
-    Members.await("newer forms are written", () -> written(members) == 2);
+    for (int node = 1; node <= 3; node++) {
+      awaitRounds(5, writes);
+      replaced.get(node - 1).stop();
+      released.add(start(members, node));
+      awaitConnected(members);
+    }
     awaitRounds(5, writes);
     enough = true;
     writes.join();
@@ -88,14 +91,25 @@ class RollingReplacementTest {
 
   private static ReleasedNode start(Members members, int node) {
     try {
-      return ReleasedNode.start(Release.FIRST, members.config(node));
+      return ReleasedNode.start(Release.LAST, members.config(node));
     } catch (java.io.IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static int written(Members members) {
-    return members.http(1).get("/v1/replicas").body().at("/forms/written").asInt();
+  /** Waits until every node reaches every replica, whichever version runs at either end. */
+  private static void awaitConnected(Members members) throws Exception {
+    for (int node = 1; node <= 3; node++) {
+      JsonHttp http = members.http(node);
+      Members.await(
+          "node " + node + " reaches all replicas",
+          () ->
+              http.get("/v1/replicas")
+                  .body()
+                  .path("members")
+                  .findValuesAsText("reachable")
+                  .equals(List.of("true", "true", "true")));
+    }
   }
 
   private static JsonNode entity(Members members, int node, String entity) {

@@ -107,7 +107,7 @@ public final class ConvergeTestNode implements TestNode {
 
   @Override
   public Optional<ActorSystem> system() {
-    // Its cluster system is replaced when clusters merge.
+    // Its actor system has no remoting.
     return Optional.empty();
   }
 

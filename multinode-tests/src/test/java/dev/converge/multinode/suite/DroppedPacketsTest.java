@@ -33,7 +33,7 @@ class DroppedPacketsTest {
 
   /**
    * How long after the network's return all have what was written meanwhile, on a machine that has
-   * much else to do. Over Pekko's remoting it takes 13 s.
+   * much else to do.
    */
   private static final Duration RESUMES = Duration.ofSeconds(8);
 
@@ -104,14 +104,18 @@ class DroppedPacketsTest {
         "http { host = %s, port = 8551 }, remote { host = %s, port = 25551 }", host, host);
   }
 
+  /** The output of the last request that failed, with the status and body of its response. */
+  private String lastFailure = "";
+
   /** An answer to a request that is made where the node is; empty if there is none. */
   private String ask(int node, String path, String... options) {
-    List<String> command = network.inside(node, "curl", "-sf", "--max-time", "5");
+    List<String> command = network.inside(node, "curl", "-sS", "--fail-with-body", "--max-time", "5");
     command.addAll(List.of(options));
     command.add("http://" + Namespaces.address(node) + ":8551" + path);
     try {
       return Namespaces.run(command);
     } catch (IOException e) {
+      lastFailure = String.valueOf(e.getMessage());
       return "";
     }
   }
@@ -127,8 +131,8 @@ class DroppedPacketsTest {
   private void write(int node, String key) throws IOException {
     if (!isWritten(node, key)) {
       throw new AssertionError(
-          "node-%d did not accept %s. Its log:%n%s"
-              .formatted(node, key, Files.readString(folder.resolve("node-" + node + ".log"))));
+          "node-%d did not accept %s: %s%nIts log:%n%s"
+              .formatted(node, key, lastFailure, Files.readString(folder.resolve("node-" + node + ".log"))));
     }
   }
 

@@ -44,7 +44,7 @@ class TopologyAcceptanceTest extends Scenario {
   }
 
   @Test
-  void aNodeThatIsCutOffAndRestartedServesAndItsWritesSurviveTheMerge() {
+  void aNodeThatIsCutOffAndRestartedServesAndItsWritesSurvive() {
     cutOffRestartAndHeal("b", 3, 1, 2);
   }
 
@@ -76,11 +76,11 @@ class TopologyAcceptanceTest extends Scenario {
 
     nodes.heal();
     nodes.awaitOneCluster("after the heal", 1, 2, 3);
-    assertThat(nodes.clusterId(lone)).as("the greater cluster stays").isEqualTo(before);
+    assertThat(nodes.clusterId(lone)).as("the cluster keeps its id").isEqualTo(before);
     nodes.awaitValue("after the heal", key, 1_111, 1, 2, 3);
     nodes.awaitCounted("after the heal", key, 1_111, 1, 2, 3);
     nodes.increment(lone, key, 10_000);
-    nodes.awaitValue("after the merge", key, 11_111, 1, 2, 3);
+    nodes.awaitValue("after the heal", key, 11_111, 1, 2, 3);
   }
 
   @Test
@@ -105,14 +105,18 @@ class TopologyAcceptanceTest extends Scenario {
     nodes.awaitValue("before the removal", "g", 1, 1, 2, 3);
     nodes.increment(3, "g", 10);
     nodes.remove(1, 3);
-    nodes.await("removed: node-1 has dropped node-3", () -> !nodes.knows(1, 3));
+    nodes.await(
+        "removed: node-1 has dropped node-3",
+        () ->
+            cluster.node(1).output(Integer.MAX_VALUE).stream()
+                .anyMatch(line -> line.contains("Dropping the connection to node-3")));
     nodes.increment(2, "g", 100);
     nodes.awaitOneCluster("removed alive", 1, 2, 3);
     nodes.awaitValue("removed alive", "g", 111, 1, 2, 3);
   }
 
   @Test
-  void aCutWithoutRestartsHealsWithoutAMerge() {
+  void aCutWithoutRestartsHeals() {
     nodes.increment(3, "e", 1);
     nodes.awaitValue("before the cut", "e", 1, 1, 2, 3);
     nodes.cut(3, 1, 2);

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  * @param nodes how many, 1 to {@value #MAX_NODES}
  * @param data the folder of all data
  * @param httpPort the first port for HTTP
- * @param remotePort the first port for Pekko remoting
+ * @param remotePort the first port for connections between nodes
  * @param settings a configuration file whose settings all nodes share, over the built-in ones
  * @param isSecure whether the nodes have certificates, and ask who somebody is
  * @param mqttPort the port of a broker on this machine, over which the nodes serve devices

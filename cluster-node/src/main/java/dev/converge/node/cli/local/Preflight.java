@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 final class Preflight {
   private static final Pattern NODE_FOLDER = Pattern.compile("node-[0-9]+");
   private static final List<String> OF_THE_LAYOUT =
-      List.of("node", "http.host", "http.port", "remote", "peers");
+      List.of("node", "http.host", "http.port", "remote", "peers", "actors.port");
 
   private Preflight() {}
 
@@ -93,7 +93,7 @@ final class Preflight {
   private static void checkPorts(LocalLayout layout) throws StartupException {
     for (int n = 1; n <= layout.nodes(); n++) {
       checkPort(layout.httpPort() + n - 1, "HTTP on " + layout.name(n), "--http-port");
-      checkPort(layout.remotePort() + n - 1, "remoting on " + layout.name(n), "--remote-port");
+      checkPort(layout.remotePort() + n - 1, "replication on " + layout.name(n), "--remote-port");
     }
   }
 

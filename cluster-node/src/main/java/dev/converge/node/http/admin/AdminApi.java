@@ -57,6 +57,6 @@ public final class AdminApi implements RouteGroup {
     new MetricsRoutes(metrics).addTo(router);
     new StatusRoutes(metrics::state, cluster.faults()::cutOff, names, access::warnings)
         .addTo(router);
-    new RelayRoutes(context.system(), context.config(), access).addTo(router);
+    new RelayRoutes(context.system(), context.config(), access, cluster::httpPeer).addTo(router);
   }
 }

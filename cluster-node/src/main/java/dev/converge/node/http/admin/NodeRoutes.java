@@ -100,20 +100,23 @@ final class NodeRoutes {
   private CompletionStage<HttpResponse> view(Call call) {
     ClusterView view = cluster.view();
     ObjectNode node = Json.object().put("self", view.self());
-    ArrayNode members = node.putArray("members");
-    for (ClusterView.MemberView member : view.members()) {
-      members
-          .addObject()
-          .put("replica", member.name())
-          .put("address", member.address())
-          .put("status", member.status())
-          .put("reachable", member.reachable());
-    }
+    addMembers(node.putArray("members"), view.members());
+    addMembers(node.putArray("actors"), cluster.actors());
     node.put("leader", view.leader().orElse(null));
     node.set("absent", Json.tree(view.absent()));
     return done(
         Answers.json(
             node.put("clusterId", view.clusterId() == null ? null : view.clusterId().toString())));
+  }
+
+  private static void addMembers(ArrayNode to, List<ClusterView.MemberView> members) {
+    for (ClusterView.MemberView member : members) {
+      to.addObject()
+          .put("replica", member.name())
+          .put("address", member.address())
+          .put("status", member.status())
+          .put("reachable", member.reachable());
+    }
   }
 
   private CompletionStage<HttpResponse> ready() {
@@ -164,7 +167,7 @@ final class NodeRoutes {
     return cut(cluster.faults());
   }
 
-  /** Takes a node out of the membership though it may live: what an operator's mistake would do. */
+  /** Drops the connection to a node, which is reconnected automatically. */
   private CompletionStage<HttpResponse> remove(Call call) {
     Fields fields = call.fields();
     String replica = fields.nonEmptyText("replica");

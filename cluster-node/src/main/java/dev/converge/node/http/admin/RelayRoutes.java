@@ -20,8 +20,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentType;
@@ -32,14 +35,13 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.stream.StreamLimitReachedException;
 import org.apache.pekko.stream.javadsl.JavaFlowSupport;
 import org.apache.pekko.util.ByteString;
-import org.jspecify.annotations.Nullable;
 
 /**
  * {@code /v1/nodes/{node}/...}: some routes of another node, asked through this one. The console
  * shows all nodes this way with one address, one certificate and one sign-in.
  *
  * <p>Only the routes that {@link ApiSpec} lists below this path are relayed, and only to
- * configured peers. Each takes the role and scopes of its original here, and the peer checks the
+ * known peers. Each takes the role and scopes of its original here, and the peer checks the
  * caller's token again: this node lends no rights of its own. Thread-safe.
  */
 final class RelayRoutes {
@@ -55,12 +57,19 @@ final class RelayRoutes {
   private final ActorSystem<?> system;
   private final NodeConfig config;
   private final AccessGuard access;
-  private @Nullable PeerHttp http;
+  private final Function<String, Optional<Peer>> peers;
+  private final Supplier<PeerHttp> http;
 
-  RelayRoutes(ActorSystem<?> system, NodeConfig config, AccessGuard access) {
+  RelayRoutes(
+      ActorSystem<?> system,
+      NodeConfig config,
+      AccessGuard access,
+      Function<String, Optional<Peer>> peers) {
     this.system = system;
     this.config = config;
     this.access = access;
+    this.peers = peers;
+    this.http = PeerHttp.lazy(config, CONNECT_LIMIT);
   }
 
   /** Adds the routes whose originals the router has by now. */
@@ -97,7 +106,7 @@ final class RelayRoutes {
     }
     Peer peer = peer(node);
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(http().uri(peer.http(), target(call, original)))
+        HttpRequest.newBuilder(http.get().uri(peer.http(), target(call, original)))
             .timeout(ANSWER_LIMIT)
             .header("Content-Type", "application/json")
             .method(original.method(), BodyPublishers.ofByteArray(call.body()));
@@ -105,7 +114,7 @@ final class RelayRoutes {
         .shown(call.request())
         .filter(token -> token.matches("[!-~]+")) // The client would quote any other in its error.
         .ifPresent(it -> request.header("Authorization", "Bearer " + it));
-    return http()
+    return http.get()
         .client()
         .sendAsync(request.build(), BodyHandlers.ofPublisher())
         .thenCompose(this::read)
@@ -130,9 +139,8 @@ final class RelayRoutes {
   }
 
   private Peer peer(String name) {
-    return config.peers().stream()
-        .filter(peer -> peer.name().equals(name))
-        .findFirst()
+    return peers
+        .apply(name)
         .orElseThrow(
             () ->
                 Problem.notFound(
@@ -140,14 +148,6 @@ final class RelayRoutes {
                         + " has no address for node '"
                         + name
                         + "'; add it to converge.peers"));
-  }
-
-  /** Makes the client at first use: it has a thread, and most nodes never relay. */
-  private synchronized PeerHttp http() {
-    if (http == null) {
-      http = PeerHttp.of(config, CONNECT_LIMIT);
-    }
-    return http;
   }
 
   private static String target(Call call, Router.Route original) {

@@ -1,8 +1,8 @@
 package dev.converge.node.store.bucket;
 
 import java.util.BitSet;
-import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 
 /**
  * A tracker of whether this node is up to date with all peers. That holds for a bucket if each peer
- * has been heard continuously since the two copies were last equal. Retired peers do not count.
- * Thread-safe.
+ * has been heard continuously since the two copies were last equal. The peers are the other
+ * members of the replica set, or the configured nodes until there is one. Thread-safe.
  */
 public final class Contact {
   /** Nodes compare twice a second; who is silent for longer than this is away. */
@@ -30,38 +30,51 @@ public final class Contact {
     final BitSet same = new BitSet();
   }
 
+  private final Set<String> configured;
   private final Map<String, Peer> peers = new TreeMap<>();
 
   private volatile Predicate<String> isRetired = name -> false;
-  private volatile Supplier<Set<String>> otherMembers = Set::of;
+  private volatile Supplier<Optional<Set<String>>> otherMembers = Optional::empty;
 
-  /** Tracks these peers, all initially absent. */
-  public Contact(Set<String> names) {
-    names.forEach(name -> peers.put(name, new Peer()));
+  /** Creates a tracker for which all peers are absent. */
+  public Contact(Set<String> configured) {
+    this.configured = Set.copyOf(configured);
   }
 
-  /** Sets the source of the retired nodes, which are not waited for, and of the other members. */
-  public void membership(Predicate<String> isRetired, Supplier<Set<String>> otherMembers) {
+  /**
+   * Sets the source of the membership.
+   *
+   * @param otherMembers the other members of the replica set; empty while there is no set
+   */
+  public void membership(
+      Predicate<String> isRetired, Supplier<Optional<Set<String>>> otherMembers) {
     this.isRetired = isRetired;
     this.otherMembers = otherMembers;
   }
 
-  /** Returns the configured peers that are retired. */
-  public Set<String> retired() {
-    return peers.keySet().stream().filter(isRetired).collect(Collectors.toSet());
+  /** Returns the other members of the replica set; empty while there is no set. */
+  public Optional<Set<String>> members() {
+    return otherMembers.get();
   }
 
-  /** Returns the configured peers that are not retired, and all other members. */
+  /** Returns the configured peers that are retired. */
+  public Set<String> retired() {
+    return configured.stream().filter(isRetired).collect(Collectors.toSet());
+  }
+
+  /** Returns the names of the peers that count. */
   public Set<String> awaited() {
-    Set<String> names = new HashSet<>(otherMembers.get());
-    peers.keySet().stream().filter(isRetired.negate()).forEach(names::add);
-    return names;
+    return members()
+        .orElseGet(
+            () -> configured.stream().filter(isRetired.negate()).collect(Collectors.toSet()));
   }
 
   private Stream<Peer> active() {
-    return peers.entrySet().stream()
-        .filter(e -> !isRetired.test(e.getKey()))
-        .map(Map.Entry::getValue);
+    return awaited().stream().map(this::peer);
+  }
+
+  private Peer peer(String name) {
+    return peers.computeIfAbsent(name, absent -> new Peer());
   }
 
   /** Returns the longest time for which a peer has been silent; valid if {@link #isWhole}. */
@@ -71,12 +84,10 @@ public final class Contact {
 
   /** Records a message from a peer. */
   public synchronized void heard(String name, long now) {
-    Peer peer = peers.get(name);
-    if (peer != null) {
-      look(peer, now);
-      peer.isHere = true;
-      peer.heardAt = now;
-    }
+    Peer peer = peer(name);
+    look(peer, now);
+    peer.isHere = true;
+    peer.heardAt = now;
   }
 
   /** Records that a peer's copy of a bucket equals the local one, with nothing withheld. */

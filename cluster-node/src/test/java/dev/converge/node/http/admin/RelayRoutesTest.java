@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -45,8 +46,13 @@ class RelayRoutesTest {
         .add("POST", "/v1/data/{key}", Access.WRITE, here)
         .add("POST", "/v1/replicas/introduce", Access.NODE, here);
     Endpoint http = new Endpoint("127.0.0.1", peer.getAddress().getPort());
-    NodeConfig config = NodeConfig.builder("a").peers(List.of(new Peer("b", http, http))).build();
-    new RelayRoutes(system, config, AccessGuard.NONE).addTo(router);
+    Optional<Peer> b = Optional.of(new Peer("b", http, http));
+    new RelayRoutes(
+            system,
+            NodeConfig.builder("a").build(),
+            AccessGuard.NONE,
+            name -> b.filter(known -> known.name().equals(name)))
+        .addTo(router);
   }
 
   private void refuse(HttpExchange exchange) throws IOException {

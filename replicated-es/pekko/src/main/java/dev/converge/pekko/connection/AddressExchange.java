@@ -1,11 +1,9 @@
 package dev.converge.pekko.connection;
 
 import dev.converge.pekko.peer.PeerLink;
-import dev.converge.pekko.peer.PeerStatus;
 import dev.converge.pekko.threads.Worker;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -15,9 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out where peers take connections that no configuration names here: asks those that are
- * connected, and answers them the same. A peer that is met by remoting alone is asked there, too. A
- * node of the first release knows no answer, and stays on that way.
+ * Finds the addresses of peers that have moved: asks the connected peers for them, and answers such
+ * requests.
  */
 public final class AddressExchange implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AddressExchange.class);
@@ -30,14 +27,8 @@ public final class AddressExchange implements AutoCloseable {
    */
   private static final int SOON = 2;
 
-  /**
-   * The number of pauses before the peer itself is asked over remoting, after which the cycle
-   * restarts.
-   */
+  /** The number of pauses after which the request is repeated. */
   private static final int PATIENCE = 10;
-
-  /** The number of pauses before a warning is logged. */
-  private static final int WARN_AFTER = 25;
 
   private final PeerLink link;
   private final PeerConnections connections;
@@ -67,33 +58,18 @@ public final class AddressExchange implements AutoCloseable {
   }
 
   private void look() {
-    Set<String> toAsk = new HashSet<>();
-    Map<String, PeerStatus> peers = link.status();
-    missing.keySet().retainAll(peers.keySet());
-    peers.forEach(
-        (name, status) -> {
-          if (connections.isUp(name)) {
-            missing.remove(name);
-            return;
-          }
-          int pauses = missing.merge(name, 1, Integer::sum);
-          if (pauses % PATIENCE == SOON) {
-            peers.keySet().stream().filter(connections::isUp).forEach(toAsk::add);
-          } else if (pauses % PATIENCE == 0 && status.isUp()) {
-            toAsk.add(name);
-          }
-          warn(status, pauses);
-        });
-    toAsk.forEach(this::ask);
-  }
-
-  private void warn(PeerStatus status, int pauses) {
-    if (pauses == WARN_AFTER && status.isUp()) {
-      LOG.warn(
-          "{} is reachable but does not accept peer connections: {}. Messages to it"
-              + " use Pekko remoting",
-          status.name(),
-          connections.trouble(status.name()));
+    Set<String> peers = link.peers();
+    missing.keySet().retainAll(peers);
+    boolean isDue = false;
+    for (String name : peers) {
+      if (connections.isUp(name)) {
+        missing.remove(name);
+      } else if (missing.merge(name, 1, Integer::sum) % PATIENCE == SOON) {
+        isDue = true;
+      }
+    }
+    if (isDue) {
+      peers.stream().filter(connections::isUp).forEach(this::ask);
     }
   }
 

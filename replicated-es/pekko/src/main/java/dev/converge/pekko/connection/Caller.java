@@ -12,7 +12,11 @@ import org.jspecify.annotations.Nullable;
  *   └──── it failed, or is closed: longer and longer, up to 0.5 s ───┘
  * </pre>
  *
- * <p>A peer that calls here is called back at once. Single-threaded; time and chance are arguments.
+ * <p>A peer that calls here is called back at once.
+ *
+ * <p>A peer can have two addresses: the one that it has announced, and its standard address from
+ * the configuration or the replica set. Either may be outdated or blocked, so they take turns.
+ * Single-threaded; time and chance are arguments.
  */
 final class Caller {
   /** A call that is not answered within so many milliseconds has failed. */
@@ -25,6 +29,7 @@ final class Caller {
 
   private final RandomGenerator random;
   private @Nullable String address;
+  private @Nullable String standard;
   private boolean isCalling;
   private long callAt = Long.MIN_VALUE;
   private int failures;
@@ -34,7 +39,7 @@ final class Caller {
   }
 
   /**
-   * Records the peer's new address.
+   * Records the address that the peer has announced.
    *
    * @param to {@code host:port}
    * @return whether that is news
@@ -49,7 +54,17 @@ final class Caller {
     return isNews;
   }
 
-  /** Returns the peer's address; null while unknown. */
+  /** Records the peer's standard address, {@code host:port}. */
+  void expectAt(String where) {
+    standard = where;
+  }
+
+  /** Returns the peer's standard address; null while unknown. */
+  @Nullable String standard() {
+    return standard;
+  }
+
+  /** Returns the address that the peer has announced; null while unknown. */
   @Nullable String address() {
     return address;
   }
@@ -59,11 +74,14 @@ final class Caller {
    * {@link #ended}.
    */
   @Nullable String call(long now) {
-    if (isCalling || address == null || now < callAt) {
+    // Two attempts per turn, because there can be two secrets to try.
+    boolean isTurnOfStandard = standard != null && (failures / 2) % 2 == 1;
+    String to = address == null || isTurnOfStandard ? standard : address;
+    if (isCalling || to == null || now < callAt) {
       return null;
     }
     isCalling = true;
-    return address;
+    return to;
   }
 
   /** Resets the back-off after a successful handshake. */

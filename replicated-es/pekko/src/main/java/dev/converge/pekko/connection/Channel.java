@@ -1,6 +1,5 @@
 package dev.converge.pekko.connection;
 
-import dev.converge.pekko.peer.Envelope;
 import dev.converge.pekko.peer.PeerTransport;
 import java.util.function.Consumer;
 
@@ -8,30 +7,20 @@ import java.util.function.Consumer;
  * A transport between one component of a node and its counterparts on peers; see {@link
  * PeerConnections#channel}.
  */
-record Channel(PeerConnections connections, int number, PeerTransport other, Envelope envelope)
-    implements PeerTransport {
+record Channel(PeerConnections connections, int number) implements PeerTransport {
   @Override
   public void send(String peer, byte[] frame) {
-    if (!connections.send(peer, number, frame)) {
-      other.send(peer, envelope.seal(frame));
-    }
+    connections.send(peer, number, frame);
   }
 
   @Override
   public void onReceive(Consumer<byte[]> receiver) {
     connections.onReceive(number, receiver);
-    other.onReceive(
-        received -> {
-          byte[] frame = envelope.open(received);
-          if (frame != null) {
-            receiver.accept(frame);
-          }
-        });
   }
 
   @Override
   public boolean isUp(String peer) {
-    return connections.isUp(peer) || other.isUp(peer);
+    return connections.isUp(peer);
   }
 
   @Override
@@ -41,13 +30,11 @@ record Channel(PeerConnections connections, int number, PeerTransport other, Env
 
   @Override
   public void setPeer(String peer, String address) {
-    connections.expect(peer);
-    other.setPeer(peer, address);
+    connections.expect(peer, address);
   }
 
   @Override
   public void removePeer(String peer) {
     connections.remove(peer);
-    other.removePeer(peer);
   }
 }

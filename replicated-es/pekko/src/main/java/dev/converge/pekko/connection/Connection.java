@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Connection {
   /**
-   * The silence, in milliseconds, after which a peer counts as gone; any byte ends it. Also the
-   * time limit of the handshake.
+   * The default silence, in milliseconds, after which a peer counts as gone; any byte ends it. Also
+   * the time limit of the handshake.
    */
   static final long SILENCE = 2_000;
 
@@ -51,6 +51,7 @@ final class Connection {
   /** The parts of a message that is not complete. */
   private final List<byte[]> parts = new ArrayList<>();
 
+  private long silence = SILENCE;
   private int partBytes;
   private long heardAt;
   private long lookedAt;
@@ -74,6 +75,12 @@ final class Connection {
   /** Creates the accepting side. */
   static Connection listener(Handshake handshake, long now) {
     return new Connection(handshake, now);
+  }
+
+  /** Sets the silence, in milliseconds, that ends this connection. */
+  Connection endingAfter(long silenceMillis) {
+    silence = silenceMillis;
+    return this;
   }
 
   /** Returns the peer's name. */
@@ -175,8 +182,8 @@ final class Connection {
   @Nullable String end(long now) {
     heardAt = Math.min(now, heardAt + Math.max(0, now - lookedAt - LOOK));
     lookedAt = now;
-    if (end == null && now - heardAt >= SILENCE) {
-      end = peer() + " timed out after " + SILENCE + " ms without data";
+    if (end == null && now - heardAt >= silence) {
+      end = peer() + " timed out after " + silence + " ms without data";
     }
     return end;
   }

@@ -1,34 +1,43 @@
 package dev.converge.pekko.connection;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * The settings for a node's incoming and outgoing peer connections.
  *
- * @param secret which all peers know
- * @param host what peers are told to connect to
- * @param port the same; 0 for the one that it listens on
- * @param bindHost where it listens
- * @param bindPort the same; 0 for any free one
- * @param clientHost the local address that it connects from; empty for any
- * @param tls how connections are encrypted; empty for not at all
+ * @param secret the secret that all peers share
+ * @param host the host that is announced to peers
+ * @param port the port that is announced to peers; 0 for the first one that the node listens on
+ * @param bindHost the address to listen on
+ * @param bindPorts the ports to listen on, at least one; 0 for any free port
+ * @param clientHost the local address to connect from; empty for any
+ * @param silence the time without data after which a connection is closed
+ * @param tls the encryption of connections; empty for none
  */
 public record ConnectionSettings(
     Secret secret,
     String host,
     int port,
     String bindHost,
-    int bindPort,
+    List<Integer> bindPorts,
     String clientHost,
+    Duration silence,
     Optional<ConnectionTls> tls) {
 
-  /** Listens there, on any free port, and connects from anywhere. */
-  public static ConnectionSettings at(String host, Secret secret) {
-    return new ConnectionSettings(secret, host, 0, host, 0, "", Optional.empty());
+  public ConnectionSettings {
+    bindPorts = List.copyOf(bindPorts);
   }
 
-  /** Returns a copy with another bind port. */
-  public ConnectionSettings withBindPort(int bindPort) {
-    return new ConnectionSettings(secret, host, port, bindHost, bindPort, clientHost, tls);
+  /** Returns settings that listen on any free port of a host, with the default timeout. */
+  public static ConnectionSettings at(String host, Secret secret) {
+    Duration silence = Duration.ofMillis(Connection.SILENCE);
+    return new ConnectionSettings(secret, host, 0, host, List.of(0), "", silence, Optional.empty());
+  }
+
+  /** Returns a copy that listens on other ports. */
+  public ConnectionSettings withBindPorts(List<Integer> ports) {
+    return new ConnectionSettings(secret, host, port, bindHost, ports, clientHost, silence, tls);
   }
 }

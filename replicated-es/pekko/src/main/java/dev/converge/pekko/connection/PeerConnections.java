@@ -7,9 +7,11 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -27,6 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class PeerConnections implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
   private static final Duration TICK = Duration.ofMillis(50);
+  private static final Duration UNBIND_LIMIT = Duration.ofSeconds(2);
   private static final int MAX_CHANNELS = 8;
   private static final int NUMBER_BYTES = 32;
   private static final byte[] ANY_PROCESS = new byte[0];
@@ -50,9 +53,10 @@ public final class PeerConnections implements AutoCloseable {
   private final List<Consumer<byte[]>> receivers = new CopyOnWriteArrayList<>();
   private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
   private final AtomicInteger strangers = new AtomicInteger();
-  private final Tcp.ServerBinding binding;
+  private final List<Tcp.ServerBinding> bindings = new CopyOnWriteArrayList<>();
   private volatile Predicate<String> cut = peer -> false;
   private final Cancellable ticks;
+  private boolean isClosed;
 
   /** A peer that is called. Its caller is guarded by it. */
   private final class Peer implements SocketStage.Owner {
@@ -91,11 +95,11 @@ public final class PeerConnections implements AutoCloseable {
         List<Secret> secrets = settings.secret().accepted();
         Secret secret = secrets.get(Math.floorMod(failures, secrets.size()));
         Handshake mine =
-            Handshake.caller(self, address(), name, secret, number()).withProcess(knownProcess);
+            Handshake.caller(self, address(), name, secret, number())
+                .withProcess(address.equals(caller.address()) ? knownProcess : ANY_PROCESS);
         handshake = mine;
         dialed = address;
-        Line next = new Line(Connection.caller(mine, Line.now()), peer -> cut.test(peer));
-        sockets.open(address, new SocketStage(next, this));
+        sockets.open(address, new SocketStage(lineOf(Connection.caller(mine, Line.now())), this));
       }
     }
 
@@ -174,11 +178,10 @@ public final class PeerConnections implements AutoCloseable {
     this.sockets = new Sockets(system, settings.clientHost(), settings.tls());
     this.self = self;
     this.settings = settings;
-    this.process = settings.bindPort() == 0 ? Arrays.copyOf(number(), 16) : ANY_PROCESS;
+    this.process = settings.bindPorts().contains(0) ? Arrays.copyOf(number(), 16) : ANY_PROCESS;
     for (int i = 0; i < MAX_CHANNELS; i++) {
       receivers.add(message -> {});
     }
-    this.binding = sockets.listen(settings.bindHost(), settings.bindPort(), this::called);
     this.ticks =
         system
             .scheduler()
@@ -198,7 +201,36 @@ public final class PeerConnections implements AutoCloseable {
    */
   public static PeerConnections start(
       ActorSystem system, String self, ConnectionSettings settings) {
+    PeerConnections connections = create(system, self, settings);
+    try {
+      connections.listen();
+    } catch (IllegalStateException e) {
+      connections.close();
+      throw e;
+    }
+    return connections;
+  }
+
+  /** Works like {@link #start}, but opens no port before {@link #listen} is called. */
+  public static PeerConnections create(
+      ActorSystem system, String self, ConnectionSettings settings) {
     return new PeerConnections(system, self, settings);
+  }
+
+  /**
+   * Opens the ports that are not open yet. Blocks until they are.
+   *
+   * @throws IllegalStateException if a port cannot be opened
+   */
+  public synchronized void listen() {
+    while (!isClosed && bindings.size() < settings.bindPorts().size()) {
+      int port = settings.bindPorts().get(bindings.size());
+      bindings.add(sockets.listen(settings.bindHost(), port, this::called));
+    }
+  }
+
+  private Line lineOf(Connection connection) {
+    return new Line(connection.endingAfter(settings.silence().toMillis()), peer -> cut.test(peer));
   }
 
   private @Nullable SocketStage called() {
@@ -208,8 +240,7 @@ public final class PeerConnections implements AutoCloseable {
     }
     Handshake handshake =
         Handshake.listener(self, settings.secret(), number()).withProcess(process);
-    Line line = new Line(Connection.listener(handshake, Line.now()), peer -> cut.test(peer));
-    return new SocketStage(line, new Guest());
+    return new SocketStage(lineOf(Connection.listener(handshake, Line.now())), new Guest());
   }
 
   private byte[] number() {
@@ -220,14 +251,38 @@ public final class PeerConnections implements AutoCloseable {
 
   /** Returns the {@code host:port} at which peers reach this node. */
   public String address() {
-    int port = settings.port() == 0 ? binding.localAddress().getPort() : settings.port();
+    boolean isChosen = settings.port() == 0 && !bindings.isEmpty();
+    int port = isChosen ? bindings.get(0).localAddress().getPort() : settings.port();
     return settings.host() + ":" + port;
   }
 
-  /** Takes the node of that name for a peer: it is called as soon as it is known where. */
-  public void expect(String peer) {
-    peers.computeIfAbsent(peer, Peer::new);
-    callBack(peer);
+  /**
+   * Adds a peer, or changes its standard address. It is called there, and where it announces.
+   *
+   * @param address {@code host:port}; ignored if it is malformed, as it may come from another node
+   */
+  public void expect(String name, String address) {
+    Peer peer = peers.computeIfAbsent(name, Peer::new);
+    try {
+      Sockets.check(address);
+      synchronized (peer) {
+        peer.caller.expectAt(address);
+      }
+    } catch (IllegalArgumentException e) {
+      LOG.warn("ignoring the address of {}: {}", name, e.getMessage());
+    }
+    callBack(name);
+  }
+
+  /** Returns the address that was given to {@link #expect}. */
+  public Optional<String> standardAddress(String name) {
+    Peer peer = peers.get(name);
+    if (peer == null) {
+      return Optional.empty();
+    }
+    synchronized (peer) {
+      return Optional.ofNullable(peer.caller.standard());
+    }
   }
 
   /** Calls a peer that is connected to this node, where it says. */
@@ -251,9 +306,8 @@ public final class PeerConnections implements AutoCloseable {
     peers.forEach(
         (name, peer) -> {
           synchronized (peer) {
-            String address = peer.caller.address();
-            if (peer.line != null && address != null) {
-              known.put(name, address);
+            if (peer.line != null) {
+              known.put(name, peer.dialed);
             }
           }
         });
@@ -261,7 +315,7 @@ public final class PeerConnections implements AutoCloseable {
   }
 
   /**
-   * Calls a peer there from now on.
+   * Calls a peer at the address that it has announced.
    *
    * @param address {@code host:port}
    * @throws IllegalArgumentException if it is not that
@@ -294,38 +348,47 @@ public final class PeerConnections implements AutoCloseable {
   }
 
   /** Returns the reason why the last connection attempt to the peer failed. */
-  String trouble(String peer) {
+  public String trouble(String peer) {
     Peer known = peers.get(peer);
-    return known == null ? "it has not advertised a connection address" : known.trouble;
+    return known == null ? "it is not a peer" : known.trouble;
   }
 
   /**
-   * Carries what one part of the node says to the same part of others, by connection where one
-   * stands, else by {@code other}, sealed with the secret.
+   * Returns the transport between one component of this node and its counterparts. Messages to a
+   * peer that is not connected are dropped.
    *
    * @param channel the same number at all nodes, from 0 to 7
    */
-  public PeerTransport channel(int channel, PeerTransport other) {
-    return new Channel(this, channel, other, settings.secret().envelope());
+  public PeerTransport channel(int channel) {
+    return new Channel(this, channel);
   }
 
-  boolean send(String peer, int channel, byte[] message) {
+  void send(String peer, int channel, byte[] message) {
     Peer known = peers.get(peer);
     Line line = known == null ? null : known.line;
     if (line != null) {
       line.send(channel, message);
     }
-    return line != null;
   }
 
   void onReceive(int channel, Consumer<byte[]> receiver) {
     receivers.set(channel, receiver);
   }
 
-  void onNewWay(Consumer<String> listener) {
+  /** Adds a listener for the names of peers that have connected or disconnected. */
+  public void onNewWay(Consumer<String> listener) {
     listeners.add(listener);
     // Peers call a node as soon as it listens, and its parts may begin later.
     peers.keySet().stream().filter(this::isUp).forEach(listener);
+  }
+
+  /** Closes the connection to a peer, which is then called again. */
+  public void disconnect(String peer, String why) {
+    Peer known = peers.get(peer);
+    Line line = known == null ? null : known.line;
+    if (line != null) {
+      line.close(why);
+    }
   }
 
   void remove(String peer) {
@@ -346,8 +409,18 @@ public final class PeerConnections implements AutoCloseable {
 
   /** Listens and calls no more. What stands ends with the actor system. */
   @Override
-  public void close() {
+  public synchronized void close() {
+    isClosed = true;
     ticks.cancel();
-    var unused = binding.unbind();
+    for (Tcp.ServerBinding binding : bindings) {
+      // A restart in this process binds the same port at once.
+      binding
+          .unbind()
+          .handle((unbound, error) -> true)
+          .toCompletableFuture()
+          .completeOnTimeout(false, UNBIND_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
+    }
+    bindings.clear();
   }
 }

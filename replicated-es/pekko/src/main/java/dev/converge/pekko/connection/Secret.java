@@ -3,7 +3,6 @@ package dev.converge.pekko.connection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.Config;
-import dev.converge.pekko.peer.Envelope;
 import java.security.InvalidKeyException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
-import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
@@ -68,21 +66,12 @@ public final class Secret {
   }
 
   /** Returns whether peers without a secret are refused. */
-  public boolean isRequired() {
+  private boolean isRequired() {
     return accepted().stream().noneMatch(Secret::isNone);
   }
 
   private boolean isNone() {
     return key.equals(NONE.key);
-  }
-
-  Envelope envelope() {
-    List<SecretKey> keys =
-        accepted().stream()
-            .filter(one -> !one.isNone())
-            .<SecretKey>map(one -> new SecretKeySpec(one.prove("remoting".getBytes(UTF_8)), "AES"))
-            .toList();
-    return new Envelope(keys, !isRequired());
   }
 
   /** Returns the signature of an HTTP request to a peer: one proof for each accepted secret. */
@@ -100,7 +89,7 @@ public final class Secret {
   }
 
   private Stream<String> proofs(String request) {
-    // The prefix keeps a signature from being a handshake proof or the key of the envelope.
+    // The prefix keeps a signature from being a handshake proof.
     byte[] what = ("http " + request).getBytes(UTF_8);
     return accepted().stream().map(one -> HexFormat.of().formatHex(one.prove(what)));
   }

@@ -87,7 +87,9 @@ record Sockets(
           .join();
     } catch (CompletionException e) {
       throw new IllegalStateException(
-          "Cannot listen for peer connections on " + host + ":" + port + ": " + e.getCause(), e);
+          ("Cannot listen for peer connections on " + host + ":" + port + ": " + e.getCause())
+              + ". Configure another address, or stop the process that is using this one.",
+          e);
     }
   }
 

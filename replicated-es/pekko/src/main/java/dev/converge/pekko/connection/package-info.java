@@ -2,7 +2,7 @@
  * Connections between nodes: plain TCP, of which this node opens one to each peer, to send, and
  * takes one from each, to listen. Both ends prove that they know a common secret, say something at
  * least twice a second, and close what is silent. So whoever is told that a connection stands can
- * rely on it, and hears within two seconds that it does not.
+ * rely on it, and hears within the silence timeout that it does not.
  *
  * <p>{@link dev.converge.pekko.connection.PeerConnections} is the shell, with sockets and timers.
  * What it does is decided without them:

@@ -424,6 +424,11 @@ final class Incarnation {
     return now == null ? null : now.set();
   }
 
+  @Nullable ReplicaSet firstSet() {
+    Membership now = membership;
+    return now == null ? null : now.durable().first();
+  }
+
   VersionVector reachable(VersionVector rows) {
     Membership now = membership;
     return now == null ? rows : now.reachable(rows);

@@ -168,6 +168,11 @@ public final class Replicas implements ReplicaState {
     return incarnation.set();
   }
 
+  /** Returns the set of epoch 0, which identifies the cluster; null before this node is in one. */
+  public @Nullable ReplicaSet firstSet() {
+    return incarnation.firstSet();
+  }
+
   @Override
   public VersionVector ownFloor() {
     return incarnation.ownFloor();

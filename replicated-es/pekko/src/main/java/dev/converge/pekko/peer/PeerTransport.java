@@ -8,27 +8,6 @@ import java.util.function.Consumer;
  * is called from any threads, one after the other or at once.
  */
 public interface PeerTransport {
-  /** No way to anybody. */
-  PeerTransport NONE =
-      new PeerTransport() {
-        @Override
-        public void send(String peer, byte[] frame) {}
-
-        @Override
-        public void onReceive(Consumer<byte[]> receiver) {}
-
-        @Override
-        public boolean isUp(String peer) {
-          return false;
-        }
-
-        @Override
-        public void setPeer(String peer, String address) {}
-
-        @Override
-        public void removePeer(String peer) {}
-      };
-
   /**
    * Sends to the node of that name, or drops the frame.
    *
@@ -49,11 +28,6 @@ public interface PeerTransport {
    * may be lost, and new ones arrive again. Must not block.
    */
   default void onNewWay(Consumer<String> listener) {}
-
-  /** Returns the envelope for messages that reach this transport's peers by another route. */
-  default Envelope envelope() {
-    return Envelope.NONE;
-  }
 
   /**
    * Sends what is for {@code peer} to that address from now on.

@@ -13,7 +13,6 @@ public final class ConvergeSerializer extends SerializerWithStringManifest {
   public static final int IDENTIFIER = 170_521;
 
   public static final String EVENT = "event";
-  private static final String PEER = "link";
 
   @Override
   public int identifier() {
@@ -24,9 +23,6 @@ public final class ConvergeSerializer extends SerializerWithStringManifest {
   public String manifest(Object o) {
     if (o instanceof EventRecord || o instanceof LoggedEvent) {
       return EVENT;
-    }
-    if (o instanceof PeerFrame) {
-      return PEER;
     }
     throw new WireException("cannot serialize " + o.getClass().getName(), null);
   }
@@ -40,20 +36,15 @@ public final class ConvergeSerializer extends SerializerWithStringManifest {
       // The log number has a column of its own, because it is given after the encoding.
       return event.encoded();
     }
-    if (o instanceof PeerFrame frame) {
-      return frame.bytes();
-    }
     throw new WireException("cannot serialize " + o.getClass().getName(), null);
   }
 
   @Override
   public Object fromBinary(byte[] bytes, String manifest) {
-    return switch (manifest) {
-      case EVENT -> EventRecordCodec.decode(bytes);
-      case PEER -> new PeerFrame(bytes);
-      default ->
-          throw new WireException(
-              "unknown serializer manifest '" + manifest + "'; upgrade this node", null);
-    };
+    if (!manifest.equals(EVENT)) {
+      throw new WireException(
+          "unknown serializer manifest '" + manifest + "'; upgrade this node", null);
+    }
+    return EventRecordCodec.decode(bytes);
   }
 }

@@ -60,6 +60,15 @@ class ConnectionTest {
   }
 
   @Test
+  void theSilenceTimeoutIsConfigurable() {
+    called.endingAfter(10_000);
+    for (long now = 100; now < 10_000; now += 100) {
+      assertThat(called.end(now)).isNull();
+    }
+    assertThat(called.end(10_000)).contains("timed out after 10000 ms");
+  }
+
+  @Test
   void messagesOfStrangersAreRefused() {
     says(new Frame(Kind.WHOLE, 0, new byte[10]), 1);
     assertThat(called.end(1)).isNotNull();

@@ -12,18 +12,20 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real sockets on loopback. */
+@Tag("integration")
 class PeerConnectionsTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
@@ -40,31 +42,17 @@ class PeerConnectionsTest {
     final PeerConnections connections;
     final PeerTransport transport;
     final List<byte[]> received = new CopyOnWriteArrayList<>();
-    final List<String> byOther = new CopyOnWriteArrayList<>();
     final List<String> newWays = new CopyOnWriteArrayList<>();
 
     Node(String name, Secret secret, int port) {
+      this(name, secret, List.of(port));
+    }
+
+    Node(String name, Secret secret, List<Integer> ports) {
       connections =
           PeerConnections.start(
-              system, name, ConnectionSettings.at("127.0.0.1", secret).withBindPort(port));
-      transport =
-          connections.channel(
-              1,
-              new PeerTransport() {
-                @Override
-                public void send(String peer, byte[] frame) {
-                  byOther.add(peer);
-                }
-
-                @Override
-                public void onReceive(Consumer<byte[]> receiver) {}
-
-                @Override
-                public void setPeer(String peer, String address) {}
-
-                @Override
-                public void removePeer(String peer) {}
-              });
+              system, name, ConnectionSettings.at("127.0.0.1", secret).withBindPorts(ports));
+      transport = connections.channel(1);
       transport.onReceive(received::add);
       transport.onNewWay(newWays::add);
       nodes.add(this);
@@ -79,11 +67,10 @@ class PeerConnectionsTest {
   }
 
   @Test
-  void messages_go_by_connection_as_soon_as_it_stands_and_by_the_other_way_before_and_after() {
+  void messages_arrive_while_a_peer_is_connected_and_are_dropped_before() {
     Node a = new Node("a", Secret.NONE, 0);
     Node b = new Node("b", Secret.NONE, 0);
     a.transport.send("b", new byte[1]);
-    assertThat(a.byOther).containsExactly("b");
     a.connections.call("b", b.connections.address());
     await().atMost(LIMIT).until(() -> a.newWays.contains("b"));
     byte[] large = new byte[1_000_000];
@@ -92,13 +79,52 @@ class PeerConnectionsTest {
     a.transport.send("b", new byte[] {7});
     await().atMost(LIMIT).until(() -> b.received.size() == 2);
     assertThat(b.received).containsExactlyInAnyOrder(large, new byte[] {7});
-    assertThat(a.byOther).hasSize(1);
     assertThat(a.connections.waitingBytes()).isZero();
 
     a.transport.removePeer("b");
     await().atMost(LIMIT).until(() -> a.newWays.size() == 2);
-    a.transport.send("b", new byte[1]);
-    assertThat(a.byOther).hasSize(2);
+    assertThat(a.transport.isUp("b")).isFalse();
+  }
+
+  @Test
+  void the_standard_address_is_tried_with_both_secrets_if_the_announced_one_fails() {
+    Node a = new Node("a", new Secret("new").withPrevious(new Secret("old")), 0);
+    Node b = new Node("b", new Secret("old"), 0);
+    Node other = new Node("other", new Secret("old"), 0);
+    a.connections.call("b", other.connections.address());
+    a.connections.expect("b", b.connections.address());
+    await().atMost(LIMIT).until(() -> a.connections.isUp("b"));
+    assertThat(a.connections.addresses()).containsEntry("b", b.connections.address());
+  }
+
+  @Test
+  void a_node_accepts_peers_on_each_of_its_ports() throws IOException {
+    int second;
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      second = free.getLocalPort();
+    }
+    Node b = new Node("b", Secret.NONE, List.of(0, second));
+    Node a = new Node("a", Secret.NONE, 0);
+    Node c = new Node("c", Secret.NONE, 0);
+    a.connections.call("b", b.connections.address());
+    c.connections.call("b", "127.0.0.1:" + second);
+    await().atMost(LIMIT).until(() -> a.connections.isUp("b") && c.connections.isUp("b"));
+  }
+
+  /** Nodes of release 2 still try Pekko remoting on the port that the link has taken over. */
+  @Test
+  void a_connection_of_pekko_remoting_is_closed_and_peers_are_still_accepted() throws IOException {
+    Node b = new Node("b", Secret.NONE, 0);
+    try (Socket artery = new Socket(InetAddress.getLoopbackAddress(), port(b))) {
+      artery.setSoTimeout((int) LIMIT.toMillis());
+      artery.getOutputStream().write(new byte[] {'A', 'K', 'K', 'A', 1});
+      byte[] answer = artery.getInputStream().readAllBytes();
+      assertThat(new String(answer, StandardCharsets.UTF_8)).contains("invalid frame");
+    }
+    Node a = new Node("a", Secret.NONE, 0);
+    a.connections.call("b", b.connections.address());
+    await().atMost(LIMIT).until(() -> a.connections.isUp("b"));
+    assertThat(b.received).isEmpty();
   }
 
   /** As the parts of a node that start after it has begun to listen. */
@@ -120,7 +146,7 @@ class PeerConnectionsTest {
     a.connections.call("b", b.connections.address());
     await().atMost(LIMIT).until(() -> a.connections.isUp("b"));
     assertThat(b.connections.isUp("a")).as("nobody has said that it is a peer").isFalse();
-    b.transport.setPeer("a", "where its remoting is");
+    b.transport.setPeer("a", "no address");
     await().atMost(LIMIT).until(() -> b.connections.isUp("a"));
     assertThat(b.connections.addresses())
         .containsOnly(entry("a", a.connections.address()), entry("b", b.connections.address()));
@@ -143,7 +169,7 @@ class PeerConnectionsTest {
     Node rotating = new Node("r", new Secret("new").withPrevious(new Secret("old")), 0);
     for (String secret : List.of("old", "new")) {
       Node other = new Node(secret, new Secret(secret), 0);
-      other.connections.expect("r");
+      other.connections.expect("r", rotating.connections.address());
       rotating.connections.call(secret, other.connections.address());
       await()
           .atMost(LIMIT)

@@ -11,8 +11,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 
-/** The same over sockets, to which the nodes change while they talk already. */
+/** The same over sockets. */
+@Tag("integration")
 class PeerLinkOverConnectionsTest extends PeerLinkTest {
   private final ActorSystem system =
       ActorSystem.create(
@@ -41,7 +43,7 @@ class PeerLinkOverConnectionsTest extends PeerLinkTest {
           mine.call(name, theirs.address());
         });
     connections.put(self, mine);
-    PeerTransport channel = mine.channel(0, super.transport(self));
+    PeerTransport channel = mine.channel(0);
     return new PeerTransport() {
       @Override
       public void send(String peer, byte[] frame) {

@@ -1,4 +1,4 @@
-package dev.converge.node;
+package dev.converge.node.storage;
 
 import java.security.SecureRandom;
 import java.util.function.LongSupplier;
@@ -8,14 +8,14 @@ import java.util.function.LongSupplier;
  * while the wall clock goes forward; two are never equal, but for a chance of one in a million
  * within the same millisecond of one name. Thread-safe.
  */
-final class Incarnations implements LongSupplier {
+public final class Incarnations implements LongSupplier {
   private static final int RANDOM_BITS = 20;
 
   private final LongSupplier wallMillis;
   private final SecureRandom random = new SecureRandom();
   private long last;
 
-  Incarnations(LongSupplier wallMillis) {
+  public Incarnations(LongSupplier wallMillis) {
     this.wallMillis = wallMillis;
   }
 

@@ -29,11 +29,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two nodes that look for each other's remoting where nobody listens. So they are in no Pekko
- * cluster together, and all that users have is the same at both nevertheless.
+ * Two nodes with wrong remote addresses for each other, which learn the right ones over HTTP. Nodes
+ * of release 2 are found in the same way.
  */
 @Tag("integration")
-class DataWithoutRemotingTest {
+class HttpDiscoveryTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 

@@ -1,4 +1,4 @@
-package dev.converge.node;
+package dev.converge.node.storage;
 
 import com.typesafe.config.Config;
 import dev.converge.node.config.DatabaseConfig;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A translation of the node's configuration into database and replication settings. */
 @SuppressWarnings("deprecation") // the wiring is deprecated for applications only
-final class NodeStorage {
+public final class NodeStorage {
   private static final String OFFLINE_HORIZON = "converge.entities.offline-horizon";
   private static final long CHECKPOINT_EVENTS = 1_000;
   private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(10);
@@ -39,7 +39,7 @@ final class NodeStorage {
    *
    * @throws JournalException if that is not possible, or a backup was put there in part only
    */
-  static ReplicaHome open(NodeConfig config, LongSupplier incarnations) {
+  public static ReplicaHome open(NodeConfig config, LongSupplier incarnations) {
     ReplicaHome home = openUnfinished(config, incarnations);
     try {
       if (UnfinishedRestore.isIn(home.database())) {
@@ -73,7 +73,7 @@ final class NodeStorage {
   }
 
   /** Returns the folder of the database files; empty if the databases are on a server. */
-  static Optional<Path> folder(NodeConfig config) {
+  public static Optional<Path> folder(NodeConfig config) {
     return isAtServer(config) ? Optional.empty() : Optional.of(config.dataDir());
   }
 
@@ -106,7 +106,7 @@ final class NodeStorage {
   }
 
   /** Opens the store's database; returns null if the store is not durable. */
-  static @Nullable StoreDatabase openStore(NodeConfig config) {
+  public static @Nullable StoreDatabase openStore(NodeConfig config) {
     if (!config.isStoreDurable()) {
       return null;
     }
@@ -124,7 +124,7 @@ final class NodeStorage {
         : Dialect.SQLITE;
   }
 
-  static StoreExpiry expiry(NodeConfig config) {
+  public static StoreExpiry expiry(NodeConfig config) {
     return new StoreExpiry(
         config.storeExpiry().stream()
             .map(one -> new StoreExpiry.Rule(one.prefix(), one.after()))
@@ -136,7 +136,7 @@ final class NodeStorage {
     return config.database().durability() == DatabaseConfig.Durability.POWER;
   }
 
-  static Replication.Settings settings(NodeConfig config, Config raw) {
+  public static Replication.Settings settings(NodeConfig config, Config raw) {
     Duration horizon =
         raw.hasPath(OFFLINE_HORIZON)
             ? raw.getDuration(OFFLINE_HORIZON)
@@ -152,7 +152,7 @@ final class NodeStorage {
             .holdingLevel(config.holdsUpgrade()));
   }
 
-  static Entities.Settings entities(EntitiesConfig config) {
+  public static Entities.Settings entities(EntitiesConfig config) {
     return new Entities.Settings(
         config.idleTime(),
         config.askTimeout(),

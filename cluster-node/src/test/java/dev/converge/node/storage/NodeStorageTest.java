@@ -1,4 +1,4 @@
-package dev.converge.node;
+package dev.converge.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.converge.node;
+package dev.converge.node.storage;
 
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.DataFolderLock;

@@ -1,4 +1,4 @@
-package dev.converge.node;
+package dev.converge.node.storage;
 
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.backup.Restoring;

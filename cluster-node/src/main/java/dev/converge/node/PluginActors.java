@@ -1,0 +1,143 @@
+package dev.converge.node;
+
+import com.typesafe.config.Config;
+import dev.converge.node.actors.ActorCluster;
+import dev.converge.node.lifecycle.OptionalLibrary;
+import dev.converge.pekko.LinkQuestions;
+import dev.converge.pekko.threads.Daemon;
+import dev.converge.pekko.threads.Worker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A standalone node's member of the Pekko cluster, with the {@link ActorPlugin}s in it. It starts in
+ * the background once the node is ready. The node does not depend on it, so each failure is a
+ * warning.
+ */
+@SuppressWarnings("deprecation") // the wiring is deprecated for applications only
+final class PluginActors {
+  private static final Logger LOG = LoggerFactory.getLogger(PluginActors.class);
+  private static final Duration POLL = Duration.ofMillis(500);
+
+  /** The number of polls between two attempts to start. */
+  private static final int RETRY_AFTER = 60;
+
+  /** Leaving takes much longer if a member is unreachable, and the node has its data to close. */
+  private static final Duration LEAVE_LIMIT = Duration.ofSeconds(3);
+
+  private final ConvergeNode node;
+  private final NodeSetup setup;
+  private final NodeWiring wiring;
+  private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
+  private final Worker thread = new Worker("converge-plugin-actors", 1, ended);
+  private volatile @Nullable ActorCluster cluster;
+
+  /** Confined to the thread. */
+  private int polls;
+
+  PluginActors(ConvergeNode node, NodeSetup setup, NodeWiring wiring) {
+    this.node = node;
+    this.setup = setup;
+    this.wiring = wiring;
+  }
+
+  void start() {
+    ended.thenAccept(error -> warn(error.toString()));
+    thread.repeat(POLL, POLL, this::poll);
+  }
+
+  private void poll() {
+    if (!node.isReady() || polls++ % RETRY_AFTER != 0) {
+      return;
+    }
+    try {
+      join();
+      thread.shutdown();
+    } catch (ServiceConfigurationError | LinkageError e) {
+      warn(e + "; check the jars in " + setup.config().entities().plugins());
+      thread.shutdown();
+    } catch (Exception e) { // Scala throws checked exceptions without declaring them
+      if (polls == 1) {
+        warn(e + "; check converge.actors.host and converge.actors.port");
+      }
+    }
+  }
+
+  private void join() {
+    Optional<String> missing = OptionalLibrary.PEKKO_CLUSTER.missing("converge.actors.enabled");
+    if (missing.isPresent()) {
+      warn(missing.get());
+      return;
+    }
+    List<ActorPlugin> plugins = new ArrayList<>();
+    ServiceLoader.load(ActorPlugin.class, wiring.plugins).forEach(plugins::add);
+    Optional<Config> own = ActorSettings.ofPlugins(setup.config(), wiring.network, setup.raw());
+    if (own.isEmpty()) {
+      String cause = "its peers are on other hosts; enable TLS or set converge.actors.host";
+      if (plugins.isEmpty()) {
+        LOG.info("{} does not join a Pekko cluster: {}", node.name(), cause);
+      } else {
+        warn(cause);
+      }
+      return;
+    }
+    Config settings = own.get();
+    for (ActorPlugin plugin : plugins) {
+      settings = settings.withFallback(plugin.settings());
+    }
+    ActorCluster started =
+        ActorCluster.start(
+            node.name(),
+            new LinkQuestions(wiring.replication.link()),
+            wiring.store::nodes,
+            settings,
+            system -> plugins.forEach(plugin -> run(plugin, system)),
+            wiring.plugins,
+            ended);
+    cluster = started;
+    wiring.cluster.showActors(started::members);
+  }
+
+  private void run(ActorPlugin plugin, ActorSystem<Void> system) {
+    try {
+      plugin.start(system, node);
+    } catch (RuntimeException | LinkageError e) {
+      LOG.warn("{}: the plugin {} failed to start", node.name(), plugin.getClass().getName(), e);
+    }
+  }
+
+  private void warn(String cause) {
+    LOG.warn("{} runs without a Pekko cluster; replication is not affected: {}", node.name(), cause);
+  }
+
+  /** Leaves the Pekko cluster, and continues that in the background if it takes long. */
+  void stop() throws InterruptedException {
+    thread.shutdown();
+    Thread leaving = Daemon.thread("converge-plugin-actors-stop", this::leave);
+    leaving.start();
+    leaving.join(LEAVE_LIMIT.toMillis());
+  }
+
+  private void leave() {
+    try {
+      // The system may be starting just now.
+      thread.awaitTermination(1, TimeUnit.MINUTES);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    ActorCluster running = cluster;
+    if (running != null) {
+      running.close();
+    }
+  }
+}

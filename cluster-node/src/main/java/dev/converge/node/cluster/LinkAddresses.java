@@ -1,0 +1,51 @@
+package dev.converge.node.cluster;
+
+import com.typesafe.config.Config;
+import dev.converge.node.config.NetworkConfig;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.security.NodeTls;
+import dev.converge.pekko.connection.ConnectionSettings;
+import dev.converge.pekko.connection.Secret;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The addresses that the link listens on and announces. The NAT settings of Pekko remoting apply to
+ * it, because release 2 ran remoting at the same address.
+ */
+public final class LinkAddresses {
+  private static final String ARTERY = "pekko.remote.artery.";
+
+  private LinkAddresses() {}
+
+  /** Returns the settings of a node's peer connections. */
+  public static ConnectionSettings settings(NodeConfig config, NetworkConfig network, Config raw) {
+    Endpoint remote = config.remote();
+    String translated = text(raw, "bind.port");
+    List<Integer> ports = new ArrayList<>();
+    ports.add(translated.isEmpty() ? remote.port() : Integer.parseInt(translated));
+    if (network.linkBindPort() != 0 && !ports.contains(network.linkBindPort())) {
+      ports.add(network.linkBindPort());
+    }
+    return new ConnectionSettings(
+        Secret.of(raw),
+        remote.host(),
+        network.linkPort() == 0 ? remote.port() : network.linkPort(),
+        bindHost(config, raw),
+        ports,
+        text(raw, "advanced.tcp.outbound-client-hostname"),
+        network.silenceTimeout(),
+        config.tls().map(NodeTls::of));
+  }
+
+  /** Returns the local address behind {@code converge.remote.host}. */
+  public static String bindHost(NodeConfig config, Config raw) {
+    String translated = text(raw, "bind.hostname");
+    return translated.isEmpty() ? config.remote().host() : translated;
+  }
+
+  private static String text(Config raw, String key) {
+    return raw.hasPath(ARTERY + key) ? raw.getString(ARTERY + key) : "";
+  }
+}
