@@ -312,8 +312,11 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
 
   private Optional<Set<String>> otherMembers() {
     Set<String> others = new TreeSet<>(replicas.get());
-    // Whoever is not a member itself, or has no replica set yet, goes by its configuration.
-    return others.remove(writer.replica().name()) ? Optional.of(others) : Optional.empty();
+    if (others.isEmpty()) {
+      return Optional.empty();
+    }
+    others.remove(writer.replica().name());
+    return Optional.of(others);
   }
 
   /** Returns the other members of the replica set; none if there is no set. */

@@ -72,7 +72,7 @@ final class RestartGaps {
   void refresh() {
     Contact contact = store.contact();
     Optional<Set<String>> members = contact.members();
-    awaited = members.orElseGet(contact::awaited);
+    awaited = contact.awaited();
     retired = contact.retired();
     required = members.map(Set::size).orElse(others - retired.size());
     if (!isAlone && ((others == 0 && members.isEmpty()) || isEnough(Set.of()))) {

@@ -11,8 +11,8 @@ import java.util.Set;
  *
  * <p>A key expires when no node has changed it for the duration of its rule. Each node measures
  * this time on its own monotonic clock, from the last change that it observed from any node. Time
- * counts only while the node is running and in contact with all members of the replica
- * set, because an unreachable node may still be writing the key. A key therefore lives at least
+ * counts only while the node is running and in contact with all members and configured
+ * nodes that are not retired, because an unreachable node may still be writing the key. A key therefore lives at least
  * as long as its rule specifies, and longer if a node is unreachable. Wall clocks are never
  * compared.
  *
@@ -20,7 +20,7 @@ import java.util.Set;
  *
  * @param rules the rule with the longest matching prefix applies; keys that match no rule never
  *     expire
- * @param peers the names of the other nodes, which count until there is a replica set
+ * @param peers the names of the other configured nodes
  */
 public record StoreExpiry(List<Rule> rules, Set<String> peers) {
   /** No key expires. */

@@ -267,9 +267,23 @@ class ExpiryTest {
     pass(Duration.ofSeconds(130));
     assertThat(nodes.get(0).elements("s/a")).isPresent();
 
-    members.clear();
+    members.remove("joined-later");
+    pass(Duration.ofSeconds(70));
+    assertThat(nodes.get(0).store.size()).isZero();
+  }
+
+  @Test
+  void a_configured_node_that_has_not_joined_yet_is_waited_for() {
+    cluster(2);
+    nodes.get(0).store.contact().membership(name -> false, () -> Optional.of(Set.of()));
+    nodes.get(1).expires = false;
+    nodes.get(0).add("s/a", "x");
     cut.add("n2");
-    pass(Duration.ofSeconds(62));
+    pass(Duration.ofSeconds(130));
+    assertThat(nodes.get(0).elements("s/a")).isPresent();
+
+    cut.clear();
+    pass(Duration.ofSeconds(80));
     assertThat(nodes.get(0).store.size()).isZero();
   }
 

@@ -1,6 +1,7 @@
 package dev.converge.node.store.bucket;
 
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * A tracker of whether this node is up to date with all peers. That holds for a bucket if each peer
  * has been heard continuously since the two copies were last equal. The peers are the other
- * members of the replica set, or the configured nodes until there is one. Thread-safe.
+ * members of the replica set, and the configured nodes that are not retired. Thread-safe.
  */
 public final class Contact {
   /** Nodes compare twice a second; who is silent for longer than this is away. */
@@ -62,11 +63,14 @@ public final class Contact {
     return configured.stream().filter(isRetired).collect(Collectors.toSet());
   }
 
-  /** Returns the names of the peers that count. */
+  /**
+   * Returns the names of the peers that count. A configured node counts before it has joined,
+   * because it already writes to the store and holds copies.
+   */
   public Set<String> awaited() {
-    return members()
-        .orElseGet(
-            () -> configured.stream().filter(isRetired.negate()).collect(Collectors.toSet()));
+    Set<String> names = new HashSet<>(members().orElse(Set.of()));
+    configured.stream().filter(isRetired.negate()).forEach(names::add);
+    return names;
   }
 
   private Stream<Peer> active() {
