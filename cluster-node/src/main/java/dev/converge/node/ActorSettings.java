@@ -10,6 +10,7 @@ import dev.converge.node.http.HttpApi;
 import dev.converge.node.security.RemotingTls;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.journal.JournalDatabase;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -62,13 +63,15 @@ final class ActorSettings {
       host = isProtected ? remote.host() : "127.0.0.1";
     }
     String bindHost = host.equals(remote.host()) ? LinkAddresses.bindHost(config, raw) : host;
+    List<Integer> taken = List.of(config.http().port(), remote.port(), network.linkBindPort());
+    int port = taken.contains(network.actorsPort()) ? 0 : network.actorsPort();
     // The node's pekko.remote settings describe the link's port.
     Config shared = raw.withOnlyPath("pekko").withoutPath("pekko.remote");
     return Optional.of(
         ConfigFactory.parseMap(
                 Map.of(
                     "pekko.remote.artery.canonical.hostname", host,
-                    "pekko.remote.artery.canonical.port", network.actorsPort(),
+                    "pekko.remote.artery.canonical.port", port,
                     "pekko.remote.artery.bind.hostname", bindHost,
                     "pekko.remote.artery.bind.port", ""))
             .withFallback(remotingTls(config))

@@ -111,7 +111,7 @@ final class PluginActors {
   private void run(ActorPlugin plugin, ActorSystem<Void> system) {
     try {
       plugin.start(system, node);
-    } catch (RuntimeException | LinkageError e) {
+    } catch (Exception | LinkageError e) { // Scala and Kotlin do not declare exceptions
       LOG.warn("{}: the plugin {} failed to start", node.name(), plugin.getClass().getName(), e);
     }
   }

@@ -2,13 +2,16 @@ package dev.converge.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.EntitiesConfig;
+import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
@@ -29,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -39,6 +43,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Pekko cluster of standalone nodes, and the plugins in it. */
 @Tag("integration")
@@ -147,6 +153,31 @@ class ActorPluginTest {
       assertThat(nodes.get(0).isReady()).isTrue();
       assertThat(actors(peer(1))).isEmpty();
     }
+  }
+
+  @Test
+  void theSystemOfAProgramThatFailsToStartIsTerminated() throws Exception {
+    start(peer(1), List.of(), "converge.actors.enabled = off");
+    List<ActorSystem<Void>> systems = new ArrayList<>();
+    Consumer<ActorSystem<Void>> failing =
+        system -> {
+          systems.add(system);
+          throw new IllegalStateException("broken on purpose");
+        };
+    assertThatThrownBy(() -> nodes.get(0).startActors(ConfigFactory.empty(), failing))
+        .hasMessage("broken on purpose");
+    assertThat(systems.get(0).getWhenTerminated().toCompletableFuture()).succeedsWithin(LIMIT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"http", "remote", "link"})
+  void aPortThatTheNodeUsesOtherwiseIsReplacedByAFreeOne(String section) throws Exception {
+    String settings = "converge { node.name = a, actors.port = 25552, " + section + ".port = 25552 }";
+    LoadedConfig loaded = ConfigLoader.load(ConfigFactory.parseString(settings));
+    Config own =
+        ActorSettings.ofPlugins(loaded.node(), NetworkConfig.from(loaded.raw()), loaded.raw())
+            .orElseThrow();
+    assertThat(own.getInt("pekko.remote.artery.canonical.port")).isZero();
   }
 
   /** Returns the host that a node at 10.0.0.1 without TLS would listen on; nothing is started. */

@@ -139,7 +139,15 @@ public final class ActorCluster implements AutoCloseable {
       setup = setup.withClassloader(loader.get());
     }
     ActorSystem<Void> next = ActorSystem.create(Behaviors.empty(), NAME, setup);
-    program.accept(next);
+    boolean isStarted = false;
+    try {
+      program.accept(next);
+      isStarted = true;
+    } finally {
+      if (!isStarted) {
+        next.terminate(); // nothing else refers to it, and it would keep its port and threads
+      }
+    }
     return next;
   }
 

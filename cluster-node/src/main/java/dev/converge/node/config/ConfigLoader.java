@@ -229,8 +229,11 @@ public final class ConfigLoader {
     Section link = converge.section("link");
     Section actors = converge.section("actors");
     NetworkConfig network = new NetworkConfig(link, actors);
-    if (List.of(http.port(), remote.port()).contains(network.actorsPort())) {
-      actors.problem("port", "must differ from converge.http.port and converge.remote.port");
+    // Not an error: the packages set this port, and released settings may use it otherwise.
+    if (network.actorsPort() != 0
+        && List.of(http.port(), remote.port(), network.linkBindPort())
+            .contains(network.actorsPort())) {
+      actors.warning("port", "is also the HTTP, remote or link port, so a free port is used");
     }
     actors.finish();
     link.text(
