@@ -101,7 +101,9 @@ class LayeringTest {
     "io.reactivex.., edge.mqtt.BrokerConnection",
     "org.bouncycastle.., node.security.(CertificateAuthority|KeyFiles)",
     "com.nimbusds.., node.security.jwt.(IssuerKeys|JwtCredentials)",
-    "io.opentelemetry.sdk.., node.tracing.SdkExport"
+    "io.opentelemetry.sdk.., node.tracing.SdkExport",
+    "org.apache.pekko.cluster.., node.(actors.ActorCluster|extension.Members|store.StoreActor)",
+    "org.apache.pekko.remote.., node.security.RemotingTls"
   })
   void an_optional_library_is_used_only_by_the_classes_of_its_feature(
       String library, String users) {
