@@ -36,9 +36,9 @@ enum PlantedFault {
       "replicated-es/pekko/src/main/java/dev/converge/pekko/journal/CommitThread.java",
       "void submit(Job job) {",
       "void submit(Job job) { if (job instanceof Write write) { write.done().complete(null); }",
-      "done(sql.commit(jobs));",
+      "LogTransaction.Outcome outcome = sql.commit(jobs);",
       "java.util.concurrent.locks.LockSupport.parkNanos(100_000_000L);"
-          + " done(sql.commit(jobs));");
+          + " LogTransaction.Outcome outcome = sql.commit(jobs);");
 
   private final String source;
 

@@ -48,6 +48,9 @@ import java.util.concurrent.locks.LockSupport;
 final class Members {
   static final List<String> NAMES = List.of("node-1", "node-2", "node-3");
 
+  /** The number of consecutive ports that the nodes use: a remote and an HTTP port each. */
+  static final int PORTS = 2 * NAMES.size();
+
   private static final Duration LIMIT = Duration.ofMinutes(4);
   private static final Map<String, DocumentTypeConfig> DOCUMENTS =
       Map.of(
@@ -72,8 +75,13 @@ final class Members {
 
   /** Configures the nodes on free ports, with a folder for each under {@code folder}. */
   Members(Path folder) {
+    this(folder, FreePorts.row(PORTS, new Random()));
+  }
+
+  /** Configures the nodes on the ports from {@code firstPort} on. */
+  Members(Path folder, int firstPort) {
     this.folder = folder;
-    int port = FreePorts.row(2 * NAMES.size(), new Random());
+    int port = firstPort;
     List<Peer> all = new ArrayList<>();
     for (String name : NAMES) {
       all.add(new Peer(name, endpoint(port), endpoint(port + 1)));

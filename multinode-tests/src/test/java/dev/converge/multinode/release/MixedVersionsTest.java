@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MixedVersionsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String PROFILE = "/v1/entities/profile/p";
+  private static final String TEXT = "/v1/entities/text/t";
   private static final String HISTORY = "/v1/entities/counter/c/history";
 
   /** Today's classes stand beside jars of other versions of Pekko's modules in this module. */
@@ -134,6 +135,49 @@ class MixedVersionsTest {
         try (replaced) {
           awaitBoth("/v1/replicas", "\"written\":" + Forms.NEWEST);
           agreeOn(111, 111);
+        }
+      }
+    } finally {
+      old.kill();
+    }
+  }
+
+  @Test
+  void aMixedClusterAgreesOnTheFirstFormatUntilTheHoldEnds() throws Exception {
+    NodeConfig other = config(2).toBuilder().database(DatabaseConfig.DEFAULT).build();
+    ReleasedNode old = ReleasedNode.start(Release.LAST, other, "converge.upgrade.hold = on");
+    try {
+      ConvergeNode today =
+          ConvergeNode.start(config(1).toBuilder().database(DatabaseConfig.DEFAULT).build(), RAW);
+      try (today) {
+        awaitBoth("/v1/replicas", "\"refusesWrites\":null");
+        write(first, "c", 1);
+        write(second, "c", 10);
+        agreeOn(11, 11);
+        first
+            .post(TEXT, Map.of("command", "splice", "index", 0, "text", "hello"))
+            .expectSuccess();
+        first
+            .post(PROFILE, Map.of("command", "patch", "fields", Map.of("visits", 1)))
+            .expectSuccess();
+        Map<String, Object> edit = Map.of("op", "increment", "path", "visits", "value", 2);
+        first.post(PROFILE, Map.of("command", "edit", "edits", List.of(edit))).expectSuccess();
+        awaitBoth(PROFILE, "\"visits\":3");
+        awaitBoth(TEXT, "\"text\":\"hello\"");
+        assertThat(first.get("/v1/replicas").body().path("forms").toString())
+            .isEqualTo("{\"written\":1,\"held\":false,\"read\":{\"node-1\":2,\"node-2\":1}}");
+        assertThat(second.get("/v1/replicas").body().at("/forms/written").asInt()).isEqualTo(1);
+
+        old.close();
+        write(first, "c", 100);
+        ConvergeNode replaced = ConvergeNode.start(other, RAW);
+        try (replaced) {
+          awaitBoth("/v1/replicas", "\"written\":" + Forms.NEWEST);
+          write(first, "c", 1_000);
+          write(second, "c", 10_000);
+          agreeOn(11_111, 11_111);
+          awaitBoth(PROFILE, "\"visits\":3");
+          awaitBoth(TEXT, "\"text\":\"hello\"");
         }
       }
     } finally {

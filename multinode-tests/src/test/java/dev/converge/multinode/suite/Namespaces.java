@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * Network namespaces of the test's own, one for each node, on a bridge in a further one: no
  * interface of the machine itself takes part. Linux as root, with {@code ip} and {@code nft}.
  */
-final class Namespaces implements AutoCloseable {
+public final class Namespaces implements AutoCloseable {
   private static final long LIMIT_SECONDS = 20;
 
   private final String prefix = "converge-" + ProcessHandle.current().pid() + "-";
@@ -25,7 +25,7 @@ final class Namespaces implements AutoCloseable {
    *
    * @throws IOException if that cannot be done here
    */
-  static Namespaces of(int nodes) throws IOException {
+  public static Namespaces of(int nodes) throws IOException {
     Namespaces made = new Namespaces(nodes);
     try {
       made.make();
@@ -60,7 +60,7 @@ final class Namespaces implements AutoCloseable {
   }
 
   /** Wraps a command to run in a node's namespace. */
-  List<String> inside(int node, String... command) {
+  public List<String> inside(int node, String... command) {
     List<String> all = new ArrayList<>(List.of("ip", "netns", "exec", prefix + node));
     all.addAll(List.of(command));
     return all;
@@ -72,6 +72,15 @@ final class Namespaces implements AutoCloseable {
         "table inet cut { chain out { type filter hook output priority 0; oifname eth0 drop; };"
             + (isDeaf ? " chain in { type filter hook input priority 0; iifname eth0 drop; };" : "")
             + " }";
+    run(inside(node, "nft", rules));
+  }
+
+  /** Drops the TCP traffic of all ports outside a range in a node's namespace, also on loopback. */
+  public void openOnly(int node, int firstPort, int lastPort) throws IOException {
+    String range = firstPort + "-" + lastPort;
+    String rules =
+        "table inet firewall { chain incoming { type filter hook input priority 0;"
+            + (" tcp dport != " + range + " tcp sport != " + range + " drop; }; }");
     run(inside(node, "nft", rules));
   }
 
