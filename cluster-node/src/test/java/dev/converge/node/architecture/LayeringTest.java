@@ -69,7 +69,7 @@ class LayeringTest {
             "dev.converge.edge.client..",
             "picocli..",
             "ch.qos.logback..")
-        .because("converge-node-core does not depend on them")
+        .because("an embedded node must run without them")
         .check(ALL);
   }
 
