@@ -263,6 +263,7 @@
         <directory>../edge/js</directory>
         <targetPath>dev/converge/node/http/edge</targetPath>
         <includes>
+          <include>bundle/*.js</include>
           <include>client/*.js</include>
           <include>notes/*</include>
         </includes>

@@ -3,6 +3,7 @@ package dev.converge.node.http;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.Compression;
+import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -14,9 +15,9 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 final class NotesRoutes {
   private static final String POLICY = StaticFiles.ownOriginOnly();
   private static final StaticFiles PAGE = StaticFiles.in("edge/notes", POLICY);
-  private static final StaticFiles PLAIN = new StaticFiles(ClientModules::read, POLICY);
+  private static final StaticFiles PLAIN = new StaticFiles(NotesRoutes::clientModule, POLICY);
   private static final StaticFiles PACKED =
-      new StaticFiles(name -> ClientModules.read(name).map(Compression::pack), POLICY);
+      new StaticFiles(name -> clientModule(name).map(Compression::pack), POLICY);
 
   private NotesRoutes() {}
 
@@ -24,6 +25,12 @@ final class NotesRoutes {
     router.add("GET", "/client/{file}", Access.OPEN, call -> completedFuture(module(call)));
     router.add("GET", "/notes", Access.OPEN, call -> completedFuture(page(call)));
     PAGE.addTo(router, "/notes/{file}");
+  }
+
+  /** Returns a module as esbuild built it, or its source if it is a part of {@code index.js}. */
+  static Optional<byte[]> clientModule(String name) {
+    return StaticFiles.resource("edge/bundle/" + name)
+        .or(() -> StaticFiles.resource("edge/client/" + name));
   }
 
   /** Redirects to the final slash, which relative links and the service worker's scope need. */
