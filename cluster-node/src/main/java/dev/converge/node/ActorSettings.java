@@ -57,7 +57,8 @@ final class ActorSettings {
       // Pekko remoting has no authentication other than TLS.
       boolean isProtected = config.tls().isPresent() || remote.isLoopback();
       if (!isProtected
-          && config.peers().stream().anyMatch(peer -> !peer.remote().host().equals(remote.host()))) {
+          && config.peers().stream()
+              .anyMatch(peer -> !peer.remote().host().equals(remote.host()))) {
         return Optional.empty();
       }
       host = isProtected ? remote.host() : "127.0.0.1";

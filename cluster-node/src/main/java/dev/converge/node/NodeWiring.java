@@ -396,8 +396,8 @@ final class NodeWiring {
   }
 
   /**
-   * Returns the size of the stored replica set. It can exceed the configured nodes, and a store that
-   * believes itself alone does not wait for what peers hold of its earlier runs.
+   * Returns the size of the stored replica set. It can exceed the configured nodes, and a store
+   * that believes itself alone does not wait for what peers hold of its earlier runs.
    */
   private static int storedMembers(Replicas replicas) {
     // The request is queued behind the task that loads the set.

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A standalone node's member of the Pekko cluster, with the {@link ActorPlugin}s in it. It starts in
- * the background once the node is ready. The node does not depend on it, so each failure is a
+ * A standalone node's member of the Pekko cluster, with the {@link ActorPlugin}s in it. It starts
+ * in the background once the node is ready. The node does not depend on it, so each failure is a
  * warning.
  */
 @SuppressWarnings("deprecation") // the wiring is deprecated for applications only
@@ -117,7 +117,8 @@ final class PluginActors {
   }
 
   private void warn(String cause) {
-    LOG.warn("{} runs without a Pekko cluster; replication is not affected: {}", node.name(), cause);
+    LOG.warn(
+        "{} runs without a Pekko cluster; replication is not affected: {}", node.name(), cause);
   }
 
   /** Leaves the Pekko cluster, and continues that in the background if it takes long. */

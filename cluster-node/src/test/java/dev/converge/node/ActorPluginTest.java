@@ -118,7 +118,8 @@ class ActorPluginTest {
 
   private List<String> actors(Peer node) throws Exception {
     URI cluster = URI.create("http://" + node.http() + "/v1/cluster");
-    String body = http.send(HttpRequest.newBuilder(cluster).build(), BodyHandlers.ofString()).body();
+    String body =
+        http.send(HttpRequest.newBuilder(cluster).build(), BodyHandlers.ofString()).body();
     List<String> members = new ArrayList<>();
     new ObjectMapper()
         .readTree(body)
@@ -138,7 +139,8 @@ class ActorPluginTest {
       await()
           .atMost(LIMIT)
           .untilAsserted(
-              () -> assertThat(actors(peer)).containsExactly("node-1 Up", "node-2 Up", "node-3 Up"));
+              () ->
+                  assertThat(actors(peer)).containsExactly("node-1 Up", "node-2 Up", "node-3 Up"));
     }
     await().atMost(LIMIT).until(() -> !SINGLETONS.isEmpty());
     assertThat(SINGLETONS).hasSize(1);
@@ -172,7 +174,8 @@ class ActorPluginTest {
   @ParameterizedTest
   @ValueSource(strings = {"http", "remote", "link"})
   void aPortThatTheNodeUsesOtherwiseIsReplacedByAFreeOne(String section) throws Exception {
-    String settings = "converge { node.name = a, actors.port = 25552, " + section + ".port = 25552 }";
+    String settings =
+        "converge { node.name = a, actors.port = 25552, " + section + ".port = 25552 }";
     LoadedConfig loaded = ConfigLoader.load(ConfigFactory.parseString(settings));
     Config own =
         ActorSettings.ofPlugins(loaded.node(), NetworkConfig.from(loaded.raw()), loaded.raw())

@@ -41,8 +41,8 @@ public record ClusterView(
   }
 
   /**
-   * Returns the first reachable member in name order. The result is informational: Converge has
-   * no leader.
+   * Returns the first reachable member in name order. The result is informational: Converge has no
+   * leader.
    *
    * @return the member's name; empty while this node is not in a cluster
    */

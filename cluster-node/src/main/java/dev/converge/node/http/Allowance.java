@@ -77,7 +77,8 @@ public record Allowance(CallerLimits limits, String caller) {
    *
    * @param maxWait null for no limit
    */
-  public <T> CompletionStage<T> decode(byte[] message, @Nullable Duration maxWait, Supplier<T> task) {
+  public <T> CompletionStage<T> decode(
+      byte[] message, @Nullable Duration maxWait, Supplier<T> task) {
     long size = RequestBody.claimedSize(message, CallerTurns.LARGE);
     return limits.turns().compute(CODEC + caller, size, maxWait, task);
   }

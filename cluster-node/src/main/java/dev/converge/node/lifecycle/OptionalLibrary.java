@@ -5,8 +5,8 @@ import java.util.Optional;
 
 /**
  * A library that only one feature needs, and that an application can therefore leave out. Check for
- * it before using a class that refers to it: merely linking such a class can throw a
- * {@link NoClassDefFoundError}, which names no artifact.
+ * it before using a class that refers to it: merely linking such a class can throw a {@link
+ * NoClassDefFoundError}, which names no artifact.
  */
 public enum OptionalLibrary {
   BOUNCY_CASTLE("org.bouncycastle:bcpkix-jdk18on", "org.bouncycastle.openssl.PEMParser"),

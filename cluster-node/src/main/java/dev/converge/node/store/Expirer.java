@@ -49,10 +49,7 @@ final class Expirer implements AutoCloseable {
    * @param millis steady milliseconds
    */
   public Expirer(
-      LocalStore store,
-      Writer writer,
-      @Nullable StoreDatabase database,
-      LongSupplier millis) {
+      LocalStore store, Writer writer, @Nullable StoreDatabase database, LongSupplier millis) {
     this.store = store;
     this.writer = writer;
     this.others = store.contact().awaited();
@@ -120,8 +117,7 @@ final class Expirer implements AutoCloseable {
   /** Returns a key's grace time, which grows with each node that ranks ahead of this one. */
   private long grace(String key, Duration after) {
     long own = weight(writer.replica().name(), key);
-    long before =
-        others.stream().filter(name -> weight(name, key) > own).count();
+    long before = others.stream().filter(name -> weight(name, key) > own).count();
     long grace = Math.min(MOST_GRACE_MILLIS, Math.max(LEAST_GRACE_MILLIS, after.toMillis() / 10));
     return before * grace;
   }

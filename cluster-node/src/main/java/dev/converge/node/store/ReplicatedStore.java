@@ -198,8 +198,8 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
 
   /**
    * Also replicates through {@code system}, with nodes to which there is no direct connection. The
-   * system's configuration must include {@code converge-store.conf}, and name its data center
-   * after this store. It need not be a cluster member yet.
+   * system's configuration must include {@code converge-store.conf}, and name its data center after
+   * this store. It need not be a cluster member yet.
    *
    * @throws IllegalStateException if the store is already attached
    */

@@ -11,10 +11,10 @@ import java.util.Set;
  *
  * <p>A key expires when no node has changed it for the duration of its rule. Each node measures
  * this time on its own monotonic clock, from the last change that it observed from any node. Time
- * counts only while the node is running and in contact with all members and configured
- * nodes that are not retired, because an unreachable node may still be writing the key. A key therefore lives at least
- * as long as its rule specifies, and longer if a node is unreachable. Wall clocks are never
- * compared.
+ * counts only while the node is running and in contact with all members and configured nodes that
+ * are not retired, because an unreachable node may still be writing the key. A key therefore lives
+ * at least as long as its rule specifies, and longer if a node is unreachable. Wall clocks are
+ * never compared.
  *
  * <p>Expiry deletes only what the node has observed, so a concurrent write survives.
  *

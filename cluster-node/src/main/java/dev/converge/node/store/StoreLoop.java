@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link StoreSync} on a thread of its own, with its messages and timers. Whenever a peer's
- * connection changes, the peer is treated as new, so that messages in flight are repeated.
+ * Runs the {@link StoreSync} on a thread of its own, with its messages and timers. Whenever a
+ * peer's connection changes, the peer is treated as new, so that messages in flight are repeated.
  * Thread-safe.
  */
 final class StoreLoop implements AutoCloseable {

@@ -10,9 +10,9 @@
  * the buckets outlives the cluster's ActorSystem. {@code StoreSync} decides what to send, {@code
  * StoreLoop} sends it, and {@code Saver} persists the buckets in a database.
  *
- * <p>The subpackages {@code type}, {@code bucket}, {@code sync} and {@code disk} are internal.
- * They contain the parts that need none of this package's types, and must not depend on it. The
- * rest of the implementation is package-private here.
+ * <p>The subpackages {@code type}, {@code bucket}, {@code sync} and {@code disk} are internal. They
+ * contain the parts that need none of this package's types, and must not depend on it. The rest of
+ * the implementation is package-private here.
  */
 @NullMarked
 package dev.converge.node.store;

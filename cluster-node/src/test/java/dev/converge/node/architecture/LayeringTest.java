@@ -120,9 +120,7 @@ class LayeringTest {
   void decisions_are_taken_without_actors_and_http() {
     noClasses()
         .that()
-        .resideInAnyPackage(
-            "dev.converge.node.entity..",
-            "dev.converge.node.sync..")
+        .resideInAnyPackage("dev.converge.node.entity..", "dev.converge.node.sync..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("org.apache.pekko..", "java.net.http..")
@@ -134,7 +132,13 @@ class LayeringTest {
   void only_the_listed_classes_pause_their_thread() {
     String pausing =
         String.join(
-            "|", "CommitPace", "Connections", "DrainCommand", "LastRows", "NodeWiring", "ProbeCommand");
+            "|",
+            "CommitPace",
+            "Connections",
+            "DrainCommand",
+            "LastRows",
+            "NodeWiring",
+            "ProbeCommand");
     noClasses()
         .that()
         .haveNameNotMatching(".*\\.(" + pausing + ")(\\$.*)?")

@@ -52,7 +52,8 @@ public final class Listening implements AutoCloseable {
   }
 
   /** Starts a server guarded by {@code access}. */
-  public Listening(Router router, HttpAccess http, AccessGuard access, String settings) throws Exception {
+  public Listening(Router router, HttpAccess http, AccessGuard access, String settings)
+      throws Exception {
     this(router, http, access, new Audit(AuditLevel.NONE), settings);
   }
 

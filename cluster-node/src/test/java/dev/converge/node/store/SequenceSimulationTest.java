@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
  * replays one alone.
  */
 class SequenceSimulationTest {
-  private static final int HISTORIES = Integer.getInteger("converge.histories", Boolean.getBoolean("tests.quick") ? 10 : 40);
+  private static final int HISTORIES =
+      Integer.getInteger("converge.histories", Boolean.getBoolean("tests.quick") ? 10 : 40);
   private static final Key<SequenceValue<Text, String>> TEXT = Key.of("t", StoreType.TEXT);
   private static final Key<BoundedCounterValue> STOCK = Key.of("q", StoreType.BOUNDEDCOUNTER);
 

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 
 /** Random histories with an oracle. {@code -Dconverge.seed=N} replays one alone. */
 class StoreSimulationTest {
-  private static final int HISTORIES = Integer.getInteger("converge.histories", Boolean.getBoolean("tests.quick") ? 10 : 40);
+  private static final int HISTORIES =
+      Integer.getInteger("converge.histories", Boolean.getBoolean("tests.quick") ? 10 : 40);
   private static final List<String> KEYS = List.of("a", "b", "c");
 
   /** Increments, kills, starts and cuts in any order. */

@@ -44,7 +44,8 @@ import org.junit.jupiter.api.Test;
  * DeviceHistoriesTest}.
  */
 class GatewayHistoriesTest {
-  private static final int HISTORIES = Integer.getInteger("converge.histories", Boolean.getBoolean("tests.quick") ? 100 : 500);
+  private static final int HISTORIES =
+      Integer.getInteger("converge.histories", Boolean.getBoolean("tests.quick") ? 100 : 500);
   private static final long FIRST = 20_261_220_000_000L;
   static final Conflicts NO_CONFLICTS =
       new Conflicts() {

@@ -11,7 +11,10 @@ public final class Property {
   /** The number of cases per property with {@code -Pfull}. */
   public static final int FULL_CASES = 10_000;
 
-  private static final int DEFAULT_CASES = Boolean.getBoolean("tests.full") ? FULL_CASES : Boolean.getBoolean("tests.quick") ? 200 : 2_000;
+  private static final int DEFAULT_CASES =
+      Boolean.getBoolean("tests.full")
+          ? FULL_CASES
+          : Boolean.getBoolean("tests.quick") ? 200 : 2_000;
 
   private static final int MAX_ATTEMPTS = 5_000;
   private static final long DEFAULT_SEED = 20_260_517L;

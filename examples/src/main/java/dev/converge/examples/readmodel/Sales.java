@@ -38,7 +38,9 @@ final class Sales {
       for (int i = side; i < items.size(); i += 2) {
         String item = items.get(i);
         int at = isShared ? home + side : home;
-        all = all.thenCompose(before -> on(at, basket).add(item, 1 + item.length() % 3)).thenRun(done);
+        all =
+            all.thenCompose(before -> on(at, basket).add(item, 1 + item.length() % 3))
+                .thenRun(done);
       }
       sides.add(all);
     }

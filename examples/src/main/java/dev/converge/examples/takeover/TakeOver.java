@@ -118,7 +118,8 @@ public final class TakeOver implements ExampleMain {
 
       say(out, "4. Ada adds another item, now through the node's HTTP API:");
       client.cart("ada").add("bread", 1).toCompletableFuture().join();
-      JsonNode items = client.entities("cart").get("ada").toCompletableFuture().join().state().path("items");
+      JsonNode items =
+          client.entities("cart").get("ada").toCompletableFuture().join().state().path("items");
       say(out, "   " + items);
       return found.equals(SALES) && items.path("bread").asInt() == 1 && items.size() == 2;
     } finally {

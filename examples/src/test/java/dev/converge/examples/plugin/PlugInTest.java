@@ -64,8 +64,7 @@ class PlugInTest {
       assertThat(type.at("/commands/book/required"))
           .hasToString("[\"command\",\"person\",\"seat\"]");
       assertThat(type.at("/state/properties/seats/type").asText()).isEqualTo("object");
-      assertThat(get(node, "/v1/openapi.json").at("/paths").has("/v1/entities/hall/{id}"))
-          .isTrue();
+      assertThat(get(node, "/v1/openapi.json").at("/paths").has("/v1/entities/hall/{id}")).isTrue();
       assertThat(get(node, "/health/live").path("status").asText()).isEqualTo("live");
     }
     Files.write(plugins.resolve("seats.jar"), new byte[] {1, 2, 3});
@@ -73,7 +72,8 @@ class PlugInTest {
       ConvergeClient node = nodes.clients().get(0);
       assertThatThrownBy(() -> node.entities("hall").get("h").toCompletableFuture().join())
           .cause()
-          .isInstanceOfSatisfying(ProblemException.class, no -> assertThat(no.status()).isEqualTo(404))
+          .isInstanceOfSatisfying(
+              ProblemException.class, no -> assertThat(no.status()).isEqualTo(404))
           .hasMessageContaining(
               "entity type 'hall' not found; available types: [cart, converge.telemetry, counter, list, text, value]");
       node.counter("c").increment(1).toCompletableFuture().join();

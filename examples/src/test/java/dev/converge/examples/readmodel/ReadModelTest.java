@@ -171,9 +171,7 @@ class ReadModelTest {
 
       assertThat(
               org.assertj.core.api.Assertions.catchThrowable(
-                  () ->
-                      tables.take(
-                          from, join(client.feedPage("", from, 1_000)))))
+                  () -> tables.take(from, join(client.feedPage("", from, 1_000)))))
           .hasMessageContaining("another consumer is writing");
     }
   }

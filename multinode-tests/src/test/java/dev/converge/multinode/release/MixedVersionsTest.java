@@ -154,9 +154,7 @@ class MixedVersionsTest {
         write(first, "c", 1);
         write(second, "c", 10);
         agreeOn(11, 11);
-        first
-            .post(TEXT, Map.of("command", "splice", "index", 0, "text", "hello"))
-            .expectSuccess();
+        first.post(TEXT, Map.of("command", "splice", "index", 0, "text", "hello")).expectSuccess();
         first
             .post(PROFILE, Map.of("command", "patch", "fields", Map.of("visits", 1)))
             .expectSuccess();

@@ -109,7 +109,8 @@ class DroppedPacketsTest {
 
   /** An answer to a request that is made where the node is; empty if there is none. */
   private String ask(int node, String path, String... options) {
-    List<String> command = network.inside(node, "curl", "-sS", "--fail-with-body", "--max-time", "5");
+    List<String> command =
+        network.inside(node, "curl", "-sS", "--fail-with-body", "--max-time", "5");
     command.addAll(List.of(options));
     command.add("http://" + Namespaces.address(node) + ":8551" + path);
     try {
@@ -132,7 +133,11 @@ class DroppedPacketsTest {
     if (!isWritten(node, key)) {
       throw new AssertionError(
           "node-%d did not accept %s: %s%nIts log:%n%s"
-              .formatted(node, key, lastFailure, Files.readString(folder.resolve("node-" + node + ".log"))));
+              .formatted(
+                  node,
+                  key,
+                  lastFailure,
+                  Files.readString(folder.resolve("node-" + node + ".log"))));
     }
   }
 

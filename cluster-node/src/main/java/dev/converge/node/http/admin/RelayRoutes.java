@@ -40,9 +40,9 @@ import org.apache.pekko.util.ByteString;
  * {@code /v1/nodes/{node}/...}: some routes of another node, asked through this one. The console
  * shows all nodes this way with one address, one certificate and one sign-in.
  *
- * <p>Only the routes that {@link ApiSpec} lists below this path are relayed, and only to
- * known peers. Each takes the role and scopes of its original here, and the peer checks the
- * caller's token again: this node lends no rights of its own. Thread-safe.
+ * <p>Only the routes that {@link ApiSpec} lists below this path are relayed, and only to known
+ * peers. Each takes the role and scopes of its original here, and the peer checks the caller's
+ * token again: this node lends no rights of its own. Thread-safe.
  */
 final class RelayRoutes {
   private static final String PREFIX = "/v1/nodes/{node}";

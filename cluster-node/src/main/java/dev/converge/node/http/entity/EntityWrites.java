@@ -102,8 +102,7 @@ final class EntityWrites {
     JsonNode body = call.json();
     C command = command(type, "the body", body);
     RunOptions options =
-        EntityLevels.named(
-            how.options(), IdempotencyKey.of(call), body, types.hasKeysPerCaller());
+        EntityLevels.named(how.options(), IdempotencyKey.of(call), body, types.hasKeysPerCaller());
     EntityRef<C, E, S> ref = entities.get(type.type(), id);
     Preconditions conditions = Preconditions.of(call);
     if (conditions.isEmpty()) {

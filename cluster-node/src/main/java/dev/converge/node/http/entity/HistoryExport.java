@@ -59,7 +59,8 @@ final class HistoryExport {
                       .concat(
                           Source.unfoldAsync(
                               new Sent(0, 0, false), sent -> next(key, sent, first)));
-              return HttpResponse.create().withEntity(HttpEntities.createChunked(Answers.NDJSON, lines));
+              return HttpResponse.create()
+                  .withEntity(HttpEntities.createChunked(Answers.NDJSON, lines));
             });
   }
 

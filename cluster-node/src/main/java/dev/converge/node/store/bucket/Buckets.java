@@ -36,7 +36,8 @@ public final class Buckets {
   }
 
   /** Returns the delta of {@code store}, which has also seen {@code replaced}. */
-  public static ORMap<String, Variant> delta(DotMap<String, DotStore> store, Collection<Dot> replaced) {
+  public static ORMap<String, Variant> delta(
+      DotMap<String, DotStore> store, Collection<Dot> replaced) {
     return TYPE.restoreUnchecked(Causal.delta(store, replaced));
   }
 

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * A tracker of whether this node is up to date with all peers. That holds for a bucket if each peer
- * has been heard continuously since the two copies were last equal. The peers are the other
- * members of the replica set, and the configured nodes that are not retired. Thread-safe.
+ * has been heard continuously since the two copies were last equal. The peers are the other members
+ * of the replica set, and the configured nodes that are not retired. Thread-safe.
  */
 public final class Contact {
   /** Nodes compare twice a second; who is silent for longer than this is away. */

@@ -74,7 +74,7 @@ public record StoreMessage(Sender from, Body body) {
    * @param digests by bucket
    * @param partial the buckets of which the sender has more than it shows
    */
-  record Digests(List<Long> digests, BitSet partial) implements Body {}
+  public record Digests(List<Long> digests, BitSet partial) implements Body {}
 
   /**
    * Asks what there is in buckets.

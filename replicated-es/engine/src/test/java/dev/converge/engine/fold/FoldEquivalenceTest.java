@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
  *   -Dtest=FoldEquivalenceTest -Dconverge.runs=17000</pre>
  */
 class FoldEquivalenceTest {
-  private static final int RUNS = Boolean.getBoolean("tests.full") ? 900 : Boolean.getBoolean("tests.quick") ? 60 : 300;
+  private static final int RUNS =
+      Boolean.getBoolean("tests.full") ? 900 : Boolean.getBoolean("tests.quick") ? 60 : 300;
 
   private static <S> void check(EntityModel<S, Note> model, int part, int maxSize) {
     Seeds.checkPart(

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /** The engine's promises, under everything that networks, disks, clocks and operators can do. */
 class SimulationTest {
-  private static final int SEEDS = Boolean.getBoolean("tests.full") ? 5_000 : Boolean.getBoolean("tests.quick") ? 150 : 1_500;
+  private static final int SEEDS =
+      Boolean.getBoolean("tests.full") ? 5_000 : Boolean.getBoolean("tests.quick") ? 150 : 1_500;
 
   /** With so many seeds, everything that can happen does. */
   private static final int ENOUGH = 1_400;

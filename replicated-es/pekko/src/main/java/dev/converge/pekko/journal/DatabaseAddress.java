@@ -54,9 +54,8 @@ public record DatabaseAddress(
   /**
    * Returns the address of the H2 database in {@code file}. Omit the file extension, which H2 adds.
    * Committed data survives a process crash at any moment, provided that all writes go through
-   * Converge, which also determines when space in the file is reused. The file is not
-   * compacted on close, because a crash at that moment would revert it to its state when it was
-   * opened.
+   * Converge, which also determines when space in the file is reused. The file is not compacted on
+   * close, because a crash at that moment would revert it to its state when it was opened.
    */
   public static DatabaseAddress h2(Path file) {
     return inFile(Dialect.H2, H2Backend.INSTANCE, H2Backend.url(file));

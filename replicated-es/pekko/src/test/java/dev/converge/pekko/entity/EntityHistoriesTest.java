@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>A failure names its seed; replay it with {@code -Dconverge.seed=N}.
  */
 class EntityHistoriesTest {
-  private static final int SEEDS = Integer.getInteger("converge.cases", Boolean.getBoolean("tests.quick") ? 100 : 500) / 5;
+  private static final int SEEDS =
+      Integer.getInteger("converge.cases", Boolean.getBoolean("tests.quick") ? 100 : 500) / 5;
   private static final List<String> PLACES = List.of("a", "d1", "d2", "r1", "e1", "e2");
 
   private int tailsRead;

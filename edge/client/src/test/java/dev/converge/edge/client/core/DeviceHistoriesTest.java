@@ -18,7 +18,11 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class DeviceHistoriesTest {
   private static final int HISTORIES =
-      Integer.getInteger("converge.histories", Boolean.getBoolean("tests.full") ? 10_000 : Boolean.getBoolean("tests.quick") ? 400 : 2_000);
+      Integer.getInteger(
+          "converge.histories",
+          Boolean.getBoolean("tests.full")
+              ? 10_000
+              : Boolean.getBoolean("tests.quick") ? 400 : 2_000);
 
   @Test
   void each_write_counts_once_in_its_place_and_all_see_the_same() {
