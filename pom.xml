@@ -23,9 +23,13 @@
     <module>replicated-es</module>
     <module>client</module>
     <module>edge/protocol</module>
+    <module>edge/mqtt</module>
     <module>edge/client</module>
     <module>edge/android</module>
-    <module>cluster-node</module>
+    <module>cluster-node/core</module>
+    <module>cluster-node/embedding-tests</module>
+    <module>cluster-node/mqtt</module>
+    <module>cluster-node/server</module>
     <module>cluster-node/spring-boot-starter</module>
     <module>examples</module>
     <module>examples/distributed-data</module>

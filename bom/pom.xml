@@ -38,6 +38,16 @@
       </dependency>
       <dependency>
         <groupId>dev.converge</groupId>
+        <artifactId>converge-node-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.converge</groupId>
+        <artifactId>converge-node-mqtt</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.converge</groupId>
         <artifactId>converge-cluster-node</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -49,6 +59,11 @@
       <dependency>
         <groupId>dev.converge</groupId>
         <artifactId>converge-edge-protocol</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.converge</groupId>
+        <artifactId>converge-edge-mqtt</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

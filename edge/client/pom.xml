@@ -18,6 +18,10 @@
     </dependency>
     <dependency>
       <groupId>dev.converge</groupId>
+      <artifactId>converge-edge-mqtt</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.converge</groupId>
       <artifactId>converge-entity</artifactId>
     </dependency>
     <dependency>

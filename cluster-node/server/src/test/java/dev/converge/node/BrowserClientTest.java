@@ -1,0 +1,139 @@
+package dev.converge.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.typesafe.config.ConfigFactory;
+import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.AccessConfig;
+import dev.converge.node.config.AccessConfig.Exposed;
+import dev.converge.node.config.AccessConfig.WithoutToken;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
+import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.config.NodeConfig.OnCreateCreate;
+import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
+import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.Role;
+import dev.converge.node.security.access.Scopes;
+import dev.converge.node.security.access.Token;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the tests of {@code edge/js}: on Node.js, and the client and its page in Chromium. */
+@Tag("integration")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class BrowserClientTest {
+  @TempDir private Path folder;
+
+  @Test
+  void the_client_passes_all_vectors_and_its_unit_tests() throws Exception {
+    assumeNpmPackages();
+    for (String name : List.of("vectors", "core", "client", "faults", "simulation")) {
+      run(Map.of(), name + ".test.js");
+    }
+  }
+
+  @Test
+  void the_client_passes_the_acceptance_suite_over_both_transports() throws Exception {
+    assumeNpmPackages();
+    NodeConfig config = withUsers(folder);
+    try (RestorableNode node = new RestorableNode(config)) {
+      run(
+          Map.of("CONVERGE_URL", "http://" + config.http(), "CONTROL_URL", node.controlUrl()),
+          "acceptance.js");
+    }
+  }
+
+  static NodeConfig withUsers(Path folder) throws IOException {
+    Path tokens =
+        Files.write(
+            folder.resolve("tokens.conf"),
+            List.of(
+                token("ada", Role.WRITE, Scopes.ALL),
+                token("bob", Role.WRITE, Scopes.ALL),
+                token("reader", Role.READ, Scopes.ALL),
+                token("north", Role.WRITE, new Scopes(List.of(), List.of("profile:north/")))));
+    int port = FreePorts.row(2, new Random());
+    return NodeConfig.builder("node-1")
+        .dataDir(folder.resolve("node"))
+        .http(new Endpoint("127.0.0.1", port))
+        .remote(new Endpoint("127.0.0.1", port + 1))
+        .documents(Map.of("profile", rules(Resolver.FIELD_MERGE)))
+        .access(new AccessConfig(Optional.of(tokens), WithoutToken.OPERATE, Exposed.REFUSE))
+        .build();
+  }
+
+  private static String token(String name, Role role, Scopes scopes) {
+    return Token.of(new Principal(name, role, scopes, Optional.empty()), "token-of-" + name).line();
+  }
+
+  @Test
+  void the_client_and_the_notes_work_in_chromium() throws Exception {
+    assumeNpmPackages();
+    assumeTrue(Browser.installed().isPresent(), "needs Chromium on the PATH");
+    int port = FreePorts.row(2, new Random());
+    NodeConfig config =
+        new NodeConfig(
+            "node-1",
+            folder.resolve("node"),
+            new Endpoint("127.0.0.1", port),
+            new Endpoint("127.0.0.1", port + 1),
+            List.of(),
+            1 << 20,
+            false,
+            Map.of("profile", rules(Resolver.FIELD_MERGE), "memo", rules(Resolver.MANUAL)));
+    ConvergeNode node = ConvergeNode.start(config, ConfigFactory.empty());
+    try {
+      run(
+          Map.of(
+              "CONVERGE_URL",
+              "http://" + config.http(),
+              "CHROMIUM",
+              Browser.installed().orElseThrow().toString()),
+          "e2e.js");
+    } finally {
+      node.stop();
+    }
+  }
+
+  private static DocumentTypeConfig rules(Resolver resolver) {
+    return new DocumentTypeConfig(resolver, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE);
+  }
+
+  private static void assumeNpmPackages() {
+    assumeTrue(
+        Files.isDirectory(Path.of("../../node_modules/playwright-core")),
+        "needs Node.js, and 'npm ci' in the root of the repository");
+  }
+
+  private void run(Map<String, String> environment, String script) throws Exception {
+    Path log = folder.resolve("node.js.log");
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            "node",
+            "--experimental-websocket",
+            "--test-reporter=spec",
+            "../../edge/js/test/" + script);
+    builder.environment().putAll(environment);
+    Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try {
+      boolean passed = process.waitFor(8, TimeUnit.MINUTES) && process.exitValue() == 0;
+      assertThat(passed).as("%s", Files.readString(log)).isTrue();
+    } finally {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly();
+    }
+  }
+}

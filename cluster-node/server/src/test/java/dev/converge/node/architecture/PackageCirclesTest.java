@@ -1,0 +1,57 @@
+package dev.converge.node.architecture;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
+import com.tngtech.archunit.ArchConfiguration;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.converge.edge.client.EdgeClient;
+import dev.converge.node.ConvergeNode;
+import dev.converge.node.cli.Main;
+import dev.converge.node.sync.mqtt.MqttGatewayProvider;
+import dev.converge.pekko.Entities;
+import dev.converge.pekko.EntityType;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Packages that need each other are one package in two places. */
+class PackageCirclesTest {
+  @ParameterizedTest
+  @ValueSource(
+      classes = {
+        EntityType.class,
+        Entities.class,
+        EdgeClient.class,
+        ConvergeNode.class,
+        Main.class
+      })
+  void packages_of_a_module_form_no_circles(Class<?> ofModule) {
+    slices().matching("dev.converge.(**)").should().beFreeOfCycles().check(classes(ofModule));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"dev.converge.pekko.journal", "dev.converge.node.store"})
+  void the_subpackages_of_journal_and_store_are_used_by_their_parent_only(String parent) {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage(parent + "..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(parent + ".*")
+        .check(classes(Entities.class, ConvergeNode.class, Main.class, MqttGatewayProvider.class));
+  }
+
+  private static JavaClasses classes(Class<?>... ofModules) {
+    return ArchConfiguration.withThreadLocalScope(
+        settings -> {
+          settings.setResolveMissingDependenciesFromClassPath(false); // others are other modules'
+          return new ClassFileImporter()
+              .importUrls(
+                  List.of(ofModules).stream()
+                      .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+                      .toList());
+        });
+  }
+}

@@ -1,0 +1,134 @@
+package dev.converge.node.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The script {@code converge}, with a {@code java} that only says how it was called. */
+class ConvergeScriptTest {
+  @TempDir Path home;
+
+  @BeforeEach
+  void install() throws IOException {
+    Path target = Files.createDirectories(home.resolve("cluster-node/server/target"));
+    Files.createFile(target.resolve("converge.built"));
+    Files.createFile(target.resolve("converge-cluster-node-1.jar"));
+    Path examples = Files.createDirectories(home.resolve("examples/target"));
+    Files.createFile(examples.resolve("converge-examples-1.jar"));
+    Files.createDirectory(examples.resolve("lib"));
+    Files.copy(
+        Path.of("../..", "converge"), home.resolve("converge"), StandardCopyOption.COPY_ATTRIBUTES);
+  }
+
+  private String run(int version, Map<String, String> environment, String... arguments)
+      throws IOException, InterruptedException {
+    Path java = Files.createDirectories(home.resolve("jdk/bin")).resolve("java");
+    Files.writeString(
+        java,
+        """
+        #!/bin/sh
+        if [ "$1" = -version ]; then echo 'openjdk version "%d.0.1"' >&2; else echo "$LC_ALL $*"; fi
+        """
+            .formatted(version));
+    assertThat(java.toFile().setExecutable(true)).isTrue();
+    ProcessBuilder script =
+        new ProcessBuilder(home.resolve("converge").toString()).redirectErrorStream(true);
+    script.command().addAll(List.of(arguments));
+    script.environment().keySet().removeIf(name -> name.matches("LC_.*|LANG|CONVERGE_.*"));
+    script.environment().putAll(environment);
+    script.environment().put("JAVA_HOME", home.resolve("jdk").toString());
+    script.environment().put("CONVERGE_BUILD", "never");
+    return new String(script.start().getInputStream().readAllBytes(), UTF_8).trim();
+  }
+
+  private static Map<String, String> options(String options) {
+    return Map.of("CONVERGE_JAVA_OPTS", options, "LC_ALL", "de_DE.UTF-8");
+  }
+
+  @Test
+  void aNodeEndsWhenItIsOutOfMemoryAndHasTheCollectorOfItsOwner() throws Exception {
+    assertThat(run(22, options("-Xmx8g -XX:+UseG1GC"), "node", "--config", "n.conf"))
+        .isEqualTo(
+            "de_DE.UTF-8 -XX:+ExitOnOutOfMemoryError -Xmx8g -XX:+UseG1GC"
+                + " dev.converge.node.cli.Main node --config n.conf");
+    assertThat(run(22, options(""), "node")).doesNotContain("GC");
+    assertThat(run(17, options(""), "node"))
+        .doesNotContain("-XX:+Use")
+        .contains("-XX:GCLockerRetryAllocationCount");
+  }
+
+  @Test
+  void optionsAddToTheDefaultsOfTheImage() throws Exception {
+    String[] setting =
+        Files.readAllLines(Path.of("../distribution/src/image/Dockerfile")).stream()
+            .filter(line -> line.startsWith("ENV ") && line.contains("MaxRAMPercentage"))
+            .findFirst()
+            .orElseThrow()
+            .substring("ENV ".length())
+            .split("=", 2);
+    Map<String, String> environment = new HashMap<>(Map.of(setting[0], setting[1]));
+    assertThat(run(17, environment, "node")).contains("-XX:MaxRAMPercentage=60 dev.");
+    environment.put("CONVERGE_JAVA_OPTS", "-Da=b");
+    assertThat(run(17, environment, "node")).contains("-XX:MaxRAMPercentage=60 -Da=b dev.");
+  }
+
+  @Test
+  void otherCommandsHaveTheSmallestCollectorUnlessOneIsNamed() throws Exception {
+    assertThat(run(17, options("-Xmx1g"), "example")).contains("-XX:+UseSerialGC");
+    assertThat(run(17, options("-XX:+UseZGC"), "example")).doesNotContain("-XX:+UseSerialGC");
+    assertThat(run(17, options("-XX:+UseZGC"), "status"))
+        .contains("-XX:+UseSerialGC")
+        .doesNotContain("ZGC");
+  }
+
+  @Test
+  void memoryThatPekkoNeedsIsAllowedWhereJavaGuardsIt() throws Exception {
+    String flag = "--sun-misc-unsafe-memory-access=allow";
+    assertThat(run(21, Map.of(), "node")).doesNotContain(flag);
+    assertThat(run(25, Map.of(), "node"))
+        .contains(flag)
+        .contains("--enable-native-access=ALL-UNNAMED");
+  }
+
+  @Test
+  void theLocaleCIsReplacedByOneThatHasAllCharacters() throws Exception {
+    assertThat(run(17, Map.of(), "status")).startsWith("C.UTF-8 ");
+    assertThat(run(17, Map.of("LANG", "POSIX"), "status")).startsWith("C.UTF-8 ");
+    assertThat(run(17, Map.of("LC_ALL", "C"), "status")).startsWith("C.UTF-8 ");
+    assertThat(run(17, Map.of("LANG", "de_DE.ISO-8859-1"), "status")).startsWith("-XX");
+  }
+
+  @Test
+  void aFormOfTheLogThatIsNoneIsRefusedAsNothingWouldBeLogged() throws Exception {
+    assertThat(run(17, Map.of("CONVERGE_LOG", "json"), "node")).contains("Main node");
+    assertThat(run(17, Map.of("CONVERGE_LOG", "xml"), "node"))
+        .isEqualTo("CONVERGE_LOG must be text or json, not xml.");
+  }
+
+  @Test
+  void aPackageRunsFromItsOwnJarsAndSharesClassesOnceTheyArePrepared() throws Exception {
+    Path root = Files.createDirectory(home.resolve("a package"));
+    Path lib = Files.createDirectories(root.resolve("lib"));
+    Path bin = Files.createDirectories(root.resolve("bin"));
+    Files.move(home.resolve("converge"), bin.resolve("converge"));
+    Files.createSymbolicLink(home.resolve("converge"), bin.resolve("converge"));
+    String classes = lib.toRealPath().resolve("classes-17.jsa").toString();
+
+    assertThat(run(17, Map.of(), "node")).doesNotContain("Shared");
+    assertThat(run(17, Map.of(), "prepare")).contains("-XX:ArchiveClassesAtExit=" + classes);
+    Files.createFile(Path.of(classes));
+    assertThat(run(17, Map.of(), "node")).contains("-XX:SharedArchiveFile=" + classes);
+    assertThat(run(21, Map.of(), "node")).as("another Java").doesNotContain("Shared");
+    assertThat(run(17, Map.of(), "classpath")).isEqualTo(lib.toRealPath() + "/*");
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.converge.node.sync;
+
+import org.jspecify.annotations.NullMarked;
