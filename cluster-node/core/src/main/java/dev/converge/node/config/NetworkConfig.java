@@ -7,7 +7,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The ports and timeouts of {@code converge.link} and {@code converge.actors}. Immutable. */
+/**
+ * The ports and timeouts of {@code converge.link} and {@code converge.actors}. Immutable.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
 public final class NetworkConfig {
   private final int linkPort;
   private final int linkBindPort;
