@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.DisableWinsFlag;
 import dev.converge.crdt.EnableWinsFlag;
 import dev.converge.crdt.GSet;
+import dev.converge.crdt.LWWMap;
 import dev.converge.crdt.LWWRegister;
 import dev.converge.crdt.MVRegister;
 import dev.converge.crdt.ORSet;
@@ -148,6 +149,24 @@ class ValueMatchesCrdtTest {
                 ? counter.increment(step.replica(), 3)
                 : counter.decrement(step.replica(), 2),
         counter -> counter.value().toString());
+  }
+
+  /** The one difference. Stored histories depend on both results, so neither can change. */
+  @Test
+  void a_later_remove_beats_a_concurrent_put_only_in_the_entity() {
+    String onField = "{'command':'do','type':'lwwmap','field':'k','op':";
+    var a = new JsonRig<>("a", new ValueType());
+    var b = new JsonRig<>("b", new ValueType());
+    a.run(1, onField + "'put','value':'x'}");
+    assertThat(a.meet(b, "value")).isEqualTo("{'k':'x'}");
+    b.run(2, onField + "'put','value':'z'}");
+    a.run(3, onField + "'remove'}");
+    assertThat(a.meet(b, "value")).isEqualTo("{}");
+
+    LWWMap<String, String> map = LWWMap.empty();
+    map = map.merge(map.put(ReplicaId.of("a"), new HybridTimestamp(1, 0), "k", "x"));
+    LWWMap<String, String> put = map.put(ReplicaId.of("b"), new HybridTimestamp(2, 0), "k", "z");
+    assertThat(map.merge(put).merge(map.remove("k")).get("k")).contains("z");
   }
 
   /**
