@@ -28,7 +28,7 @@ public final class Faults {
    * Immediately partitions this node from the given peers, in both directions. Existing partitions
    * remain.
    *
-   * @param names configured names of peers
+   * @param names names of peers, which may be configured or learned
    * @throws IllegalStateException if fault injection is disabled in the configuration
    * @throws IllegalArgumentException if a name is not a peer's; nothing is changed in that case
    */
