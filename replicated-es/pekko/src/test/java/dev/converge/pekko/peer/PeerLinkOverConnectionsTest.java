@@ -55,6 +55,7 @@ class PeerLinkOverConnectionsTest extends PeerLinkTest {
 
       @Override
       public void onReceive(Consumer<byte[]> receiver) {
+        receivers.put(self, receiver);
         channel.onReceive(
             frame -> {
               if (!isAway(self)) {

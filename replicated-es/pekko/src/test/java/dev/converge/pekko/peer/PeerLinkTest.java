@@ -44,7 +44,7 @@ class PeerLinkTest {
   private static final LinkSettings.Timing QUICK =
       new LinkSettings.Timing(5, 100, 2_000, 20, 200, 100, 1_000, 50, 200, 1_000, 20, 50, 2_000);
 
-  private final Map<String, Consumer<byte[]>> receivers = new ConcurrentHashMap<>();
+  final Map<String, Consumer<byte[]>> receivers = new ConcurrentHashMap<>();
   private final Set<String> away = ConcurrentHashMap.newKeySet();
   private final ExecutorService wire = Executors.newSingleThreadExecutor();
   private final ExecutorService blocking = Executors.newFixedThreadPool(2);
