@@ -27,6 +27,7 @@ import dev.converge.node.http.store.StoreApi;
 import dev.converge.node.http.stream.StreamApi;
 import dev.converge.node.lifecycle.DataFolderLock;
 import dev.converge.node.lifecycle.OptionalLibrary;
+import dev.converge.node.lifecycle.PekkoManifests;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.metrics.NodeMetrics;
 import dev.converge.node.metrics.NodeState;
@@ -71,6 +72,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
@@ -145,7 +147,11 @@ final class NodeWiring {
     LOG.info("{} is starting as replica {}", config.name(), database.self());
 
     system =
-        ActorSystem.create(Behaviors.empty(), "node", ActorSettings.ofNode(config, raw, database));
+        ActorSystem.create(
+            Behaviors.empty(),
+            "node",
+            BootstrapSetup.create(ActorSettings.ofNode(config, raw, database))
+                .withClassloader(PekkoManifests.only()));
     parts.add(
         "node system",
         () -> {
@@ -237,7 +243,7 @@ final class NodeWiring {
         new Readiness(
             !config.peers().isEmpty(),
             () -> questions.peers().isEmpty(),
-            store::hasMetPeers,
+            () -> store.hasMetPeers() && !isForming(),
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     monitor =
         new HealthMonitor(
@@ -355,11 +361,22 @@ final class NodeWiring {
    * whether they expect it. A started node should be ready for commands; one that has to join takes
    * longer, and reports that.
    */
-  private static void awaitWrites(Replicas replicas) {
+  private void awaitWrites(Replicas replicas) {
     long end = System.nanoTime() + WRITE_GRACE.toNanos();
-    while (replicas.membershipRefusal() != null && System.nanoTime() < end) {
+    while ((replicas.membershipRefusal() != null || isForming()) && System.nanoTime() < end) {
       LockSupport.parkNanos(POLL.toNanos());
     }
+  }
+
+  /**
+   * Returns whether a new cluster is about to reach its format version. Events that are written
+   * earlier record neither their author nor the hash of their command.
+   */
+  private boolean isForming() {
+    Replicas replicas = replication.replicas();
+    return replicas.set() == null
+        ? config.peers().stream().allMatch(peer -> connections.isUp(peer.name()))
+        : replicas.isLevelRising();
   }
 
   /** Collects the state for metrics, omitting the replica set if it does not answer quickly. */

@@ -8,6 +8,7 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.RunOptions;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -52,6 +53,18 @@ class NodeBuilderTest {
     }
     HttpResponse<String> answer = http.send(request.build(), BodyHandlers.ofString());
     return answer.statusCode() + " " + answer.body();
+  }
+
+  @Test
+  void theFirstWriteAfterTheFirstStartRecordsItsAuthor(@TempDir Path data) throws Exception {
+    var sum = EntityType.of("sum", Sum::new);
+    NodeConfig config = NodeConfig.builder("a").dataDir(data).ports(port, port + 1).build();
+    try (ConvergeNode node = ConvergeNode.builder(config).serve(sum).start()) {
+      RunOptions byAda = RunOptions.DEFAULT.by("ada");
+      node.entities().get(sum, "x").run(new Add(1), byAda).toCompletableFuture().join();
+
+      assertThat(ask("entities/sum/x/history", "")).contains("\"ada\"");
+    }
   }
 
   @Test

@@ -353,6 +353,7 @@ final class Incarnation {
               : joining != null ? "this replica is joining: " + joining.status() : refusal;
       return;
     }
+    level.look(members());
     phase = now.lifetime().phase();
     refusal = now.refusesWrites();
     membership = now.membership();

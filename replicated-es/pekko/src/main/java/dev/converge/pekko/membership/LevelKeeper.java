@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the {@link Level} of an incarnation, and stores it before anybody writes by it. To be used
- * on the loop, but for {@link #own}.
+ * on the loop, but for {@link #own} and {@link #isRising}.
  */
 final class LevelKeeper {
   static final String STATE = "level";
@@ -26,6 +26,9 @@ final class LevelKeeper {
   private Level stored = Level.FIRST;
   private boolean stores;
   private volatile Forms own = Forms.FIRST;
+
+  /** The level that the members allowed at the last look. */
+  private volatile int allowed;
 
   LevelKeeper(MembershipContext shell) {
     this.shell = shell;
@@ -55,9 +58,22 @@ final class LevelKeeper {
     }
   }
 
+  /** Notes which level these members allow, before the next tick raises it. */
+  void look(Collection<ReplicaId> members) {
+    if (own.written() < own.read()) {
+      allowed = known.among(members, shell.self(), own).number();
+    }
+  }
+
+  /** Returns whether a higher level is allowed and not yet stored. Thread-safe. */
+  boolean isRising() {
+    return allowed > own.written();
+  }
+
   /** Recomputes the level for the members and stores any change; called periodically. */
   void tick(Collection<ReplicaId> members) {
     Level next = known.among(members, shell.self(), own);
+    allowed = next.number();
     if (stores || next.equals(stored)) {
       return;
     }

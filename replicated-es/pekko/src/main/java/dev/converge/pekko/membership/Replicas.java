@@ -163,6 +163,11 @@ public final class Replicas implements ReplicaState {
     return incarnation.level().own().written();
   }
 
+  /** Returns whether {@link #level} is about to rise, as it does just after a set has formed. */
+  public boolean isLevelRising() {
+    return incarnation.level().isRising();
+  }
+
   @Override
   public @Nullable ReplicaSet set() {
     return incarnation.set();
