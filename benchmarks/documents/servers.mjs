@@ -9,8 +9,8 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
-const launcher = process.env.CONVERGE ?? fileURLToPath(new URL('../../converge', import.meta.url));
-const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'converge-documents-'));
+export const launcher = process.env.CONVERGE ?? fileURLToPath(new URL('../../converge', import.meta.url));
+export const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'converge-documents-'));
 const agent = new http.Agent({ keepAlive: true });
 const children = new Set();
 
@@ -75,7 +75,7 @@ async function freePort() {
 }
 
 /** Returns the first of some consecutive free ports, below those that the system gives to connections. */
-async function freePorts(count) {
+export async function freePorts(count) {
   const isFree = (port) =>
     new Promise((resolve) => {
       const server = net.createServer().on('error', () => resolve(false));
@@ -99,7 +99,7 @@ function childrenOf(pid) {
 }
 
 /** Starts a process and waits until `isUp` yields true. */
-async function start(name, command, args, env, isUp) {
+export async function start(name, command, args, env, isUp) {
   const log = path.join(folder, `${name}.log`);
   const output = fs.openSync(log, 'w');
   const child = spawn(command, args, { env: { ...process.env, ...env }, stdio: ['ignore', output, output] });
@@ -111,7 +111,7 @@ async function start(name, command, args, env, isUp) {
     if (!children.has(child) || Date.now() > deadline) {
       throw new Error(`${name} did not start:\n${fs.readFileSync(log, 'utf8').slice(-2000)}`);
     }
-    await pause(200);
+    await pause(100);
   }
   return child;
 }

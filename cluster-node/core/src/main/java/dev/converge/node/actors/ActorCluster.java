@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import dev.converge.node.cluster.ClusterView.MemberView;
+import dev.converge.node.lifecycle.PekkoManifests;
 import dev.converge.pekko.PeerQuestions;
 import dev.converge.pekko.threads.Worker;
 import java.time.Duration;
@@ -136,7 +137,7 @@ public final class ActorCluster implements AutoCloseable {
         BootstrapSetup.create(
             config.withValue("pekko.cluster.roles", ConfigValueFactory.fromIterable(roles)));
     if (loader.isPresent()) {
-      setup = setup.withClassloader(loader.get());
+      setup = setup.withClassloader(PekkoManifests.only(loader.get()));
     }
     ActorSystem<Void> next = ActorSystem.create(Behaviors.empty(), NAME, setup);
     boolean isStarted = false;

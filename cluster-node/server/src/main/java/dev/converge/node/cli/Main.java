@@ -42,13 +42,21 @@ public final class Main {
    * @param node starts a node
    */
   public static int run(Class<?> mainClass, NodeRunner node, String... args) {
-    return commandLine(mainClass, node).execute(args);
+    // Inspecting the options of all other commands would delay each start of a node.
+    boolean startsNodes = args.length > 0 && (args[0].equals("local") || args[0].equals("node"));
+    CommandLine line =
+        startsNodes ? configure(nodeCommands(mainClass, node)) : commandLine(mainClass, node);
+    return line.execute(args);
+  }
+
+  private static CommandLine nodeCommands(Class<?> mainClass, NodeRunner node) {
+    return new CommandLine(new Root())
+        .addSubcommand(new LocalCommand(mainClass))
+        .addSubcommand(new NodeCommand(node));
   }
 
   static CommandLine commandLine(Class<?> mainClass, NodeRunner node) {
-    CommandLine line = new CommandLine(new Root());
-    line.addSubcommand(new LocalCommand(mainClass));
-    line.addSubcommand(new NodeCommand(node));
+    CommandLine line = nodeCommands(mainClass, node);
     line.addSubcommand(ExampleCommand.withExamples());
     line.addSubcommand(new StatusCommand());
     line.addSubcommand(new DeviceCommand());
@@ -69,6 +77,11 @@ public final class Main {
     line.addSubcommand(new PrepareCommand(node));
     line.addSubcommand(new CompletionCommand());
     line.addSubcommand(new CommandLine.HelpCommand());
+    return configure(line);
+  }
+
+  /** Applies to the subcommands that have been added. */
+  private static CommandLine configure(CommandLine line) {
     showVersionEverywhere(line);
     line.setExecutionExceptionHandler(Main::explain);
     line.setParameterExceptionHandler(Main::refuse);

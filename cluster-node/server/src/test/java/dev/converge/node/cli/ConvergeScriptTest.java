@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,9 +46,9 @@ class ConvergeScriptTest {
         new ProcessBuilder(home.resolve("converge").toString()).redirectErrorStream(true);
     script.command().addAll(List.of(arguments));
     script.environment().keySet().removeIf(name -> name.matches("LC_.*|LANG|CONVERGE_.*"));
+    script.environment().put("CONVERGE_BUILD", "never");
     script.environment().putAll(environment);
     script.environment().put("JAVA_HOME", home.resolve("jdk").toString());
-    script.environment().put("CONVERGE_BUILD", "never");
     return new String(script.start().getInputStream().readAllBytes(), UTF_8).trim();
   }
 
@@ -113,6 +114,21 @@ class ConvergeScriptTest {
     assertThat(run(17, Map.of("CONVERGE_LOG", "json"), "node")).contains("Main node");
     assertThat(run(17, Map.of("CONVERGE_LOG", "xml"), "node"))
         .isEqualTo("CONVERGE_LOG must be text or json, not xml.");
+  }
+
+  @Test
+  void aCheckoutPreparesOnceForEachBuildAndOnlyToStartNodes() throws Exception {
+    Map<String, String> building = Map.of("CONVERGE_BUILD", "");
+    Path target = home.resolve("cluster-node/server/target");
+    String preparing = "Creating a class data archive";
+
+    assertThat(run(17, building, "status")).doesNotContain(preparing);
+    assertThat(run(17, building, "local")).contains(preparing, "Main local");
+    assertThat(target.resolve("converge-build.log")).content().contains("ArchiveClassesAtExit");
+    assertThat(run(17, building, "node")).doesNotContain(preparing);
+
+    Files.setLastModifiedTime(target.resolve("converge.prepared-17"), FileTime.fromMillis(0));
+    assertThat(run(17, building, "node")).as("newer jars").contains(preparing);
   }
 
   @Test
