@@ -67,7 +67,11 @@ final class Lifetime {
   }
 
   void take(LifeInput input) {
-    if (life.phase() != ReplicaLife.Phase.JOINING) {
+    // A recovered row may have been committed just after the link compared the logs. It is no fork,
+    // and stored() will report it.
+    boolean isRecovering =
+        life.phase() == ReplicaLife.Phase.FETCHING && input instanceof LifeInput.PeerHas;
+    if (life.phase() != ReplicaLife.Phase.JOINING && !isRecovering) {
       // What a peer has is compared with what is here now.
       step(new LifeInput.Stored(shell.log.held()));
     }

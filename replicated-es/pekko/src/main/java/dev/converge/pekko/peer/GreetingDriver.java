@@ -136,7 +136,7 @@ final class GreetingDriver {
   private void compare(
       Peer peer, Hello hello, Holding yours, long at, byte[] theirs, long comparison) {
     if (at == 0 || theirs.length == 0) {
-      link.met(peer, hello, yours.lsn(), at, true);
+      matched(peer, hello, yours, at);
       return;
     }
     isSame(
@@ -146,11 +146,23 @@ final class GreetingDriver {
         comparison,
         same -> {
           if (same) {
-            link.met(peer, hello, yours.lsn(), at, true);
+            matched(peer, hello, yours, at);
           } else {
             search(peer, hello, yours, 0, at, comparison);
           }
         });
+  }
+
+  /**
+   * Completes the handshake, unless the local log has grown during the comparison. A common row
+   * that was not compared would look like a fork, and its event would be written a second time.
+   */
+  private void matched(Peer peer, Hello hello, Holding yours, long at) {
+    if (Math.min(yours.lsn(), log.held().get(self)) > at) {
+      compare(peer, hello, yours);
+    } else {
+      link.met(peer, hello, yours.lsn(), at, true);
+    }
   }
 
   /**

@@ -29,6 +29,7 @@ final class FakeLog implements ReplicaLog {
   private volatile VersionVector held = VersionVector.empty();
   private volatile boolean isAway;
   private long reads;
+  private Runnable duringRead = () -> {};
 
   FakeLog(ReplicaId self) {
     this.self = self;
@@ -73,6 +74,11 @@ final class FakeLog implements ReplicaLog {
     }
     commits.addAll(left);
     held = now;
+  }
+
+  /** Lets something happen while the next read is in progress. */
+  synchronized void duringNextRead(Runnable action) {
+    duringRead = action;
   }
 
   /** Rows up to there are no longer to be had. */
@@ -150,6 +156,9 @@ final class FakeLog implements ReplicaLog {
       throw new JournalException("the database is away", null);
     }
     reads++;
+    Runnable once = duringRead;
+    duringRead = () -> {};
+    once.run();
     List<LogRow> page = new ArrayList<>();
     List<LogRow> log = logs.getOrDefault(origin, List.of());
     long bytes = 0;

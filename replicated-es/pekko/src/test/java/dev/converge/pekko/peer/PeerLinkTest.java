@@ -31,6 +31,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +42,7 @@ import org.slf4j.LoggerFactory;
 @Tag("integration")
 class PeerLinkTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
+  private static final ReplicaId A = new ReplicaId("a", 1);
   private static final LinkSettings.Timing QUICK =
       new LinkSettings.Timing(5, 100, 2_000, 20, 200, 100, 1_000, 50, 200, 1_000, 20, 50, 2_000);
 
@@ -192,6 +194,38 @@ class PeerLinkTest {
     }
     a.log.write("small");
     awaitEqual();
+  }
+
+  @Test
+  void aRowThatIsRecoveredDuringTheHandshakeIsNoFork() {
+    Node a = meetWhileTheLastRowIsAdded((restored, peer) -> restored.copyFrom(peer, A, 3));
+
+    assertThat(a.membership.met().get(0).sameUpTo()).isEqualTo(3);
+    assertThat(a.link.reports()).isEmpty();
+  }
+
+  @Test
+  void aDifferentRowThatIsWrittenDuringTheHandshakeIsAFork() {
+    Node a = meetWhileTheLastRowIsAdded((restored, peer) -> restored.write("different"));
+
+    assertThat(a.membership.met().get(0).sameUpTo()).isEqualTo(2);
+    await().atMost(LIMIT).until(() -> !a.link.reports().isEmpty());
+    assertThat(a.link.reports().get(0).kind()).isEqualTo(LinkReport.Kind.CONTRADICTION);
+  }
+
+  /** Starts a node with two of its three rows, whose log grows while it reads the second. */
+  private Node meetWhileTheLastRowIsAdded(BiConsumer<FakeLog, FakeLog> addRow) {
+    FakeLog original = log("a");
+    List.of("one", "two", "three").forEach(original::write);
+    FakeLog peer = log("b");
+    peer.copyFrom(original, A, 3);
+    FakeLog restored = log("a");
+    restored.copyFrom(original, A, 2);
+    restored.duringNextRead(() -> addRow.accept(restored, peer));
+    Node a = new Node(restored, 0, "b");
+    new Node(peer, 0, "a");
+    await().atMost(LIMIT).until(() -> !a.membership.met().isEmpty());
+    return a;
   }
 
   @Test
