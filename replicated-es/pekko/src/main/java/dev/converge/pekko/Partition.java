@@ -1,0 +1,30 @@
+package dev.converge.pekko;
+
+import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.membership.Replicas;
+import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.peer.PeerLink;
+
+/**
+ * A partition from its opening to its closing: a replica with its own logs, replica set, clock and
+ * finality. Its peers and members have {@linkplain PartitionId#replicaName replica names}. A
+ * partition that is opened again is a new instance. Thread-safe.
+ */
+public interface Partition {
+  PartitionId id();
+
+  /** Returns the entities of this partition only. */
+  Entities entities();
+
+  Replicas replicas();
+
+  PeerLink link();
+
+  JournalDatabase database();
+
+  /**
+   * Registers an action that releases what was attached to this instance. It runs before the
+   * partition's own parts stop, or at once if they already have.
+   */
+  void onClose(Runnable action);
+}

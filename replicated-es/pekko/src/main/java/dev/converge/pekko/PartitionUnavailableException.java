@@ -1,0 +1,21 @@
+package dev.converge.pekko;
+
+/** Thrown when a request needs a partition that is not open on this node. Nothing was written. */
+public final class PartitionUnavailableException extends EntityUnavailableException {
+  private static final long serialVersionUID = 1L;
+
+  private final int partition;
+
+  /** Creates the exception; {@code cause} says why the partition is not open. */
+  public PartitionUnavailableException(int partition, String cause) {
+    super(
+        "partition " + partition + " is unavailable: " + cause + "; retry, or use another node",
+        null);
+    this.partition = partition;
+  }
+
+  /** Returns the number of the partition. */
+  public int partition() {
+    return partition;
+  }
+}
