@@ -86,7 +86,7 @@ export async function freePorts(count) {
   return free.every(Boolean) ? first : freePorts(count);
 }
 
-function childrenOf(pid) {
+export function childrenOf(pid) {
   const ofThread = (id) => {
     try {
       return fs.readFileSync(`/proc/${pid}/task/${id}/children`, 'utf8');

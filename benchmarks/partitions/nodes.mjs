@@ -1,0 +1,92 @@
+// Starts nodes with a given number of partitions, and PostgreSQL servers for them. Linux only.
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { childrenOf, folder, freePorts, launcher, request, start } from '../documents/servers.mjs';
+
+const TICK_MICROS = 10_000;
+let started = 0;
+
+/** Returns the CPU time of a process and of its present and past children, in microseconds. */
+function cpuOfTree(pid) {
+  try {
+    const fields = fs.readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ');
+    const own = fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks) * TICK_MICROS, 0);
+    return childrenOf(pid).reduce((sum, child) => sum + cpuOfTree(child), own);
+  } catch {
+    return 0; // it has just ended, and its parent has its time
+  }
+}
+
+function postgresqlProgram(name) {
+  const debian = '/usr/lib/postgresql';
+  const directory = process.env.PGBIN ?? path.join(debian, fs.readdirSync(debian).toSorted().at(-1), 'bin');
+  return path.join(directory, name);
+}
+
+/** Starts a PostgreSQL server with default settings. As root, it runs as the user `nobody`. */
+export async function startPostgresql() {
+  const name = `postgresql-${++started}`;
+  const data = path.join(folder, name);
+  const port = await freePorts(1);
+  fs.chmodSync(folder, 0o711);
+  fs.mkdirSync(data);
+  const user = process.getuid() === 0 ? ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'] : ['env'];
+  if (process.getuid() === 0) fs.chownSync(data, 65_534, 65_534);
+  const [command, ...prefix] = [...user, 'env', '-C', data];
+  execFileSync(command, [...prefix, postgresqlProgram('initdb'), '-N', '-A', 'trust', '-U', 'postgres', '-E', 'UTF8', data]);
+  const query = (sql) =>
+    execFileSync(postgresqlProgram('psql'), ['-h', '127.0.0.1', '-p', port, '-U', 'postgres', '-Atc', sql], { stdio: 'pipe' });
+  const args = [...prefix, postgresqlProgram('postgres'), '-D', data, '-p', port, '-k', '', '-h', '127.0.0.1'];
+  const { pid } = await start(name, command, args, {}, async () => query('SELECT 1'));
+  return {
+    settings: { kind: 'postgresql', url: `jdbc:postgresql://127.0.0.1:${port}/postgres`, user: 'postgres' },
+    cpu: () => cpuOfTree(pid),
+    connections: () => Number(query("SELECT count(*) - 1 FROM pg_stat_activity WHERE backend_type = 'client backend'")),
+  };
+}
+
+/**
+ * Starts a cluster with a heap of 512 MB for each node.
+ *
+ * @param options `partitions`; the number of `nodes`; `isOnPostgresql`, with a server for each node; the `command`
+ */
+export async function startNodes({ partitions, nodes = 1, isOnPostgresql = false, command = launcher }) {
+  const port = await freePorts(2 * nodes);
+  const at = (offset) => ({ host: '127.0.0.1', port: port + offset });
+  const all = Array.from({ length: nodes }, (_, i) => ({ name: `node-${i + 1}`, http: at(2 * i), remote: at(2 * i + 1) }));
+  const servers = [];
+  for (const _ of all) servers.push(isOnPostgresql ? await startPostgresql() : undefined);
+  return Promise.all(all.map((self, i) => startNode(self, all, partitions, servers[i], command)));
+}
+
+async function startNode(self, all, partitions, server, command) {
+  const name = `${self.name}-${++started}`;
+  const [data, config, gcLog] = [name, `${name}.conf`, `gc-${name}.log`].map((file) => path.join(folder, file));
+  const converge = {
+    node: { name: self.name, 'data-dir': data },
+    http: self.http,
+    remote: self.remote,
+    peers: all.filter((peer) => peer !== self),
+    database: server?.settings,
+    partitions: partitions > 1 ? { count: partitions } : undefined,
+  };
+  fs.writeFileSync(config, JSON.stringify({ converge }));
+  const url = `http://127.0.0.1:${self.http.port}`;
+  const options = `-Xmx512m -XX:+UseG1GC -Xlog:gc:file=${gcLog}::filecount=0 ${process.env.CONVERGE_JAVA_OPTS ?? ''}`;
+  const isActive = async () => /"phase":"active"/.test(await request('GET', `${url}/v1/replicas`));
+  const isUp = async () => (await request('GET', `${url}/health/ready`)) && isActive();
+  const { pid } = await start(name, command, ['node', '--config', config], { CONVERGE_JAVA_OPTS: options }, isUp);
+  return {
+    url,
+    server,
+    /** Returns the CPU time of the node and of its database server, in microseconds. */
+    cpu: () => cpuOfTree(pid) + (server?.cpu() ?? 0),
+    threads: () => fs.readdirSync(`/proc/${pid}/task`).length,
+    /** Forces a full collection, and returns the MB of heap that it leaves. */
+    heap() {
+      execFileSync('jcmd', [String(pid), 'GC.run']);
+      return Number([...fs.readFileSync(gcLog, 'utf8').matchAll(/Pause Full.*->(\d+)M/g)].at(-1)[1]);
+    },
+  };
+}
