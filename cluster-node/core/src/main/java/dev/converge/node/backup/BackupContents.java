@@ -24,6 +24,9 @@ public record BackupContents(
 
   /** Takes what a backup has, in its order. */
   interface Visitor {
+    /** Announces the partition of the following pages. Pages before any call are of partition 0. */
+    default void section(int partition) {}
+
     void page(ExportedPage page) throws IOException;
 
     void store(List<StoreRow> rows) throws IOException;
@@ -43,7 +46,9 @@ public record BackupContents(
     try (in;
         BackupReader reader = new BackupReader(in)) {
       for (BackupReader.Block block = reader.next(); block != null; block = reader.next()) {
-        if (block.isOfJournal()) {
+        if (block.startsSection()) {
+          visitor.section(block.partition());
+        } else if (block.isOfJournal()) {
           visitor.page(block.page());
         } else {
           visitor.store(block.rows());
@@ -83,7 +88,9 @@ public record BackupContents(
     return events
         + " events of "
         + entities
-        + " entities and "
+        + " entities"
+        + (header.layout().isPartitioned() ? " in " + header.layout().count() + " partitions" : "")
+        + " and "
         + keys
         + " keys, taken from "
         + header.node()

@@ -6,29 +6,55 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.json.Json;
 import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
  * The trailer of a backup.
  *
- * @param at the moment whose journal it has
- * @param held {origin → LSN}: the logs that are in it
- * @param hooks {origin → LSN}: up to where hooks were called
+ * @param at the moment whose journals it has
+ * @param partitions one for each partition, in order
  */
-public record BackupEnd(Instant at, VersionVector held, VersionVector hooks) {
+public record BackupEnd(Instant at, List<Logs> partitions) {
+
+  /**
+   * The positions in the logs of a partition.
+   *
+   * @param held {origin → LSN}: the logs that are in it
+   * @param hooks {origin → LSN}: up to where hooks were called
+   * @param hookProgress see {@link dev.converge.pekko.entity.HookMarks#exact}
+   */
+  public record Logs(VersionVector held, VersionVector hooks, Optional<byte[]> hookProgress) {
+    private void writeTo(ObjectNode json) {
+      json.set("held", vector(held));
+      json.set("hooks", vector(hooks));
+      hookProgress.ifPresent(
+          bytes -> json.put("hookProgress", Base64.getEncoder().encodeToString(bytes)));
+    }
+
+    private static Logs of(JsonNode json) {
+      return new Logs(
+          vector(json.path("held")),
+          vector(json.path("hooks")),
+          Optional.ofNullable(json.path("hookProgress").textValue())
+              .map(Base64.getDecoder()::decode));
+    }
+  }
+
+  /** Returns {origin → LSN} of the logs of all partitions; no two partitions share an origin. */
+  public VersionVector held() {
+    return partitions.stream().map(Logs::held).reduce(VersionVector.empty(), VersionVector::merge);
+  }
+
   ObjectNode json() {
-    ObjectNode json = Json.object().put("at", at.toString());
-    json.set("held", vector(held));
-    json.set("hooks", vector(hooks));
-    return json;
+    return Sections.write(Json.object().put("at", at.toString()), partitions, Logs::writeTo);
   }
 
   static BackupEnd of(JsonNode json) {
-    return new BackupEnd(
-        Instant.parse(json.path("at").asText()),
-        vector(json.path("held")),
-        vector(json.path("hooks")));
+    return new BackupEnd(Instant.parse(json.path("at").asText()), Sections.read(json, Logs::of));
   }
 
   private static ObjectNode vector(VersionVector vector) {

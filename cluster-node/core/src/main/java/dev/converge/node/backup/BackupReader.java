@@ -19,10 +19,8 @@ import java.security.MessageDigest;
 import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,13 +36,24 @@ public final class BackupReader implements AutoCloseable {
   private final BackupHeader header;
   private long position;
   private @Nullable BackupEnd end;
-  private Optional<byte[]> hookProgress = Optional.empty();
+
+  /** The number of sections that have started. Version 1 has one, without a block. */
+  private int sections;
 
   /** A part of a backup, whole as it was written. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Block(char kind, byte[] body) {
     boolean isOfJournal() {
       return kind == BackupWriter.JOURNAL;
+    }
+
+    boolean startsSection() {
+      return kind == BackupWriter.SECTION;
+    }
+
+    /** Returns the partition whose section it starts. */
+    int partition() {
+      return body[0];
     }
 
     /** Returns a page of the journal. */
@@ -81,13 +90,14 @@ public final class BackupReader implements AutoCloseable {
   public BackupReader(InputStream from) throws IOException {
     in = new BufferedInputStream(from, 1 << 16);
     byte[] line = in.readNBytes(BackupWriter.FIRST_LINE.length);
-    if (!Arrays.equals(line, BackupWriter.FIRST_LINE)) {
+    boolean isPartitioned = Arrays.equals(line, BackupWriter.PARTITIONED_LINE);
+    if (!isPartitioned && !Arrays.equals(line, BackupWriter.FIRST_LINE)) {
       String text = new String(line, StandardCharsets.US_ASCII);
       throw new BackupException(
           text.startsWith(NAME)
               ? "the backup has format version "
                   + text.substring(NAME.length()).strip()
-                  + ", but this release reads only version 1"
+                  + ", but this release reads only versions 1 and 2"
               : "the file is not a Converge backup");
     }
     count(line);
@@ -97,18 +107,17 @@ public final class BackupReader implements AutoCloseable {
     }
     try {
       header = BackupHeader.decode(first.body());
-    } catch (BadInputException | DateTimeException e) {
+    } catch (BadInputException | DateTimeException | IllegalArgumentException e) {
       throw new BackupException("cannot read the backup header: " + e.getMessage());
     }
+    if (header.layout().isPartitioned() != isPartitioned) {
+      throw damaged(0);
+    }
+    sections = isPartitioned ? 0 : 1;
   }
 
   public BackupHeader header() {
     return header;
-  }
-
-  /** Returns the exact progress of hooks, after the end; empty if the backup has only marks. */
-  Optional<byte[]> hookProgress() {
-    return hookProgress;
   }
 
   /** Returns the end, once {@link #next} has found it. */
@@ -165,7 +174,7 @@ public final class BackupReader implements AutoCloseable {
   }
 
   private static boolean isKnown(char kind) {
-    return "HSJEF".indexOf(kind) >= 0;
+    return "HSPJEF".indexOf(kind) >= 0;
   }
 
   /**
@@ -185,6 +194,7 @@ public final class BackupReader implements AutoCloseable {
               + new String(block.body(), StandardCharsets.UTF_8));
     }
     if (block.kind() != BackupWriter.END) {
+      follow(block, start);
       return block;
     }
     JsonNode last = Json.read(block.body());
@@ -197,10 +207,31 @@ public final class BackupReader implements AutoCloseable {
       throw new BackupException(
           "the backup is damaged: unexpected data follows the end block at byte " + start);
     }
-    end = BackupEnd.of(last);
-    hookProgress =
-        Optional.ofNullable(last.path("hookProgress").textValue()).map(Base64.getDecoder()::decode);
+    BackupEnd trailer = BackupEnd.of(last);
+    int count = header.layout().count();
+    if (sections != count || trailer.partitions().size() != count) {
+      throw new BackupException(
+          "the backup is damaged: it does not contain all of its " + count + " partitions");
+    }
+    end = trailer;
     return null;
+  }
+
+  /** Checks that the sections come in order, and that every page is in one. */
+  private void follow(Block block, long start) throws BackupException {
+    boolean isMisplaced =
+        block.startsSection()
+            ? sections == header.layout().count()
+                || block.body().length != 1
+                || block.partition() != sections
+            : block.isOfJournal() && sections == 0;
+    if (isMisplaced) {
+      throw new BackupException(
+          "the backup is damaged: the block at byte " + start + " is out of order");
+    }
+    if (block.startsSection()) {
+      sections++;
+    }
   }
 
   @Override

@@ -9,9 +9,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.util.Base64;
 import java.util.HexFormat;
-import java.util.Optional;
 import java.util.zip.CRC32C;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
@@ -24,10 +22,16 @@ import java.util.zip.DeflaterOutputStream;
 final class BackupWriter {
   static final byte[] FIRST_LINE = "converge backup 1\n".getBytes(StandardCharsets.US_ASCII);
 
+  /** The first line with several partitions, which readers of version 1 must not merge. */
+  static final byte[] PARTITIONED_LINE = "converge backup 2\n".getBytes(StandardCharsets.US_ASCII);
+
   static final char HEADER = 'H';
   static final char STORE = 'S';
   static final char JOURNAL = 'J';
   static final char END = 'E';
+
+  /** The block that starts a partition's pages, in version 2. Its body is the number, one byte. */
+  static final char SECTION = 'P';
 
   /** The block that says why the backup ended early. */
   static final char FAILED = 'F';
@@ -36,12 +40,14 @@ final class BackupWriter {
   private static final int STORE_BYTES = 1 << 20;
 
   private final OutputStream out;
+  private final boolean isPartitioned;
   private final MessageDigest digest = Sha256.digest();
   private BinaryWriter rows = new BinaryWriter();
 
   BackupWriter(OutputStream out, BackupHeader header) throws IOException {
     this.out = out;
-    write(FIRST_LINE);
+    this.isPartitioned = header.layout().isPartitioned();
+    write(isPartitioned ? PARTITIONED_LINE : FIRST_LINE);
     block(HEADER, header.encode());
   }
 
@@ -82,6 +88,13 @@ final class BackupWriter {
     return bytes.toByteArray();
   }
 
+  /** Starts the pages of a partition. */
+  void section(int partition) throws IOException {
+    if (isPartitioned) {
+      block(SECTION, new byte[] {(byte) partition});
+    }
+  }
+
   /** Adds a page of the journal. */
   void journal(byte[] page) throws IOException {
     block(JOURNAL, deflated(page));
@@ -103,15 +116,9 @@ final class BackupWriter {
     }
   }
 
-  /**
-   * Ends the backup.
-   *
-   * @param hookProgress see {@link dev.converge.pekko.entity.HookMarks#exact}
-   */
-  void end(BackupEnd end, Optional<byte[]> hookProgress) throws IOException {
+  /** Ends the backup. */
+  void end(BackupEnd end) throws IOException {
     ObjectNode last = end.json();
-    hookProgress.ifPresent(
-        bytes -> last.put("hookProgress", Base64.getEncoder().encodeToString(bytes)));
     last.put("sha256", HexFormat.of().formatHex(digest.digest()));
     block(END, dev.converge.node.json.Json.write(last));
     out.flush();

@@ -19,6 +19,9 @@ import java.util.Map;
  * that is later, and none that comes after a row that is left out. So it is a state that could have
  * been, and lacks at most what was being committed at that moment.
  *
+ * <p>One cut covers all partitions. It compares the timestamps of events, by which the merged feed
+ * is ordered too, and no watermarks, so an idle partition does not hold it back.
+ *
  * @param last events after it are left out
  * @param held {origin → LSN}: the rows that are kept
  */

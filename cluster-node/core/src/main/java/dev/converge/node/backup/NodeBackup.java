@@ -1,56 +1,38 @@
 package dev.converge.node.backup;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import dev.converge.crdt.clock.VersionVector;
-import dev.converge.node.entity.DocumentSettings;
 import dev.converge.node.store.StoreExport;
-import dev.converge.pekko.entity.HookMarks;
-import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.journal.ReplicaLog.ExportPage;
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.pekko.Partitions;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.time.Instant;
-import java.util.Optional;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes all that a running node has into a stream, as fast as that takes it: first the store as it
- * is when this begins, then the journal as it is when the store is written. Beside one page it
+ * is when this begins, then the journals as they are when the store is written. Beside one page it
  * keeps nothing in memory but what is written to the store meanwhile. Thread-safe.
  */
 public final class NodeBackup {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeBackup.class);
-  private static final int PAGE_BYTES = 1 << 20;
-
   private final String node;
-  private final JournalDatabase journal;
+  private final Partitions partitions;
   private final Supplier<StoreExport> store;
-  private final IntSupplier level;
   private final LongSupplier wallMillis;
   private final AtomicBoolean isUnderWay = new AtomicBoolean();
 
   /**
    * Creates the instance for a node.
    *
-   * @param level see {@code ReplicaState.level}
    * @param wallMillis milliseconds since 1970
    */
   public NodeBackup(
-      String node,
-      JournalDatabase journal,
-      Supplier<StoreExport> store,
-      IntSupplier level,
-      LongSupplier wallMillis) {
+      String node, Partitions partitions, Supplier<StoreExport> store, LongSupplier wallMillis) {
     this.node = node;
-    this.journal = journal;
+    this.partitions = partitions;
     this.store = store;
-    this.level = level;
     this.wallMillis = wallMillis;
   }
 
@@ -59,54 +41,62 @@ public final class NodeBackup {
     return isUnderWay.get();
   }
 
-  private Instant now() {
-    return Instant.ofEpochMilli(wallMillis.getAsLong());
+  /**
+   * Returns the instances of all partitions, to check and then {@linkplain #write write} them. A
+   * partition that is opened again in between may have lost its data, so it is not a substitute.
+   *
+   * @throws PartitionUnavailableException if one is not open
+   */
+  public List<Partition> select() {
+    return partitions.covering("");
+  }
+
+  /**
+   * Checks that none of these instances has been closed.
+   *
+   * @throws PartitionUnavailableException if one has
+   */
+  public void requireOpen(List<Partition> selected) {
+    for (Partition partition : selected) {
+      if (!isOpen(partition)) {
+        throw new PartitionUnavailableException(
+            partition.id().number(), "it was closed while the backup was being prepared");
+      }
+    }
+  }
+
+  private boolean isOpen(Partition partition) {
+    return partitions
+        .find(partition.id().number())
+        .filter(present -> present.database() == partition.database())
+        .isPresent();
   }
 
   /**
    * Writes it. Blocks on the database and on the stream. What keeps the node from going on is said
    * in the stream.
    *
+   * @param selected what {@link #select} returned
    * @throws IOException if the stream takes no more
+   * @throws dev.converge.pekko.journal.JournalException if the header cannot be read from the
+   *     journals; nothing is written then
    */
-  public void write(OutputStream out) throws IOException {
-    String documents =
-        journal.state(DocumentSettings.NAME).map(bytes -> new String(bytes, UTF_8)).orElse("");
-    BackupWriter writer =
-        new BackupWriter(out, new BackupHeader(node, now(), level.getAsInt(), documents));
+  public void write(List<Partition> selected, OutputStream out) throws IOException {
+    List<BackupExport.Source> sources = selected.stream().map(this::source).toList();
+    BackupExport export = new BackupExport(node, partitions.layout(), sources, wallMillis, out);
     if (!isUnderWay.compareAndSet(false, true)) {
-      writer.failed("another backup is already in progress on " + node);
+      export.refuse("another backup is already in progress on " + node);
       return;
     }
     try {
-      LOG.info("backup started");
-      store.get().each(writer::store);
-      writer.endStore();
-      // Read before the journal, so that it cannot name rows that the backup lacks.
-      Optional<byte[]> hookProgress = HookMarks.exact(journal);
-      writer.end(journal(writer), hookProgress);
-      LOG.info("backup completed");
-    } catch (RuntimeException e) {
-      LOG.warn("backup failed", e);
-      writer.failed(String.valueOf(e.getMessage()));
-    } catch (IOException e) {
-      LOG.info("backup aborted because its output cannot be written: {}", e.getMessage());
-      throw e;
+      export.write(store);
     } finally {
       isUnderWay.set(false);
     }
   }
 
-  private BackupEnd journal(BackupWriter writer) throws IOException {
-    Instant at = now();
-    byte[] cursor = {};
-    VersionVector held;
-    do {
-      ExportPage page = journal.exportPage(cursor, PAGE_BYTES);
-      writer.journal(page.body());
-      cursor = page.cursor();
-      held = page.held();
-    } while (cursor.length > 0);
-    return new BackupEnd(at, held, HookMarks.of(journal).meet(held));
+  private BackupExport.Source source(Partition partition) {
+    return new BackupExport.Source(
+        partition.database(), partition.replicas().level(), () -> isOpen(partition));
   }
 }

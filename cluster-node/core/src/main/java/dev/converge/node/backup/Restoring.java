@@ -3,7 +3,6 @@ package dev.converge.node.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.entity.DocumentSettings;
 import dev.converge.node.store.StoreDatabase;
@@ -26,6 +25,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -36,31 +36,40 @@ public final class Restoring {
   /** The most pages awaiting their commit. */
   private static final int UNDER_WAY = 8;
 
+  /** The named value in which a restored partition describes the backup and the restore point. */
+  private static final String SOURCE = "restored-from";
+
   private final Path file;
   private final BackupContents backup;
   private final Cut cut;
-  private final RestoredSet set = new RestoredSet();
+  private final @Nullable Instant until;
   private final Deque<CompletionStage<Void>> underWay = new ArrayDeque<>();
   private HybridTimestamp newest = HybridTimestamp.ZERO;
   private long events;
 
-  /** The place of the next row in the new journal. */
+  /** The place of the next row in the new journal of the present section. */
   private long next = 1;
 
   /**
    * A summary of the restored data.
    *
-   * @param self the node's new incarnation
-   * @param held {origin → LSN}: the rows that were kept
-   * @param events how many events of entities are among them
+   * @param events how many events of entities were kept
    * @param newest the time of the last one; zero if there is none
    */
-  public record Report(ReplicaId self, VersionVector held, long events, HybridTimestamp newest) {}
+  public record Report(long events, HybridTimestamp newest) {}
 
-  private Restoring(Path file, BackupContents backup, Cut cut) {
+  /**
+   * The destination of a section.
+   *
+   * @param isDone whether an interrupted attempt has completed it; such a journal takes no import
+   */
+  private record Target(JournalDatabase journal, RestoredSet set, boolean isDone) {}
+
+  private Restoring(Path file, BackupContents backup, Cut cut, @Nullable Instant until) {
     this.file = file;
     this.backup = backup;
     this.cut = cut;
+    this.until = until;
   }
 
   /**
@@ -72,7 +81,7 @@ public final class Restoring {
   public static Restoring prepare(Path file, BackupContents backup, @Nullable Instant until)
       throws IOException {
     if (until == null) {
-      return new Restoring(file, backup, Cut.none(backup.end()));
+      return new Restoring(file, backup, Cut.none(backup.end()), null);
     }
     if (until.isAfter(backup.at())) {
       throw new BackupException(
@@ -82,68 +91,124 @@ public final class Restoring {
               + until
               + "; omit --until to restore all of it");
     }
-    Restoring restoring = new Restoring(file, backup, Cut.at(file, backup.end(), until));
-    restoring.set.rollBack();
-    return restoring;
+    return new Restoring(file, backup, Cut.at(file, backup.end(), until), until);
   }
 
   /**
-   * Does it. The journal cannot be used before all is there.
+   * Does it. A journal cannot be used before all is there. Journals are completed one after the
+   * other, so with several the caller must keep the node from starting until this has returned.
    *
+   * @param journals one for each partition of the backup, in order
    * @param store null if the node keeps none
+   * @throws BackupException if an interrupted restore of other data has completed a journal
    * @throws JournalException if a database does not take it
    */
-  public Report into(JournalDatabase journal, @Nullable StoreDatabase store) throws IOException {
-    join(UnfinishedRestore.begin(journal));
-    join(journal.importBegin());
+  public Report into(List<JournalDatabase> journals, @Nullable StoreDatabase store)
+      throws IOException {
+    List<Target> targets = new ArrayList<>();
+    for (JournalDatabase journal : journals) {
+      targets.add(new Target(journal, new RestoredSet(), isDone(journal)));
+    }
+    for (Target target : targets) {
+      if (!target.isDone()) {
+        join(UnfinishedRestore.begin(target.journal()));
+        join(target.journal().importBegin());
+      }
+    }
     clear(store);
-    BackupReader read =
-        BackupContents.visit(
-            file,
-            new BackupContents.Visitor() {
-              @Override
-              public void page(ExportedPage page) {
-                take(cut.of(page), journal);
-              }
+    BackupContents.visit(
+        file,
+        new BackupContents.Visitor() {
+          private Target target = targets.get(0);
 
-              @Override
-              public void store(List<StoreRow> rows) {
-                add(rows, store);
-              }
-            });
+          @Override
+          public void section(int partition) {
+            target = targets.get(partition);
+            next = 1;
+          }
+
+          @Override
+          public void page(ExportedPage page) {
+            take(cut.of(page), target);
+          }
+
+          @Override
+          public void store(List<StoreRow> rows) {
+            add(rows, store);
+          }
+        });
     while (!underWay.isEmpty()) {
       join(underWay.remove());
     }
-    ReplicaId self = journal.self();
-    VersionVector held = cut.held();
-    Map<String, byte[]> states = new TreeMap<>(UnfinishedRestore.end());
-    states.putAll(set.states(self, held, backup.header().level()));
-    states.putAll(
-        read.hookProgress()
-            .map(HookMarks::states)
-            .orElseGet(() -> HookMarks.states(backup.end().hooks().meet(held))));
-    if (!backup.header().documents().isEmpty()) {
-      states.put(DocumentSettings.NAME, backup.header().documents().getBytes(UTF_8));
+    for (int partition = 0; partition < targets.size(); partition++) {
+      if (!targets.get(partition).isDone()) {
+        complete(partition, targets.get(partition));
+      }
     }
-    // Whatever the node's clock says, all that it writes comes after what is here.
-    join(journal.promise(newest));
-    join(journal.importEnd(held, states));
-    return new Report(self, held, events, newest);
+    return new Report(events, newest);
   }
 
-  private void take(ExportedPage page, JournalDatabase journal) {
+  private String source() {
+    return "the backup of "
+        + backup.header().node()
+        + " taken at "
+        + backup.at()
+        + (until == null ? "" : ", with --until " + until);
+  }
+
+  private boolean isDone(JournalDatabase journal) throws BackupException {
+    Optional<String> restored = journal.state(SOURCE).map(bytes -> new String(bytes, UTF_8));
+    if (restored.isPresent() && !restored.get().equals(source())) {
+      throw new BackupException(
+          "an interrupted restore has already completed some partitions from "
+              + restored.get()
+              + "; repeat that command, or move the existing data away");
+    }
+    return restored.isPresent();
+  }
+
+  private void complete(int partition, Target target) {
+    JournalDatabase journal = target.journal();
+    BackupHeader.Settings settings = backup.header().partitions().get(partition);
+    BackupEnd.Logs logs = backup.end().partitions().get(partition);
+    VersionVector held = logs.held().meet(cut.held());
+    if (until != null) {
+      target.set().rollBack();
+    }
+    Map<String, byte[]> states = new TreeMap<>(UnfinishedRestore.end());
+    states.putAll(target.set().states(journal.self(), held, settings.level()));
+    states.putAll(
+        logs.hookProgress()
+            .map(HookMarks::states)
+            .orElseGet(() -> HookMarks.states(logs.hooks().meet(held))));
+    if (!settings.documents().isEmpty()) {
+      states.put(DocumentSettings.NAME, settings.documents().getBytes(UTF_8));
+    }
+    if (backup.header().layout().isPartitioned()) {
+      states.put(SOURCE, source().getBytes(UTF_8));
+    }
+    // Whatever the node's clock says, all that it writes comes after what is here. Each partition
+    // has its own clock, so each gets the newest time of all, which keeps the merged feed in order.
+    join(journal.promise(newest));
+    join(journal.importEnd(held, states));
+  }
+
+  private void take(ExportedPage page, Target target) {
     for (ExportedPage.Row row : page.rows()) {
-      set.see(row);
+      target.set().see(row);
       newest = newest.max(row.time());
       events += row.isEvent() ? 1 : 0;
     }
     for (ExportedPage.Checkpoint saved : page.checkpoints()) {
       newest = newest.max(CheckpointHeader.timeOf(saved.bytes()));
     }
+    if (target.isDone()) {
+      return;
+    }
     if (underWay.size() >= UNDER_WAY) {
       join(underWay.remove());
     }
-    underWay.add(journal.importPage(moved(page)));
+    underWay.add(target.journal().importPage(moved(page)));
   }
 
   /**

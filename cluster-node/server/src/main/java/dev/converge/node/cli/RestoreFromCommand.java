@@ -5,11 +5,14 @@ import dev.converge.node.backup.BackupException;
 import dev.converge.node.backup.Restoring;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
+import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.config.PartitionSettings;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.storage.OfflineRestore;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.partition.PartitionLayout;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -36,7 +39,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Restore a cluster from a backup file.",
       "Loads the backup into the empty data directory or database of a stopped node. That"
-          + " node starts a new cluster, which the other nodes join with empty data.",
+          + " node starts a new cluster, which the other nodes join with empty data. All nodes"
+          + " must have the backup's converge.partitions settings.",
       "If only one node lost its data, no backup is needed: start it with an empty data"
           + " directory."
     },
@@ -70,11 +74,14 @@ final class RestoreFromCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailedException, InvalidConfigException, StartupException {
     Instant moment = moment();
-    NodeConfig node = ConfigLoader.load(config).node();
+    LoadedConfig loaded = ConfigLoader.load(config);
+    NodeConfig node = loaded.node();
+    PartitionLayout layout = PartitionSettings.from(loaded.raw());
     try {
-      OfflineRestore.requireEmpty(node);
+      OfflineRestore.requireEmpty(node, layout);
       BackupContents backup = BackupCommand.contents(file);
       say(file + " contains " + backup.shown() + ".");
+      OfflineRestore.requireLayout(node, layout, backup);
       say(plan(node, moment));
       checkPeers(node);
       Restoring.Report report = OfflineRestore.run(node, file, backup, moment);

@@ -10,12 +10,18 @@ import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.store.StoreExport;
 import dev.converge.node.store.StoreLimits;
 import dev.converge.pekko.NodeClock;
+import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.ForkJoinPool;
+import java.util.function.Supplier;
 
 /** Rows for backups in tests. */
 final class BackedUp {
@@ -31,6 +37,19 @@ final class BackedUp {
     EventRecord event = new EventRecord(dot, time, context, 1, null, hash.bytes(), payload);
     return new LogRow(
         origin, lsn, after, new LogEntry.Event(key, EventRecordCodec.encode(event)), 0);
+  }
+
+  /** Writes the backup of a node with one partition, taken at {@code millis}. */
+  static void write(
+      JournalDatabase journal,
+      Supplier<StoreExport> store,
+      int level,
+      long millis,
+      OutputStream out)
+      throws IOException {
+    List<BackupExport.Source> sources =
+        List.of(new BackupExport.Source(journal, level, () -> true));
+    new BackupExport("node-1", PartitionLayout.SINGLE, sources, () -> millis, out).write(store);
   }
 
   /** Returns a store that nobody has written to. */

@@ -98,7 +98,7 @@ class BackupFileTest {
       }
       StoreExport export = store.export();
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-      new NodeBackup("node-1", journal, () -> export, () -> 2, () -> 1_000_000).write(bytes);
+      BackedUp.write(journal, () -> export, 2, 1_000_000, bytes);
       backup = bytes.toByteArray();
     }
     if ("write".equals(System.getProperty("converge.golden"))) {
@@ -120,13 +120,31 @@ class BackupFileTest {
         .isEqualTo(
             "240 events of 7 entities and 50 keys, taken from node-1 at "
                 + Instant.ofEpochMilli(1_000_000));
-    assertThat(contents.header().level()).isEqualTo(2);
+    assertThat(contents.header().partitions().get(0).level()).isEqualTo(2);
     assertThat(contents.end().held().get(C)).isEqualTo(ROWS);
   }
 
   @Test
   void aWholeOneSaysWhatItHas() throws IOException {
     hasAll(check(backup));
+  }
+
+  @Test
+  void aSinglePartitionIsWrittenInFormatVersionOne() throws IOException {
+    assertThat(new String(backup, java.nio.charset.StandardCharsets.ISO_8859_1))
+        .startsWith("converge backup 1\n")
+        .contains(
+            "{\"node\":\"node-1\",\"begun\":\"1970-01-01T00:16:40Z\","
+                + "\"level\":2,\"documents\":\"\"}",
+            "{\"at\":\"1970-01-01T00:16:40Z\",\"held\":{\"node-2~5\":120,\"node-3~6\":120},"
+                + "\"hooks\":{},\"sha256\":");
+    StringBuilder kinds = new StringBuilder();
+    try (BackupReader reader = new BackupReader(new ByteArrayInputStream(backup))) {
+      for (BackupReader.Block block = reader.next(); block != null; block = reader.next()) {
+        kinds.append(block.kind());
+      }
+    }
+    assertThat(kinds.toString()).isEqualTo("SJ");
   }
 
   @Test
@@ -169,15 +187,14 @@ class BackupFileTest {
   void aNodeThatCannotGoOnSaysWhyInTheFile() throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (JournalDatabase journal = JournalDatabase.open(folder, "node-1", () -> 4)) {
-      new NodeBackup(
-              "node-1",
-              journal,
-              () -> {
-                throw new IllegalStateException("row 17 is damaged; repair it");
-              },
-              () -> 1,
-              () -> 0)
-          .write(bytes);
+      BackedUp.write(
+          journal,
+          () -> {
+            throw new IllegalStateException("row 17 is damaged; repair it");
+          },
+          1,
+          0,
+          bytes);
     }
     assertThatThrownBy(() -> check(bytes.toByteArray()))
         .hasMessageContaining("node aborted it: row 17 is damaged; repair it");
@@ -214,13 +231,15 @@ class BackupFileTest {
       try (JournalDatabase journal = JournalDatabase.open(address, "it", "node-1", () -> 9);
           StoreDatabase store = StoreDatabase.at(ofStore)) {
         Restoring cut = Restoring.prepare(damaged, contents, null);
-        assertThatThrownBy(() -> cut.into(journal, store)).isInstanceOf(BackupException.class);
+        assertThatThrownBy(() -> cut.into(List.of(journal), store))
+            .isInstanceOf(BackupException.class);
         assertThat(UnfinishedRestore.isIn(journal)).isTrue();
       }
       assertThat(UnfinishedRestore.isPossibleAt(address)).isTrue();
       try (JournalDatabase journal = JournalDatabase.open(address, "it", "node-1", () -> 9);
           StoreDatabase store = StoreDatabase.at(ofStore)) {
-        Restoring.Report report = Restoring.prepare(file, contents, until).into(journal, store);
+        Restoring.Report report =
+            Restoring.prepare(file, contents, until).into(List.of(journal), store);
         assertThat(report.events()).isEqualTo(200);
         assertThat(UnfinishedRestore.isIn(journal)).isFalse();
         for (ReplicaId origin : List.of(B, C)) {

@@ -139,7 +139,7 @@ class CutTest {
               JournalDatabase.open(folder.resolve("" + run), "node-1", () -> 4);
           OutputStream out = Files.newOutputStream(file)) {
         journal.store(rows.stream().map(Made::row).toList()).toCompletableFuture().join();
-        new NodeBackup("node-1", journal, BackedUp::noStore, () -> 1, () -> 9_999).write(out);
+        BackedUp.write(journal, BackedUp::noStore, 1, 9_999, out);
       }
       BackupEnd end = BackupContents.check(file).end();
       for (long until = 900; until < 2_600; until += 1 + random.nextInt(120)) {
@@ -190,7 +190,7 @@ class CutTest {
       Retention retention = new Retention(time(100), all, all, time(31));
       assertThat(journal.compact(retention, (id, saved, above) -> true, null, "", 10).rows())
           .isEqualTo(30);
-      new NodeBackup("node-1", journal, BackedUp::noStore, () -> 1, () -> 200_000).write(out);
+      BackedUp.write(journal, BackedUp::noStore, 1, 200_000, out);
     }
     BackupEnd end = BackupContents.check(file).end();
     assertThatThrownBy(() -> Cut.at(file, end, Instant.ofEpochMilli(59_500)))

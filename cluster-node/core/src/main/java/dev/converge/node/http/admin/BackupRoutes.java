@@ -5,11 +5,14 @@ import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.Router;
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.threads.Daemon;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -25,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * {@code GET /v1/backup}: all that the node has, in the form of {@link NodeBackup}, as fast as the
  * client takes it. With {@code complete=true} the node first gets what others have that it can
- * reach.
+ * reach. A partition that is closed or still joining gives 503.
  */
 final class BackupRoutes {
   private static final Logger LOG = LoggerFactory.getLogger(BackupRoutes.class);
@@ -57,6 +60,8 @@ final class BackupRoutes {
     if (backup.isUnderWay()) {
       throw Problem.tooMany("a backup of this node is already in progress");
     }
+    // Selected first, so that the checks below are of these instances or fail.
+    List<Partition> partitions = backup.select();
     return replicas
         .status()
         .thenCompose(
@@ -71,28 +76,32 @@ final class BackupRoutes {
                   : CompletableFuture.completedFuture(status);
             })
         .thenApply(
-            ready ->
-                HttpResponse.create()
-                    .withEntity(
-                        HttpEntities.createChunked(
-                            ContentTypes.APPLICATION_OCTET_STREAM, written())));
+            ready -> {
+              backup.requireOpen(partitions);
+              return HttpResponse.create()
+                  .withEntity(
+                      HttpEntities.createChunked(
+                          ContentTypes.APPLICATION_OCTET_STREAM, written(partitions)));
+            });
   }
 
-  private Source<ByteString, ?> written() {
+  private Source<ByteString, ?> written(List<Partition> partitions) {
     return StreamConverters.asOutputStream(SLOWEST)
         .addAttributes(Attributes.inputBuffer(PIECES, PIECES))
         .mapMaterializedValue(
             out -> {
-              Daemon.thread("backup", () -> write(out)).start();
+              Daemon.thread("backup", () -> write(partitions, out)).start();
               return out;
             });
   }
 
-  private void write(OutputStream out) {
+  private void write(List<Partition> partitions, OutputStream out) {
     try (OutputStream pieces = new BufferedOutputStream(out, PIECE_BYTES)) {
-      backup.write(pieces);
+      backup.write(partitions, pieces);
     } catch (IOException e) {
       LOG.debug("the client stopped reading the backup", e);
+    } catch (JournalException e) {
+      LOG.warn("backup failed before its first byte", e);
     }
   }
 }

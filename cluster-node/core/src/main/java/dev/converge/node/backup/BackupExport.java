@@ -1,0 +1,165 @@
+package dev.converge.node.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.converge.node.entity.DocumentSettings;
+import dev.converge.node.store.StoreExport;
+import dev.converge.pekko.entity.HookMarks;
+import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.journal.ReplicaLog.ExportPage;
+import dev.converge.pekko.partition.PartitionLayout;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One backup while it is written: the store, then a section for each partition. All journals are
+ * taken as they are when the store has been written, however long the earlier sections take. One
+ * page is in memory at a time. Not thread-safe.
+ */
+final class BackupExport {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeBackup.class);
+  private static final int PAGE_BYTES = 1 << 20;
+
+  private final List<Source> sources;
+  private final LongSupplier wallMillis;
+  private final BackupWriter writer;
+
+  /**
+   * A partition to back up.
+   *
+   * @param level see {@code ReplicaState.level}
+   * @param isOpen whether the partition still uses this journal
+   */
+  record Source(JournalDatabase journal, int level, BooleanSupplier isOpen) {
+    private BackupHeader.Settings settings() {
+      return new BackupHeader.Settings(
+          level,
+          journal.state(DocumentSettings.NAME).map(bytes -> new String(bytes, UTF_8)).orElse(""));
+    }
+  }
+
+  /**
+   * Writes the header.
+   *
+   * @param sources one for each partition of the layout, in order
+   * @param wallMillis milliseconds since 1970
+   */
+  BackupExport(
+      String node,
+      PartitionLayout layout,
+      List<Source> sources,
+      LongSupplier wallMillis,
+      OutputStream out)
+      throws IOException {
+    this.sources = sources;
+    this.wallMillis = wallMillis;
+    List<BackupHeader.Settings> settings = sources.stream().map(Source::settings).toList();
+    Instant begun = Instant.ofEpochMilli(wallMillis.getAsLong());
+    this.writer = new BackupWriter(out, new BackupHeader(node, begun, layout, settings));
+  }
+
+  /** Ends the file without contents, with the reason. */
+  void refuse(String why) throws IOException {
+    writer.failed(why);
+  }
+
+  /**
+   * Writes the contents. If a part cannot be read, the file ends with the reason instead.
+   *
+   * @throws IOException if the stream cannot be written
+   */
+  void write(Supplier<StoreExport> store) throws IOException {
+    try {
+      LOG.info("backup started");
+      store.get().each(writer::store);
+      writer.endStore();
+      writer.end(journals());
+      LOG.info("backup completed");
+    } catch (RuntimeException e) {
+      LOG.warn("backup failed", e);
+      writer.failed(String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      LOG.info("backup aborted because its output cannot be written: {}", e.getMessage());
+      throw e;
+    }
+  }
+
+  private BackupEnd journals() throws IOException {
+    Instant at = Instant.ofEpochMilli(wallMillis.getAsLong());
+    Deque<Section> waiting = new ArrayDeque<>();
+    for (int number = 0; number < sources.size(); number++) {
+      waiting.add(new Section(number, sources.get(number)));
+    }
+    List<BackupEnd.Logs> logs = new ArrayList<>();
+    while (!waiting.isEmpty()) {
+      Section section = waiting.remove();
+      writer.section(section.number);
+      do {
+        writer.journal(section.page.body());
+        waiting.forEach(Section::keepAlive);
+      } while (section.advance());
+      logs.add(section.logs());
+    }
+    return new BackupEnd(at, logs);
+  }
+
+  /** The export of one journal. Its first page fixes where it ends. */
+  private static final class Section {
+    private final int number;
+    private final Source source;
+    private final Optional<byte[]> hookProgress;
+    private ExportPage page;
+
+    Section(int number, Source source) {
+      this.number = number;
+      this.source = source;
+      // Read before the journal, so that it cannot name rows that the backup lacks.
+      this.hookProgress = HookMarks.exact(source.journal());
+      // A section that has to wait starts with a page without rows, which takes no memory.
+      this.page = source.journal().exportPage(new byte[0], number == 0 ? PAGE_BYTES : 0);
+    }
+
+    /** Reads the next page; returns false if there is none. */
+    boolean advance() {
+      requireOpen();
+      if (page.cursor().length == 0) {
+        return false;
+      }
+      page = source.journal().exportPage(page.cursor(), PAGE_BYTES);
+      return true;
+    }
+
+    /** Keeps compaction paused, which resumes when no page is requested for some minutes. */
+    void keepAlive() {
+      requireOpen();
+      source.journal().exportPage(page.cursor(), 0);
+    }
+
+    BackupEnd.Logs logs() {
+      return new BackupEnd.Logs(
+          page.held(), HookMarks.of(source.journal()).meet(page.held()), hookProgress);
+    }
+
+    /**
+     * Checks that the pages read so far are complete. A closed journal may still be readable while
+     * the partition's next instance compacts or replaces its tables.
+     */
+    private void requireOpen() {
+      if (!source.isOpen().getAsBoolean()) {
+        throw new IllegalStateException(
+            "partition " + number + " was closed during the backup; take a new backup");
+      }
+    }
+  }
+}
