@@ -5,14 +5,18 @@ import dev.converge.node.lifecycle.DataFolderLock;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NodeClock;
-import dev.converge.pekko.ReplicaHome;
+import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.migration.JournalTarget;
 import dev.converge.pekko.migration.Migration;
 import dev.converge.pekko.migration.MigrationAdapter;
 import dev.converge.pekko.migration.MigrationProgress;
+import dev.converge.pekko.migration.MigrationTarget;
 import dev.converge.pekko.migration.OldEvent;
 import dev.converge.pekko.migration.OldEvents;
+import dev.converge.pekko.partition.PartitionLayout;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -26,6 +30,7 @@ public final class OfflineMigration {
    * Migrates all old entities whose persistence ids start with {@code prefix}.
    *
    * @param node whose database it is
+   * @param layout the node's; each entity goes to the partition of its new id
    * @param type what they become; {@code adapter} makes its events
    * @param progress is told after each page
    * @return what was done
@@ -36,6 +41,7 @@ public final class OfflineMigration {
    */
   public static <E, S> Migration.Report run(
       NodeConfig node,
+      PartitionLayout layout,
       OldEvents from,
       EntityType<?, E, S> type,
       MigrationAdapter<E> adapter,
@@ -43,9 +49,8 @@ public final class OfflineMigration {
       Consumer<Migration.Report> progress)
       throws StartupException, InterruptedException {
     DataFolderLock lock = DataFolderLock.acquire(node.dataDir());
-    try (ReplicaHome home = NodeStorage.open(node, new Incarnations(System::currentTimeMillis))) {
-      JournalTarget<E, S> target =
-          new JournalTarget<>(home.database(), type, new NodeClock(System::currentTimeMillis));
+    try (OfflineJournals journals = open(node, layout)) {
+      MigrationTarget<E> target = target(journals, layout, type);
       return new Migration<>(from, mapping(adapter, prefix), target, PATIENCE)
           .all(
               prefix,
@@ -68,6 +73,23 @@ public final class OfflineMigration {
     } finally {
       lock.close();
     }
+  }
+
+  private static OfflineJournals open(NodeConfig node, PartitionLayout layout)
+      throws StartupException {
+    StoredLayout.require(node, layout);
+    RestoreMark.requireAbsent(node, layout);
+    return OfflineJournals.open(node, layout, NodeStorage::open);
+  }
+
+  private static <E, S> MigrationTarget<E> target(
+      OfflineJournals journals, PartitionLayout layout, EntityType<?, E, S> type) {
+    NodeClock clock = new NodeClock(System::currentTimeMillis);
+    List<JournalTarget<E, S>> targets = new ArrayList<>();
+    for (JournalDatabase journal : journals.databases()) {
+      targets.add(new JournalTarget<>(journal, type, clock));
+    }
+    return (id, events) -> targets.get(layout.partitionOf(id)).append(id, events);
   }
 
   private static <E> Migration.Mapping<E> mapping(MigrationAdapter<E> adapter, String prefix) {
