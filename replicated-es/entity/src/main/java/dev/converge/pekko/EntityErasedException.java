@@ -11,6 +11,7 @@ public final class EntityErasedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final transient @Nullable Erasure erasure;
+  private final String node;
 
   /**
    * Creates the exception for an entity.
@@ -19,16 +20,25 @@ public final class EntityErasedException extends RuntimeException {
    *     record
    */
   public EntityErasedException(String entity, @Nullable Erasure erasure) {
+    this(entity, erasure, erasure == null ? "" : erasure.dot().replica().name());
+  }
+
+  /** Creates the exception with the name of the node that accepted the erasure. */
+  public EntityErasedException(String entity, @Nullable Erasure erasure, String node) {
     super(
         entity
             + " and its history were erased"
-            + (erasure == null
-                ? ""
-                : " by " + erasure.dot().replica().name() + " at " + erasure.time()),
+            + (erasure == null ? "" : " by " + node + " at " + erasure.time()),
         null,
         false,
         false);
     this.erasure = erasure;
+    this.node = node;
+  }
+
+  /** Returns the name of the node that accepted the erasure; empty while {@link #erasure} is. */
+  public String node() {
+    return node;
   }
 
   /** Returns the erasure's time, origin and reason; empty until its record reaches this node. */

@@ -127,7 +127,8 @@ public interface EntityRef<C, E, S> {
    *
    * <p>The publisher supports any number of subscribers. A subscription fails with one of the
    * exceptions listed for this interface if the entity stops, and completes when the node stops. In
-   * both cases, subscribe again.
+   * both cases, subscribe again. On a node with several partitions, a subscription continues if its
+   * partition closes and opens again within 30 seconds, and fails otherwise.
    */
   @BeyondApi26("only nodes implement this interface")
   Flow.Publisher<EntityAnswer<S>> changes();

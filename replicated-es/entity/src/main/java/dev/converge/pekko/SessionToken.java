@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * ({@link #merge}) can therefore carry a session across entities. To detect conflicts with later
  * changes, pass the token of the exact response that the user saw as {@code RunOptions.seen}.
  *
+ * <p>With several partitions, each has its own replicas and causal order. A request waits only for
+ * the entries of the partition that it uses.
+ *
  * <p>The string form is opaque. It consists of {@code A-Z a-z 0-9 - _}, with about 20 characters
  * for each replica. Immutable and thread-safe.
  */

@@ -1,50 +1,48 @@
 package dev.converge.pekko;
 
 import com.typesafe.config.Config;
-import dev.converge.crdt.clock.CausalContext;
-import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.event.OriginId;
 import dev.converge.pekko.entity.EntityEnvironment;
 import dev.converge.pekko.entity.EntityMaintenance;
 import dev.converge.pekko.entity.EntityRuntime;
-import dev.converge.pekko.entity.HookControl;
-import dev.converge.pekko.entity.LocalRef;
-import dev.converge.pekko.entity.MigrationCheck;
+import dev.converge.pekko.entity.SessionWait;
 import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.StoredCheckpoint;
 import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.threads.Backlog;
-import dev.converge.pekko.wire.EventRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated entities of one node. They run in an actor system without remoting whose
  * configuration includes {@link #config}, and they do not depend on other nodes being available.
  * Thread-safe.
+ *
+ * <p>On a node with several partitions, a call about one entity goes to its partition, and other
+ * calls combine the partitions. A call that needs a closed partition throws {@link
+ * PartitionUnavailableException}, or fails with it if it returns a stage; it never returns a part
+ * of a list.
  */
 @SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public final class Entities {
-  private final NodeParts parts;
-  private final Map<String, EntityType<?, ?, ?>> types = new TreeMap<>();
-  private final ReplicaNames names;
-  private final EntityRuntime hosting;
-  private final EntityMaintenance care;
-  private final FinalFeed feed;
+  private final Map<String, EntityType<?, ?, ?>> types;
+  private final EntityPlacement placement;
 
   /**
    * The runtime settings of entities.
@@ -118,6 +116,47 @@ public final class Entities {
   }
 
   /**
+   * Hosts the entities of one partition. Blocks briefly on the database.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public static Entities ofPartition(
+      ActorSystem<?> system,
+      JournalDatabase database,
+      NodeParts parts,
+      Collection<? extends EntityType<?, ?, ?>> types,
+      Settings settings,
+      PartitionId partition,
+      SharedResources shared) {
+    if (partition.isWhole()) {
+      // Persistent actors cannot use one of several partitions, which may close under them.
+      JournalBinding.of(system.classicSystem()).bind(database);
+    }
+    database.useBudget(shared.budget());
+    return new Entities(
+        types,
+        named ->
+            new PartitionEntities(
+                partition,
+                parts,
+                named,
+                () ->
+                    new EntityRuntime(
+                        system, parts, named, settings, partition, shared.entities())));
+  }
+
+  /**
+   * Returns the entities of all partitions of a node, each of which hosts {@code types}.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public static Entities across(
+      Partitions partitions, Collection<? extends EntityType<?, ?, ?>> types) {
+    return new Entities(
+        types, named -> RoutedEntities.over(partitions, RoutedEntities.REOPENING_LIMIT));
+  }
+
+  /**
    * Hosts {@code types} in {@code system}, whose journal writes to {@code parts.log()}. Blocks
    * briefly on the database.
    *
@@ -129,29 +168,53 @@ public final class Entities {
       NodeParts parts,
       Collection<? extends EntityType<?, ?, ?>> types,
       Settings settings) {
-    this.parts = parts;
+    this(
+        types,
+        named ->
+            new PartitionEntities(
+                PartitionId.WHOLE,
+                parts,
+                named,
+                () -> new EntityRuntime(system, parts, named, settings)));
+  }
+
+  Entities(
+      Collection<? extends EntityType<?, ?, ?>> types,
+      Function<Map<String, EntityType<?, ?, ?>>, EntityPlacement> placement) {
+    Map<String, EntityType<?, ?, ?>> named = new TreeMap<>();
     for (EntityType<?, ?, ?> type : types) {
-      if (this.types.put(type.name(), type) != null) {
+      if (named.put(type.name(), type) != null) {
         throw new IllegalArgumentException("two entity types are named '" + type.name() + "'");
       }
     }
-    MigrationCheck.require(parts, this.types.values());
-    this.names = new ReplicaNames(parts.log().held().entries().keySet());
-    names.learn(parts.log().self());
-    parts.log().addRowListener(rows -> rows.forEach(row -> names.learn(row.origin())));
-    this.hosting = new EntityRuntime(system, parts, this.types, settings);
-    this.care = new EntityMaintenance(hosting);
-    this.feed = new FinalFeed(parts, this.types, hosting, care);
+    this.types = named;
+    this.placement = placement.apply(named);
   }
 
-  /** Returns this node's replica id. */
+  /** Returns the partition, for the operations that exist only within one. */
+  PartitionEntities own() {
+    if (placement instanceof PartitionEntities own) {
+      return own;
+    }
+    throw new IllegalStateException(
+        "these entities span several partitions; use the entities of one partition");
+  }
+
+  /**
+   * Returns this node's replica id. A node with several partitions has a replica for each, so the
+   * result is then its name with incarnation 0, which occurs in no event; compare it with {@link
+   * ReplicaNames#nodeOf}.
+   */
   public ReplicaId self() {
-    return parts.log().self();
+    return placement.self();
   }
 
-  /** Returns the clock that timestamps events. */
+  /**
+   * Returns the clock that timestamps events. With several partitions, each has its own; the result
+   * is then a clock that is ahead of every event written before this call.
+   */
   public NodeClock clock() {
-    return parts.clock();
+    return placement.clock();
   }
 
   /**
@@ -159,18 +222,21 @@ public final class Entities {
    * command sent after this call sees those events. Does not access the database.
    */
   public HybridTimestamp finalTime() {
-    return hosting.frontier().finalTime();
+    return placement.covering("").stream()
+        .map(entities -> entities.hosting().frontier().finalTime())
+        .min(Comparator.naturalOrder())
+        .orElseThrow();
   }
 
   /** Returns the display names of replicas. */
   public ReplicaNames names() {
-    return names;
+    return placement.names();
   }
 
   /** Returns a reference to the local replica of an entity. The entity is loaded on first use. */
   public <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id) {
     requireHosted(type);
-    return new LocalRef<>(hosting, type, id);
+    return placement.get(type, id);
   }
 
   private void requireHosted(EntityType<?, ?, ?> type) {
@@ -187,7 +253,7 @@ public final class Entities {
    * @param after return only ids after this one; empty to start at the beginning
    */
   public List<String> ids(EntityType<?, ?, ?> type, String prefix, String after, int limit) {
-    return ids(type, prefix, after, limit, key -> !parts.log().isErased(key));
+    return ids(type, prefix, after, limit, false);
   }
 
   /**
@@ -196,23 +262,37 @@ public final class Entities {
    */
   public List<String> idsWithErased(
       EntityType<?, ?, ?> type, String prefix, String after, int limit) {
-    return ids(type, prefix, after, limit, key -> true);
+    return ids(type, prefix, after, limit, true);
   }
 
   private List<String> ids(
-      EntityType<?, ?, ?> type, String prefix, String after, int limit, Predicate<String> which) {
-    List<String> ids = new ArrayList<>();
-    String last = after.isEmpty() ? "" : type.key(after);
-    while (ids.size() < limit) {
-      int wanted = limit - ids.size();
-      List<String> keys = parts.rows().keys(type.key(prefix), last, wanted);
-      keys.stream().filter(which).map(Keys::idOf).forEach(ids::add);
-      if (keys.size() < wanted) {
-        break;
-      }
-      last = keys.get(keys.size() - 1);
+      EntityType<?, ?, ?> type, String prefix, String after, int limit, boolean withErased) {
+    List<IdMerge.Source> sources = new ArrayList<>();
+    for (PartitionEntities entities : placement.covering(prefix)) {
+      sources.add((last, wanted) -> entities.ids(type, prefix, last, wanted, withErased));
     }
-    return ids;
+    return IdMerge.first(sources, after, limit);
+  }
+
+  /**
+   * Completes once this node has all events that a session has seen of the entities whose ids start
+   * with {@code prefix}. Afterwards, {@link #ids} lists those entities.
+   *
+   * @param limit the timeout; null for the {@code askTimeout} of the settings
+   * @return fails with {@link EntityUnavailableException} on timeout
+   */
+  public CompletionStage<Void> awaitSession(
+      SessionToken token, String prefix, @Nullable Duration limit) {
+    return EntityPlacement.staged(
+        () -> {
+          List<CompletableFuture<Void>> waits = new ArrayList<>();
+          for (PartitionEntities entities : placement.covering(prefix)) {
+            waits.add(
+                SessionWait.reach(entities.hosting(), entities.partition(), token, limit)
+                    .toCompletableFuture());
+          }
+          return CompletableFuture.allOf(waits.toArray(new CompletableFuture<?>[0]));
+        });
   }
 
   /**
@@ -237,17 +317,18 @@ public final class Entities {
   public CompletionStage<Erasure> erase(
       EntityType<?, ?, ?> type, String id, String reason, RunOptions options) {
     requireHosted(type);
-    return new LocalRef<>(hosting, type, id).erase(reason, options);
+    return EntityPlacement.staged(() -> placement.of(id).get(type, id).erase(reason, options));
   }
 
   /** Returns whether this node knows the entity to be erased. Does not access the database. */
   public boolean isErased(EntityType<?, ?, ?> type, String id) {
-    return parts.log().isErased(type.key(id));
+    return placement.of(id).log().isErased(type.key(id));
   }
 
   /** Returns the entity's erasure record, or empty if this node has none. */
   public Optional<Erasure> erasure(EntityType<?, ?, ?> type, String id) {
-    return parts.log().erasure(type.key(id)).map(Erasure::of);
+    PartitionEntities entities = placement.of(id);
+    return entities.read(() -> entities.log().erasure(type.key(id))).map(Erasure::of);
   }
 
   /**
@@ -257,7 +338,8 @@ public final class Entities {
    * been in memory. {@link EntityRef#conflicts} returns the details.
    */
   public List<EntityKey> conflicted() {
-    return hosting.conflicted().stream()
+    return placement.covering("").stream()
+        .flatMap(entities -> entities.hosting().conflicted().stream())
         .map(key -> new EntityKey(Keys.typeOf(key), Keys.idOf(key)))
         .sorted()
         .toList();
@@ -265,17 +347,17 @@ public final class Entities {
 
   /** Returns the feed of all final events of all entities, in one total order. */
   public FinalFeed feed() {
-    return feed;
+    return placement.feed();
   }
 
   /** Returns the administration interface for the hooks that this node calls. */
   public FinalHooks hooks() {
-    return new NodeHooks(new HookControl(hosting));
+    return new NodeHooks(placement);
   }
 
-  /** Returns the status of this node's entities. Does not access the database. */
+  /** Returns the status of the entities of all open partitions. Does not access the database. */
   public EntitiesStatus status() {
-    return care.status();
+    return MergedStatus.entities(placement.open().stream().map(PartitionEntities::status).toList());
   }
 
   /**
@@ -287,7 +369,7 @@ public final class Entities {
    * @return the report. Fails with {@link EntityUnavailableException} if the journal is unavailable
    */
   public CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id) {
-    return repair(type, id, self().name());
+    return EntityPlacement.staged(() -> repair(type, id, placement.of(id).node()));
   }
 
   /**
@@ -301,15 +383,15 @@ public final class Entities {
    */
   public CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id, String node) {
     requireHosted(type);
-    return care.repair(type, id, node);
+    return EntityPlacement.staged(() -> placement.of(id).repair(type, id, node));
   }
 
   /**
    * Returns whether this node's entity types are compatible with those of its peers and with its
-   * stored data. Does not access the database.
+   * stored data, in all open partitions. Does not access the database.
    */
   public TypesStatus types() {
-    return care.types();
+    return MergedStatus.types(placement.open().stream().map(PartitionEntities::types).toList());
   }
 
   /**
@@ -317,7 +399,7 @@ public final class Entities {
    * type's revision; see {@link #types}.
    */
   public void declareSettings(String type, String settings) {
-    care.setSettings(type, settings);
+    placement.declareSettings(type, settings);
   }
 
   /**
@@ -325,17 +407,17 @@ public final class Entities {
    * changed.
    */
   public void reload() {
-    hosting.reload();
+    placement.reload();
   }
 
   /** See {@link EntityMaintenance#exchangeTypes}. */
   CompletionStage<Void> exchangeTypes() {
-    return care.exchangeTypes();
+    return own().care().exchangeTypes();
   }
 
   /** See {@link EntityMaintenance#compareBatch}. */
   CompletionStage<Void> compareBatch() {
-    return care.compareBatch();
+    return own().care().compareBatch();
   }
 
   /**
@@ -344,55 +426,42 @@ public final class Entities {
    */
   public CompletionStage<Optional<StateHash>> stateHash(EntityType<?, ?, ?> type, String id) {
     requireHosted(type);
-    return care.stateHash(type, id);
+    return EntityPlacement.staged(() -> placement.of(id).care().stateHash(type, id));
   }
 
   /**
    * Compares the state of the next entity, in key order, with each reachable peer; {@link #status}
    * reports differences. Call it periodically. Each call runs a query and loads the entity on this
-   * node and on the peers. Blocks on the database.
+   * node and on the peers. A pass takes the partitions one after the other. Blocks on the database.
    *
    * @return the entity's key, once the peers have responded; empty at the end of a pass
    */
   public CompletionStage<Optional<String>> compareNext() {
-    return care.compareNext();
+    return placement.compareNext();
   }
 
   /** See {@link EntityMaintenance#usesContext}. */
   boolean usesContext(String key) {
-    return care.usesContext(key);
+    return own().care().usesContext(key);
   }
 
   /** See {@link EntityMaintenance#mayCompactTo}. */
   boolean mayCompactTo(String key, StoredCheckpoint checkpoint) {
-    return care.mayCompactTo(key, checkpoint);
+    return own().care().mayCompactTo(key, checkpoint);
   }
 
   /** Returns the pending commands and reads, for the node's admission control. */
   public Backlog backlog() {
-    return hosting.backlog();
+    return placement.backlog();
   }
 
-  /** Returns the entities' interface to membership, for {@link Replication#start}. */
+  /**
+   * Returns the entities' interface to membership, for {@link Replication#start}.
+   *
+   * @throws IllegalStateException if the entities span several partitions
+   */
   public Replication.EntitySide side() {
-    return new Replication.EntitySide() {
-      @Override
-      public void imported() {
-        parts.log().held().entries().keySet().forEach(names::learn);
-        hosting.imported();
-      }
-
-      @Override
-      public CompletionStage<VersionVector> dots(String key) {
-        return hosting.dots(key);
-      }
-
-      @Override
-      public CompletionStage<Dot> bring(
-          String key, EventRecord former, OriginId origin, CausalContext seen) {
-        return hosting.bring(key, former, origin, seen);
-      }
-    };
+    return own().side();
   }
 
   /**
@@ -400,6 +469,6 @@ public final class Entities {
    * rejected.
    */
   public CompletionStage<Done> stop() {
-    return hosting.stop();
+    return placement.stop();
   }
 }

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Manages the {@linkplain FinalHook hooks} that one node calls: those for its own events, and those
- * that it has taken over from retired replicas. Thread-safe and non-blocking.
+ * that it has taken over from retired replicas. Thread-safe and non-blocking. A call that needs a
+ * closed partition fails with {@link PartitionUnavailableException}.
  */
 public interface FinalHooks {
   /**

@@ -8,23 +8,33 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
-/** Presents a node's {@link HookControl} in the types of the public API. */
+/** Presents the {@link HookControl} of each partition in the types of the public API. */
 final class NodeHooks implements FinalHooks {
-  private final HookControl control;
+  private final EntityPlacement placement;
 
-  NodeHooks(HookControl control) {
-    this.control = control;
+  NodeHooks(EntityPlacement placement) {
+    this.placement = placement;
+  }
+
+  private Stream<HookControl> all() {
+    return placement.covering("").stream().map(entities -> new HookControl(entities.hosting()));
+  }
+
+  private HookControl control(EntityKey entity) {
+    return new HookControl(placement.of(entity.id()).hosting());
   }
 
   @Override
   public long waiting() {
-    return control.waiting();
+    return all().mapToLong(HookControl::waiting).sum();
   }
 
   @Override
   public List<Failure> failures() {
-    return control.failing().stream()
+    return all()
+        .flatMap(control -> control.failing().stream())
         .map(NodeHooks::failure)
         .sorted(Comparator.comparing(Failure::entity))
         .toList();
@@ -42,17 +52,17 @@ final class NodeHooks implements FinalHooks {
 
   @Override
   public boolean retry(EntityKey entity) {
-    return control.retry(key(entity));
+    return control(entity).retry(key(entity));
   }
 
   @Override
   public CompletionStage<Long> skip(EntityKey entity) {
-    return control.skip(key(entity));
+    return EntityPlacement.staged(() -> control(entity).skip(key(entity)));
   }
 
   @Override
   public CompletionStage<Long> skipAll(EntityKey entity) {
-    return control.skipAll(key(entity));
+    return EntityPlacement.staged(() -> control(entity).skipAll(key(entity)));
   }
 
   private static String key(EntityKey entity) {

@@ -8,6 +8,7 @@ import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
@@ -21,6 +22,9 @@ import dev.converge.pekko.WriteLevel;
 import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.pekko.entity.Stretch.Place;
 import dev.converge.pekko.entity.Stretch.Wanted;
+import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.partition.PartitionReplicas;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.trace.WriteTraces;
 import dev.converge.pekko.wire.EventRecord;
@@ -45,13 +49,16 @@ import org.jspecify.annotations.Nullable;
 /** Asks the local replica of an entity, and waits for what a level asks for. */
 public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
   private final EntityRuntime hosting;
+  private final PartitionId partition;
   private final EntityType<C, E, S> type;
   private final String key;
   private final String id;
 
   /** Creates a reference to the entity of an id. */
-  public LocalRef(EntityRuntime hosting, EntityType<C, E, S> type, String id) {
+  public LocalRef(
+      EntityRuntime hosting, PartitionId partition, EntityType<C, E, S> type, String id) {
     this.hosting = hosting;
+    this.partition = partition;
     this.type = type;
     this.key = type.key(id);
     this.id = id;
@@ -127,10 +134,14 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
       BiFunction<LiveEntity.Request, CompletableFuture<EntityAnswer<Object>>, EntityMsg.Write>
           message) {
     Deadline deadline = new Deadline(options.limit());
-    if (options.seen() != null && isGivenUp(options.seen())) {
+    SessionToken token = options.seen();
+    VersionVector sent =
+        token == null ? null : PartitionReplicas.withoutOthers(partition, token.positions());
+    if (sent != null && hosting.parts().replicas().isGivenUp(sent)) {
       return CompletableFuture.failedFuture(new HistoryGivenUpException());
     }
-    VersionVector seen = options.seen() == null ? null : reachable(options.seen());
+    // The part of the client's token that some node can still have.
+    VersionVector seen = sent == null ? null : hosting.parts().replicas().reachable(sent);
     CompletionStage<EntityAnswer<S>> written =
         (seen == null
                 ? write(options, null, span, deadline, message)
@@ -278,39 +289,15 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
             });
   }
 
-  private boolean isGivenUp(SessionToken seen) {
-    return hosting.parts().replicas().isGivenUp(seen.positions());
-  }
-
-  /** Returns the part of a client's token that some node can still have. */
-  private VersionVector reachable(SessionToken seen) {
-    return hosting.parts().replicas().reachable(seen.positions());
-  }
-
-  /** Completes once these rows are here and handed to the entities. */
   private CompletionStage<Void> here(VersionVector rows, String what, Deadline deadline) {
-    return hosting
-        .handedOut()
-        .await(rows, deadline.left())
-        .exceptionally(
-            error -> {
-              throw new EntityUnavailableException(
-                  what
-                      + " was not replicated to this node within "
-                      + deadline.limit.toMillis()
-                      + " ms; retry, or use a node that has it",
-                  error);
-            });
+    return SessionWait.here(hosting, rows, what, deadline.left(), deadline.limit);
   }
 
   @Override
   public CompletionStage<EntityAnswer<S>> get(ReadLevel level, @Nullable Duration limit) {
     Deadline deadline = new Deadline(limit);
     if (level instanceof ReadLevel.Session session) {
-      if (isGivenUp(session.token())) {
-        return CompletableFuture.failedFuture(new HistoryGivenUpException());
-      }
-      return here(reachable(session.token()), "the history that the session has seen", deadline)
+      return SessionWait.reach(hosting, partition, session.token(), deadline.limit)
           .thenCompose(here -> look(LiveEntity::answer, deadline))
           .thenApply(this::typed);
     }
@@ -455,12 +442,16 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
       EntityMsg.Work work, CompletableFuture<A> answer, Deadline deadline) {
     hosting.give(key, work);
     hosting.backlog().add(1);
+    boolean isRead = work instanceof EntityMsg.Look<?>;
     return (CompletionStage<B>)
         answer
             .orTimeout(deadline.left().toMillis(), TimeUnit.MILLISECONDS)
             .handle(
                 (value, error) -> {
                   hosting.backlog().finish(1);
+                  if (isRead && error == null) {
+                    requireConfirmed(hosting.log());
+                  }
                   return known(value, error, "the entity did not respond", deadline);
                 });
   }
@@ -473,10 +464,32 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
           what + " within " + deadline.limit.toMillis() + " ms", cause);
     }
     if (cause != null) {
-      throw cause instanceof RuntimeException e
+      throw withNodeName(cause, partition, key) instanceof RuntimeException e
           ? e
           : new EntityUnavailableException(String.valueOf(cause), cause);
     }
     return Objects.requireNonNull(value, "response");
+  }
+
+  /**
+   * Refuses a read that may be stale because another process may have taken over the journal. A
+   * write needs no such check: its commit verifies the owner.
+   */
+  public static void requireConfirmed(ReplicaLog log) {
+    if (!log.isConfirmed()) {
+      throw new EntityUnavailableException(
+          "this node cannot confirm that it still owns its journal; retry, or use another node",
+          null);
+    }
+  }
+
+  /** Makes the error of an erased entity name the node that erased it, instead of its replica. */
+  static Throwable withNodeName(Throwable error, PartitionId partition, String key) {
+    Erasure erasure =
+        error instanceof EntityErasedException erased ? erased.erasure().orElse(null) : null;
+    return erasure == null || partition.isWhole()
+        ? error
+        : new EntityErasedException(
+            EntityRuntime.shown(key), erasure, partition.nodeName(erasure.dot().replica().name()));
   }
 }

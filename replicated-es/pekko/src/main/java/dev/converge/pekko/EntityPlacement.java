@@ -1,0 +1,62 @@
+package dev.converge.pekko;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.threads.Backlog;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+
+/**
+ * The partitions behind an {@link Entities}: one fixed partition, or those of a node. The methods
+ * without a comment are described there. Thread-safe.
+ */
+interface EntityPlacement {
+  /**
+   * Returns the partition of an entity.
+   *
+   * @throws PartitionUnavailableException if it is not open
+   */
+  PartitionEntities of(String id);
+
+  /**
+   * Returns the partitions that can hold ids with this prefix.
+   *
+   * @throws PartitionUnavailableException if one of them is not open
+   */
+  List<PartitionEntities> covering(String prefix);
+
+  /** Returns the partitions that are open now. */
+  List<PartitionEntities> open();
+
+  <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id);
+
+  ReplicaId self();
+
+  NodeClock clock();
+
+  ReplicaNames names();
+
+  FinalFeed feed();
+
+  Backlog backlog();
+
+  void declareSettings(String type, String settings);
+
+  void reload();
+
+  CompletionStage<Optional<String>> compareNext();
+
+  CompletionStage<Done> stop();
+
+  /** Starts an asynchronous call, and reports a closed partition through its stage. */
+  static <T> CompletionStage<T> staged(Supplier<CompletionStage<T>> call) {
+    try {
+      return call.get();
+    } catch (PartitionUnavailableException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+}

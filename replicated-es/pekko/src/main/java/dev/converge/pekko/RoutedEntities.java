@@ -1,0 +1,209 @@
+package dev.converge.pekko;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.entity.EntityRoute;
+import dev.converge.pekko.entity.RoutedRef;
+import dev.converge.pekko.threads.Backlog;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entities of all partitions of a node. It looks a partition up for each call, and keeps what
+ * must outlast a partition's reopening. Thread-safe.
+ */
+final class RoutedEntities implements EntityPlacement {
+  /** How long subscriptions wait for a closed partition before they fail. */
+  static final Duration REOPENING_LIMIT = Duration.ofSeconds(30);
+
+  private final Partitions partitions;
+  private final List<EntityRoute> routes = new ArrayList<>();
+  private final ReplicaNames names;
+  private final FinalFeed feed;
+  private final Backlog backlog = new Backlog();
+
+  /** The partition that {@link #compareNext} is in. */
+  private final AtomicInteger comparing = new AtomicInteger();
+
+  // Guarded by this. A partition is attached before Partitions.find returns it.
+  private final Set<PartitionEntities> attached = new HashSet<>();
+  private final Map<String, String> declared = new HashMap<>();
+  private boolean isStopped;
+
+  private volatile @Nullable Common common;
+
+  /** What all partitions of a node have in common, taken from the first one that opens. */
+  private record Common(ReplicaId self, NodeClock clock) {}
+
+  private RoutedEntities(Partitions partitions, Duration reopeningLimit) {
+    this.partitions = partitions;
+    this.names = new ReplicaNames(List.of(), partitions.layout().count());
+    this.feed = FinalFeed.across(partitions);
+    for (int i = 0; i < partitions.layout().count(); i++) {
+      int number = i;
+      routes.add(
+          new EntityRoute(
+              partitions.layout().id(number),
+              () -> own(partitions.get(number)).hosting(),
+              reopeningLimit));
+    }
+  }
+
+  static RoutedEntities over(Partitions partitions, Duration reopeningLimit) {
+    RoutedEntities entities = new RoutedEntities(partitions, reopeningLimit);
+    partitions.onOpen(entities::opened);
+    return entities;
+  }
+
+  private static PartitionEntities own(Partition partition) {
+    return partition.entities().own();
+  }
+
+  private void opened(Partition partition) {
+    PartitionEntities entities = own(partition);
+    EntityRoute route = routes.get(partition.id().number());
+    entities.names().shareWith(names);
+    attach(entities);
+    route.opened(entities.hosting());
+    partition.onClose(
+        () -> {
+          entities.closing();
+          route.closed(entities.hosting());
+          detach(entities);
+        });
+  }
+
+  private synchronized void attach(PartitionEntities entities) {
+    if (common == null) {
+      common =
+          new Common(ReplicaId.of(entities.node()), new NodeClock(entities.clock().wallMillis()));
+    }
+    attached.add(entities);
+    backlog.include(entities.backlog());
+    declared.forEach(entities::declareSettings);
+    if (isStopped) {
+      entities.stop();
+    }
+  }
+
+  private synchronized void detach(PartitionEntities entities) {
+    attached.remove(entities);
+    backlog.exclude(entities.backlog());
+  }
+
+  private Common common() {
+    Common known = common;
+    if (known == null) {
+      throw new PartitionUnavailableException(0, partitions.closedBecause(0));
+    }
+    return known;
+  }
+
+  @Override
+  public PartitionEntities of(String id) {
+    return own(partitions.of(id));
+  }
+
+  @Override
+  public List<PartitionEntities> covering(String prefix) {
+    return partitions.covering(prefix).stream().map(RoutedEntities::own).toList();
+  }
+
+  @Override
+  public List<PartitionEntities> open() {
+    return partitions.open().stream().map(RoutedEntities::own).toList();
+  }
+
+  @Override
+  public <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id) {
+    return new RoutedRef<>(routes.get(partitions.layout().partitionOf(id)), type, id);
+  }
+
+  @Override
+  public ReplicaId self() {
+    return common().self();
+  }
+
+  @Override
+  public NodeClock clock() {
+    NodeClock clock = common().clock();
+    open().forEach(entities -> clock.observe(entities.clock().now()));
+    return clock;
+  }
+
+  @Override
+  public ReplicaNames names() {
+    return names;
+  }
+
+  @Override
+  public FinalFeed feed() {
+    return feed;
+  }
+
+  @Override
+  public Backlog backlog() {
+    return backlog;
+  }
+
+  @Override
+  public synchronized void declareSettings(String type, String settings) {
+    declared.put(type, settings);
+    attached.forEach(entities -> entities.declareSettings(type, settings));
+  }
+
+  @Override
+  public synchronized void reload() {
+    attached.forEach(PartitionEntities::reload);
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> compareNext() {
+    int number = comparing.get();
+    int next = (number + 1) % routes.size();
+    Optional<Partition> partition = partitions.find(number);
+    if (partition.isEmpty()) {
+      // Move on, so that a closed partition does not stop the comparison of the others.
+      comparing.compareAndSet(number, next);
+      return CompletableFuture.failedFuture(
+          new PartitionUnavailableException(number, partitions.closedBecause(number)));
+    }
+    return own(partition.get())
+        .compareNext()
+        .thenCompose(
+            key -> {
+              if (key.isEmpty()) {
+                comparing.compareAndSet(number, next);
+                if (next != 0) {
+                  return compareNext();
+                }
+              }
+              return CompletableFuture.completedFuture(key);
+            });
+  }
+
+  @Override
+  public CompletionStage<Done> stop() {
+    List<PartitionEntities> running;
+    synchronized (this) {
+      isStopped = true;
+      running = List.copyOf(attached);
+    }
+    routes.forEach(EntityRoute::stop);
+    return CompletableFuture.allOf(
+            running.stream()
+                .map(entities -> entities.stop().toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(stopped -> Done.getInstance());
+  }
+}

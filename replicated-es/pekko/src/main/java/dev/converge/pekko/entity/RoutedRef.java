@@ -1,0 +1,106 @@
+package dev.converge.pekko.entity;
+
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.fold.Folded;
+import dev.converge.engine.fold.HistoryPage;
+import dev.converge.pekko.Choice;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.OpenConflict;
+import dev.converge.pekko.ReadLevel;
+import dev.converge.pekko.RunOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** A reference that finds the entity's partition for each call, and so outlasts its reopening. */
+public final class RoutedRef<C, E, S> implements EntityRef<C, E, S> {
+  private final EntityRoute route;
+  private final EntityType<C, E, S> type;
+  private final String id;
+
+  /** Creates a reference to an entity of the route's partition. */
+  public RoutedRef(EntityRoute route, EntityType<C, E, S> type, String id) {
+    this.route = route;
+    this.type = type;
+    this.id = id;
+  }
+
+  private <A> CompletionStage<A> call(Function<EntityRef<C, E, S>, CompletionStage<A>> request) {
+    EntityRef<C, E, S> ref;
+    try {
+      ref = route.ref(type, id);
+    } catch (EntityUnavailableException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    return request.apply(ref);
+  }
+
+  @Override
+  public String id() {
+    return id;
+  }
+
+  @Override
+  public CompletionStage<EntityAnswer<S>> run(C command, RunOptions options) {
+    return call(ref -> ref.run(command, options));
+  }
+
+  @Override
+  public CompletionStage<EntityAnswer<S>> runIf(
+      Predicate<EntityAnswer<S>> condition, C command, RunOptions options) {
+    return call(ref -> ref.runIf(condition, command, options));
+  }
+
+  @Override
+  public CompletionStage<EntityAnswer<S>> get(ReadLevel level, @Nullable Duration limit) {
+    return call(ref -> ref.get(level, limit));
+  }
+
+  @Override
+  public CompletionStage<HistoryPage<E>> history(int from, int limit) {
+    return call(ref -> ref.history(from, limit));
+  }
+
+  @Override
+  public CompletionStage<HistoryPage<E>> history(int from, int limit, long maxBytes) {
+    return call(ref -> ref.history(from, limit, maxBytes));
+  }
+
+  @Override
+  public CompletionStage<Optional<Folded<E>>> awaitFinal(Dot event, Duration limit) {
+    return call(ref -> ref.awaitFinal(event, limit));
+  }
+
+  @Override
+  public CompletionStage<EntityAnswer<S>> awaitFinal(VersionVector version, Duration limit) {
+    return call(ref -> ref.awaitFinal(version, limit));
+  }
+
+  @Override
+  public Flow.Publisher<EntityAnswer<S>> changes() {
+    return subscriber ->
+        route.subscribe(type, id, Objects.requireNonNull(subscriber, "subscriber"));
+  }
+
+  @Override
+  public CompletionStage<List<OpenConflict<E>>> conflicts() {
+    return call(EntityRef::conflicts);
+  }
+
+  @Override
+  public CompletionStage<EntityAnswer<S>> decide(
+      Dot conflict, Choice<C> choice, RunOptions options) {
+    return call(ref -> ref.decide(conflict, choice, options));
+  }
+}

@@ -1,0 +1,58 @@
+package dev.converge.pekko.partition;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Relates replica names to the partitions of a layout; see {@link PartitionId#replicaName}. */
+public final class PartitionReplicas {
+  private static final int NONE = -1;
+
+  private PartitionReplicas() {}
+
+  /** Returns the node of a replica of any of {@code count} partitions; other names unchanged. */
+  public static String nodeName(String replicaName, int count) {
+    return numberOf(replicaName, count) == NONE
+        ? replicaName
+        : replicaName.substring(0, replicaName.lastIndexOf('.'));
+  }
+
+  /**
+   * Removes the positions in the logs of the layout's other partitions. Unlike {@link
+   * PartitionId#own}, this keeps the entries that belong to no partition: they come from another
+   * cluster, and a session that has seen them must not be served as if it had seen nothing.
+   */
+  public static VersionVector withoutOthers(PartitionId partition, VersionVector positions) {
+    if (partition.isWhole()) {
+      return positions;
+    }
+    Map<ReplicaId, Long> entries = new TreeMap<>(positions.entries());
+    entries
+        .keySet()
+        .removeIf(
+            replica -> {
+              int number = numberOf(replica.name(), partition.count());
+              return number != NONE && number != partition.number();
+            });
+    return VersionVector.of(entries);
+  }
+
+  private static int numberOf(String replicaName, int count) {
+    int dot = replicaName.lastIndexOf('.');
+    int digits = replicaName.length() - dot - 1;
+    if (count == 1 || dot < 1 || digits < 1 || digits > 2) {
+      return NONE;
+    }
+    int number = 0;
+    for (int i = dot + 1; i < replicaName.length(); i++) {
+      char digit = replicaName.charAt(i);
+      if (digit < '0' || digit > '9') {
+        return NONE;
+      }
+      number = number * 10 + (digit - '0');
+    }
+    boolean hasLeadingZero = digits == 2 && number < 10;
+    return number < count && !hasLeadingZero ? number : NONE;
+  }
+}
