@@ -85,12 +85,12 @@ public final class Answers {
     return answer.addHeader(RawHeader.create(SESSION_HEADER, all.text()));
   }
 
-  /** Renders an erasure, which is all that is shown of an erased entity. */
-  public static ObjectNode erased(Erasure erasure) {
+  /** Renders an erasure that {@code node} accepted, which is all that is shown of the entity. */
+  public static ObjectNode erased(Erasure erasure, String node) {
     return Json.object()
         .put("time", erasure.time().toString())
         .put("at", Instant.ofEpochMilli(erasure.time().millis()).toString())
-        .put("by", erasure.dot().replica().name())
+        .put("by", node)
         .put("reason", erasure.reason());
   }
 

@@ -65,9 +65,14 @@ public final class ConflictRoutes {
    * scopes, are left out.
    */
   private CompletionStage<HttpResponse> list(Call call) {
-    call.onlyQuery("after", "limit");
+    call.onlyQuery("after", "limit", "read", "consistency", "timeout");
     int limit = call.number("limit", 100, 1, MAX_PAGE);
     EntityKey after = EntityKey.of(call.query("after", ""));
+    return EntityLevels.awaitList(call, entities, List.of(""))
+        .thenCompose(here -> page(call, after, limit));
+  }
+
+  private CompletionStage<HttpResponse> page(Call call, EntityKey after, int limit) {
     List<EntityKey> page =
         entities.conflicted().stream()
             .filter(key -> key.compareTo(after) > 0)

@@ -6,18 +6,18 @@ import dev.converge.node.http.RouteGroup;
 import dev.converge.node.http.Router;
 import dev.converge.node.sync.Conflicts;
 import dev.converge.pekko.Entities;
-import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.Partitions;
 import java.util.Optional;
 
 /** The routes of entities, their conflicts, hooks, feed and types. */
 public final class EntityApi implements RouteGroup {
   private final Entities entities;
-  private final ReplicaLog log;
+  private final Partitions partitions;
 
-  /** Serves {@code entities}, and exports their histories from {@code log}. */
-  public EntityApi(Entities entities, ReplicaLog log) {
+  /** Serves {@code entities}, and exports their histories from the journals of their partitions. */
+  public EntityApi(Entities entities, Partitions partitions) {
     this.entities = entities;
-    this.log = log;
+    this.partitions = partitions;
   }
 
   /** Returns conflicts and decisions in the form of this API, for devices. */
@@ -29,7 +29,8 @@ public final class EntityApi implements RouteGroup {
   public void addTo(Router router, RouteContext context) {
     EntityHost host = EntityHost.of(entities);
     HostedTypes types = context.types();
-    HistoryExport export = new HistoryExport(log::entityRows, context.blocking());
+    HistoryExport export =
+        new HistoryExport(id -> partitions.of(id).database()::entityRows, context.blocking());
     new EntityRoutes(host, types, Optional.of(export), context.blocking()).addTo(router);
     new ConflictRoutes(host, types).addTo(router);
     new HookRoutes(entities.hooks(), entities.names()).addTo(router);

@@ -8,10 +8,13 @@ import dev.converge.pekko.Erasure;
 import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.threads.Backlog;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** The routes' view of a node's entities: in a node, {@link Entities}. */
 public interface EntityHost {
@@ -19,6 +22,9 @@ public interface EntityHost {
 
   /** Blocks on the database. */
   List<String> ids(EntityType<?, ?, ?> type, String prefix, String after, int limit);
+
+  /** See {@link Entities#awaitSession}. */
+  CompletionStage<Void> awaitSession(SessionToken token, String prefix, @Nullable Duration limit);
 
   ReplicaNames names();
 
@@ -50,6 +56,12 @@ public interface EntityHost {
       }
 
       @Override
+      public CompletionStage<Void> awaitSession(
+          SessionToken token, String prefix, @Nullable Duration limit) {
+        return entities.awaitSession(token, prefix, limit);
+      }
+
+      @Override
       public Backlog backlog() {
         return entities.backlog();
       }
@@ -67,7 +79,7 @@ public interface EntityHost {
       @Override
       public CompletionStage<RepairReport> repair(
           EntityType<?, ?, ?> type, String id, Optional<String> from) {
-        return entities.repair(type, id, from.orElse(entities.self().name()));
+        return from.isPresent() ? entities.repair(type, id, from.get()) : entities.repair(type, id);
       }
 
       @Override

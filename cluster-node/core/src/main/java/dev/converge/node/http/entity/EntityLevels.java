@@ -17,7 +17,11 @@ import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.WriteLevel;
 import dev.converge.pekko.entity.CallerKeys;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,21 +90,10 @@ final class EntityLevels {
     if (wanted.isEmpty() && level.equals("session")) {
       return session(call).map(ReadLevel::session).orElseGet(ReadLevel::local);
     }
-    String name = ReadParameter.name(call);
     return switch (level) {
       case "local" -> ReadLevel.local();
       case "majority" -> ReadLevel.majority();
-      case "session" ->
-          ReadLevel.session(
-              session(call)
-                  .orElseThrow(
-                      () ->
-                          Problem.badRequest(
-                              "'"
-                                  + name
-                                  + "=session' requires the request header '"
-                                  + Answers.CONTEXT_HEADER
-                                  + "' with the value from an earlier response")));
+      case "session" -> ReadLevel.session(requiredSession(call));
       default ->
           throw Problem.badParameter(
               "consistency",
@@ -108,6 +101,40 @@ final class EntityLevels {
                   + level
                   + "'");
     };
+  }
+
+  /**
+   * Completes once a list of the ids with these prefixes can be read at the request's level, which
+   * is {@code local} unless the request asks for {@code session}.
+   */
+  static CompletionStage<Void> awaitList(Call call, EntityHost entities, List<String> prefixes) {
+    String level = ReadParameter.of(call).orElse("local");
+    if (!level.equals("local") && !level.equals("session")) {
+      throw Problem.badParameter(
+          "consistency",
+          "query parameter 'consistency' must be local or session for a list, not '" + level + "'");
+    }
+    Duration limit = limit(call);
+    List<CompletableFuture<Void>> waits = new ArrayList<>();
+    if (level.equals("session")) {
+      SessionToken token = requiredSession(call);
+      for (String prefix : prefixes) {
+        waits.add(entities.awaitSession(token, prefix, limit).toCompletableFuture());
+      }
+    }
+    return CompletableFuture.allOf(waits.toArray(new CompletableFuture<?>[0]));
+  }
+
+  private static SessionToken requiredSession(Call call) {
+    return session(call)
+        .orElseThrow(
+            () ->
+                Problem.badRequest(
+                    "'"
+                        + ReadParameter.name(call)
+                        + "=session' requires the request header '"
+                        + Answers.CONTEXT_HEADER
+                        + "' with the value from an earlier response"));
   }
 
   static @Nullable Duration limit(Call call) {

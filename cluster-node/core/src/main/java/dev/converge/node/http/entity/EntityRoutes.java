@@ -13,7 +13,6 @@ import dev.converge.node.http.Router;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
-import dev.converge.node.security.access.Scopes;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.Erasure;
 import dev.converge.pekko.ReadLevel;
@@ -191,7 +190,8 @@ public final class EntityRoutes {
         .thenApply(
             erasure -> {
               ObjectNode node = Json.object().put("id", id).put("type", type.type().name());
-              node.set("erased", Answers.erased(erasure));
+              String by = entities.names().nodeOf(erasure.dot().replica());
+              node.set("erased", Answers.erased(erasure, by));
               return Answers.json(node);
             })
         .exceptionally(
@@ -215,24 +215,26 @@ public final class EntityRoutes {
   }
 
   private CompletionStage<HttpResponse> ids(Call call, HostedType<?, ?, ?> type) {
-    call.onlyQuery("prefix", "after", "limit");
+    call.onlyQuery("prefix", "after", "limit", "read", "consistency", "timeout");
     int limit = call.number("limit", 1_000, 1, MAX_PAGE);
-    return CompletableFuture.supplyAsync(
-        () -> {
-          List<String> ids = new ArrayList<>();
-          Scopes scopes = call.who().scopes();
-          for (String part : scopes.idsWithin(type.type().name(), call.query("prefix", ""))) {
-            if (ids.size() < limit) {
-              ids.addAll(
-                  entities.ids(type.type(), part, call.query("after", ""), limit - ids.size()));
-            }
-          }
-          ObjectNode node = Json.object();
-          node.set("ids", Json.tree(ids));
-          node.put("next", ids.size() < limit ? null : ids.get(limit - 1));
-          return Answers.json(node);
-        },
-        blocking);
+    List<String> prefixes =
+        call.who().scopes().idsWithin(type.type().name(), call.query("prefix", ""));
+    return EntityLevels.awaitList(call, entities, prefixes)
+        .thenApplyAsync(here -> page(type, prefixes, call.query("after", ""), limit), blocking);
+  }
+
+  private HttpResponse page(
+      HostedType<?, ?, ?> type, List<String> prefixes, String after, int limit) {
+    List<String> ids = new ArrayList<>();
+    for (String prefix : prefixes) {
+      if (ids.size() < limit) {
+        ids.addAll(entities.ids(type.type(), prefix, after, limit - ids.size()));
+      }
+    }
+    ObjectNode node = Json.object();
+    node.set("ids", Json.tree(ids));
+    node.put("next", ids.size() < limit ? null : ids.get(limit - 1));
+    return Answers.json(node);
   }
 
   private <C, E, S> EntityRef<C, E, S> ref(HostedType<C, E, S> type, String id) {

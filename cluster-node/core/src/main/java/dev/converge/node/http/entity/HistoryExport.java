@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -29,11 +30,17 @@ final class HistoryExport {
     List<LogRow> entityRows(String key, long afterPosition, int maxRows);
   }
 
-  private final Rows rows;
+  private final Function<String, Rows> rowsById;
   private final Executor blocking;
 
-  HistoryExport(Rows rows, Executor blocking) {
-    this.rows = rows;
+  /**
+   * Creates the export.
+   *
+   * @param rowsById returns the journal of an entity. An export keeps to one journal, because
+   *     positions do not carry over to a partition that reopens with a new database
+   */
+  HistoryExport(Function<String, Rows> rowsById, Executor blocking) {
+    this.rowsById = rowsById;
     this.blocking = blocking;
   }
 
@@ -51,32 +58,33 @@ final class HistoryExport {
    * one ends the stream.
    */
   CompletionStage<HttpResponse> of(String type, String id, String key) {
-    return page(key, 0)
+    Rows rows = rowsById.apply(id);
+    return page(rows, key, 0)
         .thenApply(
             first -> {
               Source<ByteString, NotUsed> lines =
                   Source.single(ByteString.fromArray(HistoryFile.firstLine(type, id)))
                       .concat(
                           Source.unfoldAsync(
-                              new Sent(0, 0, false), sent -> next(key, sent, first)));
+                              new Sent(0, 0, false), sent -> next(rows, key, sent, first)));
               return HttpResponse.create()
                   .withEntity(HttpEntities.createChunked(Answers.NDJSON, lines));
             });
   }
 
-  private CompletionStage<List<LogRow>> page(String key, long after) {
+  private CompletionStage<List<LogRow>> page(Rows rows, String key, long after) {
     return CompletableFuture.supplyAsync(() -> rows.entityRows(key, after, PAGE), blocking);
   }
 
   private CompletionStage<Optional<Pair<Sent, ByteString>>> next(
-      String key, Sent sent, List<LogRow> first) {
+      Rows rows, String key, Sent sent, List<LogRow> first) {
     if (sent.isOver()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     CompletionStage<List<LogRow>> page =
         sent.position() == 0
             ? CompletableFuture.completedFuture(first)
-            : page(key, sent.position());
+            : page(rows, key, sent.position());
     return page.thenApply(them -> Optional.of(lines(sent, them)));
   }
 

@@ -68,7 +68,7 @@ class EntityRoutesTest {
     new EntityRoutes(
             entities,
             new HostedTypes(List.of(new CounterType())),
-            Optional.of(new HistoryExport(this::rows, Runnable::run)),
+            Optional.of(new HistoryExport(id -> this::rows, Runnable::run)),
             Runnable::run)
         .addTo(router);
   }
@@ -364,6 +364,24 @@ class EntityRoutesTest {
         .isEqualTo("{\"ids\":[\"a\",\"b\"],\"next\":\"b\"}");
     assertThat(requests.call("GET", "/v1/entities/counter", "").text()).endsWith("\"next\":null}");
     assertThat(entities.asked).containsExactly("ids counter p q 2", "ids counter   1000");
+  }
+
+  @Test
+  void aListWaitsForTheSessionOnlyAtTheSessionLevel() throws Exception {
+    String list = "/v1/entities/counter?prefix=p&limit=2";
+    assertThat(requests.call("GET", list, "", "Converge-Context", CONTEXT).status()).isEqualTo(200);
+    assertThat(entities.asked).containsExactly("ids counter p  2");
+
+    entities.asked.clear();
+    String session = list + "&read=session&timeout=2s";
+    assertThat(requests.call("GET", session, "", "Converge-Context", CONTEXT).status())
+        .isEqualTo(200);
+    assertThat(entities.asked)
+        .containsExactly("await " + FakeEntities.TOKEN + " p", "ids counter p  2");
+    assertThat(entities.lastLimit).isEqualTo(Duration.ofSeconds(2));
+
+    assertThat(requests.call("GET", session, "").status()).as("without a token").isEqualTo(400);
+    assertThat(requests.call("GET", list + "&read=majority", "").status()).isEqualTo(400);
   }
 
   @Test

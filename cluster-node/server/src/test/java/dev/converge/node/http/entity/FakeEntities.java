@@ -75,6 +75,13 @@ public final class FakeEntities implements EntityHost {
   }
 
   @Override
+  public CompletionStage<Void> awaitSession(
+      SessionToken token, String prefix, @Nullable Duration limit) {
+    lastLimit = limit;
+    return answer("await " + token + " " + prefix, token).thenRun(() -> {});
+  }
+
+  @Override
   public List<EntityKey> conflicted() {
     return conflicted;
   }
