@@ -15,6 +15,7 @@ import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.pekko.partition.PartitionLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -273,6 +274,8 @@ public final class ConfigLoader {
     Map<String, DocumentTypeConfig> documents = documents(converge.section("documents"));
     EntitiesConfig entities = StorageKeys.entities(converge.section("entities"));
     DatabaseConfig database = StorageKeys.database(converge.section("database"));
+    Section partitions = converge.section("partitions");
+    PartitionLayout layout = PartitionSettings.read(partitions);
     Section store = converge.section("store");
     boolean isStoreDurable = store.flag("durability");
     List<Expiry> storeExpiry = StorageKeys.expiry(store);
@@ -315,7 +318,9 @@ public final class ConfigLoader {
             .drainTime(drainTime)
             .tracing(tracing);
     tls.ifPresent(config::tls);
-    return new LoadedConfig(config.build(), stopTimeout.plus(drainTime), raw);
+    NodeConfig built = config.build();
+    PartitionSettings.conflict(layout, built).ifPresent(what -> partitions.problem("count", what));
+    return new LoadedConfig(built, stopTimeout.plus(drainTime), raw);
   }
 
   private static String name(Section section) {

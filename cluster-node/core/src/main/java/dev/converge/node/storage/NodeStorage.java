@@ -12,10 +12,13 @@ import dev.converge.pekko.Replication;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.DatabaseFile;
 import dev.converge.pekko.journal.Dialect;
+import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.UnfinishedRestore;
 import dev.converge.pekko.membership.BootId;
 import dev.converge.pekko.membership.ReplicasSettings;
+import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.peer.LinkSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +31,10 @@ import org.jspecify.annotations.Nullable;
 /** A translation of the node's configuration into database and replication settings. */
 @SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public final class NodeStorage {
+  /** The subdirectory that has a directory for each partition. */
+  static final String PARTITIONS = "partitions";
+
+  private static final String ROOT = "partitioned";
   private static final String OFFLINE_HORIZON = "converge.entities.offline-horizon";
   private static final long CHECKPOINT_EVENTS = 1_000;
   private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(10);
@@ -35,12 +42,13 @@ public final class NodeStorage {
   private NodeStorage() {}
 
   /**
-   * Opens the journal.
+   * Opens a partition's journal. Call {@link StoredLayout#require} first.
    *
    * @throws JournalException if that is not possible, or a backup was put there in part only
    */
-  public static ReplicaHome open(NodeConfig config, LongSupplier incarnations) {
-    ReplicaHome home = openUnfinished(config, incarnations);
+  public static ReplicaHome open(
+      NodeConfig config, PartitionId partition, LongSupplier incarnations, JournalGroup group) {
+    ReplicaHome home = openUnfinished(config, partition, incarnations, group);
     try {
       if (UnfinishedRestore.isIn(home.database())) {
         throw new JournalException(
@@ -54,19 +62,45 @@ public final class NodeStorage {
     }
   }
 
-  /** Opens the node's databases even if they hold a partly restored backup. */
-  static ReplicaHome openUnfinished(NodeConfig config, LongSupplier incarnations) {
+  /** Opens a partition's databases even if they hold a partly restored backup. */
+  static ReplicaHome openUnfinished(
+      NodeConfig config, PartitionId partition, LongSupplier incarnations, JournalGroup group) {
+    if (!partition.isWhole()) {
+      LayoutLocation.of(config).requirePresent(partition);
+    }
+    String name = partition.replicaName(config.name());
     return isAtServer(config)
-        ? ReplicaHome.at(server(config), config.name(), incarnations)
+        ? ReplicaHome.at(server(config).ofPartition(partition), name, incarnations, group)
         : ReplicaHome.open(
-            config.dataDir(), dialect(config), config.name(), isFlushed(config), incarnations);
+            localDir(config, partition),
+            dialect(config),
+            name,
+            isFlushed(config),
+            incarnations,
+            group);
   }
 
-  private static boolean isAtServer(NodeConfig config) {
+  /**
+   * Opens the root journal of a node with several partitions, which has the events of the
+   * application's own persistent actors. It is where a single partition's journal would be, but
+   * under another name, so a release without partitions refuses it instead of starting empty.
+   *
+   * @throws JournalException if that is not possible
+   */
+  public static JournalDatabase openRoot(NodeConfig config) {
+    DatabaseAddress address =
+        isAtServer(config)
+            ? server(config)
+            : new DatabaseFile(Dialect.SQLITE, config.dataDir(), "journal")
+                .address(isFlushed(config));
+    return JournalDatabase.open(address, "the root journal in " + shown(config), ROOT, () -> 1);
+  }
+
+  static boolean isAtServer(NodeConfig config) {
     return config.database().kind() == DatabaseConfig.Kind.POSTGRESQL;
   }
 
-  private static DatabaseAddress server(NodeConfig config) {
+  static DatabaseAddress server(NodeConfig config) {
     DatabaseConfig database = config.database();
     return DatabaseAddress.postgresql(database.url(), database.user(), database.password())
         .flushing(isFlushed(config));
@@ -75,6 +109,23 @@ public final class NodeStorage {
   /** Returns the folder of the database files; empty if the databases are on a server. */
   public static Optional<Path> folder(NodeConfig config) {
     return isAtServer(config) ? Optional.empty() : Optional.of(config.dataDir());
+  }
+
+  /** Returns the directory of a partition's journal; empty if the databases are on a server. */
+  public static Optional<Path> folder(NodeConfig config, PartitionId partition) {
+    return folder(config).map(root -> below(root, partition));
+  }
+
+  /** Returns the directory of a partition's local files, whatever the database. */
+  public static Path localDir(NodeConfig config, PartitionId partition) {
+    return below(config.dataDir(), partition);
+  }
+
+  /** Returns a partition's share of a directory: all of it if there is only one partition. */
+  public static Path below(Path directory, PartitionId partition) {
+    return partition.isWhole()
+        ? directory
+        : directory.resolve(PARTITIONS).resolve(Integer.toString(partition.number()));
   }
 
   /** Returns the data's location, for display. */
@@ -103,6 +154,26 @@ public final class NodeStorage {
       }
     }
     return true;
+  }
+
+  /**
+   * Returns whether a partition has no journal, or only that of an interrupted restore. Changes
+   * nothing.
+   *
+   * @throws JournalException if the database cannot be read
+   */
+  static boolean isEmpty(NodeConfig config, PartitionId partition) {
+    if (partition.isWhole()) {
+      return isEmpty(config);
+    }
+    if (!LayoutLocation.of(config).hasJournal(partition)) {
+      return true;
+    }
+    return UnfinishedRestore.isPossibleAt(
+        isAtServer(config)
+            ? server(config).ofPartition(partition)
+            : new DatabaseFile(Dialect.SQLITE, localDir(config, partition), "journal")
+                .address(isFlushed(config)));
   }
 
   /** Opens the store's database; returns null if the store is not durable. */

@@ -7,6 +7,9 @@ import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.store.StoreDatabase;
 import dev.converge.pekko.ReplicaHome;
+import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.partition.PartitionLayout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -29,7 +32,9 @@ class NodeStorageTest {
     String own = "converge.node { name = node-1, data-dir = \"" + data + "\" }\n";
     Files.writeString(file, own + String.join("\n", settings));
     NodeConfig config = ConfigLoader.load(file).node();
-    try (ReplicaHome home = NodeStorage.open(config, incarnations::incrementAndGet);
+    try (JournalGroup group = new JournalGroup(PartitionLayout.SINGLE);
+        ReplicaHome home =
+            NodeStorage.open(config, PartitionId.WHOLE, incarnations::incrementAndGet, group);
         StoreDatabase store = Objects.requireNonNull(NodeStorage.openStore(config))) {
       assertThat(store).isNotNull();
       return home.database().self();

@@ -1,0 +1,98 @@
+package dev.converge.node.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigResolveOptions;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.partition.PartitionLayout;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Reads {@code converge.partitions}.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public final class PartitionSettings {
+  private static final String PATH = "converge.partitions";
+  private static final int MAX_SEGMENTS = 16;
+  private static final String COUNTS = "must be 1, 2, 4, 8, 16, 32 or 64";
+
+  private PartitionSettings() {}
+
+  /**
+   * Returns the layout in a node's settings. As in the node's actor system, keys that they lack
+   * come from system properties and {@code application.conf}.
+   *
+   * @throws IllegalArgumentException if a value is invalid
+   */
+  public static PartitionLayout from(Config raw) {
+    Config all =
+        raw.withFallback(ConfigFactory.load().withOnlyPath(PATH))
+            .withFallback(
+                ConfigFactory.parseResources(
+                    PartitionSettings.class.getClassLoader(), ConfigLoader.REFERENCE))
+            .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+    List<Problem> problems = new ArrayList<>();
+    Section converge = new Section(all.getObject("converge"), "converge", problems, warning -> {});
+    PartitionLayout layout = read(converge.section("partitions"));
+    if (!problems.isEmpty()) {
+      throw new IllegalArgumentException(problems.get(0).toString());
+    }
+    return layout;
+  }
+
+  /**
+   * Works like {@link #from(Config)}, and checks that the node can have this layout.
+   *
+   * @throws IllegalArgumentException if a value is invalid or conflicts with another setting
+   */
+  public static PartitionLayout from(Config raw, NodeConfig node) {
+    PartitionLayout layout = from(raw);
+    Optional<String> conflict = conflict(layout, node);
+    if (conflict.isPresent()) {
+      throw new IllegalArgumentException(PATH + ".count " + conflict.get());
+    }
+    return layout;
+  }
+
+  static PartitionLayout read(Section section) {
+    int count = section.number("count", 1, PartitionLayout.MAX_COUNT, COUNTS);
+    if (Integer.bitCount(count) != 1) {
+      section.problem("count", COUNTS + ", not " + count);
+      count = 1;
+    }
+    int least = count == 1 ? 0 : 1;
+    int segments =
+        section.has("key-segments")
+            ? section.number(
+                "key-segments", least, MAX_SEGMENTS, "must be an integer from 1 to " + MAX_SEGMENTS)
+            : least;
+    section.finish();
+    return new PartitionLayout(count, segments);
+  }
+
+  /** Returns why a node cannot have this many partitions, as a statement about the count. */
+  static Optional<String> conflict(PartitionLayout layout, NodeConfig node) {
+    if (!layout.isPartitioned()) {
+      return Optional.empty();
+    }
+    if (node.database().kind() == DatabaseConfig.Kind.H2) {
+      return Optional.of(
+          "must be 1 with converge.database.kind = h2, not %d; use sqlite or postgresql"
+              .formatted(layout.count()));
+    }
+    PartitionId last = layout.id(layout.count() - 1);
+    return Stream.concat(Stream.of(node.name()), node.peers().stream().map(NodeConfig.Peer::name))
+        .map(last::replicaName)
+        .filter(replica -> !ReplicaId.isValidName(replica))
+        .findFirst()
+        .map(
+            replica ->
+                "is %d, so the replica name %s would exceed 64 characters; shorten the node's name"
+                    .formatted(layout.count(), replica));
+  }
+}

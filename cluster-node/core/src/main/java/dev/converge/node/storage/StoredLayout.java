@@ -1,0 +1,104 @@
+package dev.converge.node.storage;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.json.BadInputException;
+import dev.converge.node.json.Json;
+import dev.converge.node.lifecycle.StartupException;
+import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.partition.PartitionLayout;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * The partition layout of a node's data. With another layout, a node would look for its entities in
+ * the wrong partitions. A single partition stores none, because it holds every key.
+ */
+public final class StoredLayout {
+  private static final int VERSION = 1;
+
+  private StoredLayout() {}
+
+  /**
+   * Checks that the data has this layout, or records it if there is no data. Call it while holding
+   * the data directory's lock, before opening a partition.
+   *
+   * @throws StartupException if the data has another layout; nothing is changed then
+   * @throws JournalException if the layout cannot be read or written
+   */
+  public static void require(NodeConfig config, PartitionLayout layout) throws StartupException {
+    LayoutLocation location = LayoutLocation.of(config);
+    Optional<PartitionLayout> stored = read(location);
+    if (stored.isPresent() && !stored.get().equals(layout)) {
+      throw differs(config, layout, stored.get());
+    }
+    if (!layout.isPartitioned()) {
+      return;
+    }
+    boolean hasRoot = location.hasJournal(PartitionId.WHOLE);
+    if (stored.isEmpty()) {
+      if (IntStream.range(0, layout.count()).mapToObj(layout::id).anyMatch(location::hasJournal)) {
+        throw new StartupException(
+            "%s cannot start: it has partitions, but %s is missing; copy it from another node"
+                .formatted(config.name(), location.shown()));
+      }
+      if (hasRoot) {
+        throw differs(config, layout, PartitionLayout.SINGLE);
+      }
+      location.create(layout, encode(layout));
+    }
+    if (!hasRoot) {
+      NodeStorage.openRoot(config).close();
+    }
+  }
+
+  /**
+   * Returns the layout of partitioned data; empty for a single partition or no data. Changes
+   * nothing.
+   *
+   * @throws JournalException if the layout cannot be read
+   */
+  public static Optional<PartitionLayout> read(NodeConfig config) {
+    return read(LayoutLocation.of(config));
+  }
+
+  private static Optional<PartitionLayout> read(LayoutLocation location) {
+    return location.read().map(bytes -> decode(bytes, location));
+  }
+
+  private static StartupException differs(
+      NodeConfig config, PartitionLayout configured, PartitionLayout stored) {
+    boolean isCount = configured.count() != stored.count();
+    String key = isCount ? "count" : "key-segments";
+    int wanted = isCount ? configured.count() : configured.keySegments();
+    int found = isCount ? stored.count() : stored.keySegments();
+    return new StartupException(
+        config.name()
+            + " cannot start: converge.partitions.%s is %d, but".formatted(key, wanted)
+            + " the data in %s was written with %d.".formatted(NodeStorage.shown(config), found)
+            + " Existing data cannot be repartitioned: set it to %d, or use".formatted(found)
+            + " an empty directory or database. Nothing was changed.");
+  }
+
+  private static byte[] encode(PartitionLayout layout) {
+    return Json.write(
+        Json.object()
+            .put("version", VERSION)
+            .put("count", layout.count())
+            .put("keySegments", layout.keySegments()));
+  }
+
+  private static PartitionLayout decode(byte[] bytes, LayoutLocation location) {
+    try {
+      JsonNode json = Json.read(bytes);
+      if (json.path("version").asInt() > VERSION) {
+        throw new JournalException(
+            location.shown() + " has an unknown format version; run a newer version", null);
+      }
+      return new PartitionLayout(json.path("count").asInt(), json.path("keySegments").asInt());
+    } catch (BadInputException | IllegalArgumentException e) {
+      throw new JournalException(location.shown() + " is damaged; copy it from another node", e);
+    }
+  }
+}
