@@ -17,7 +17,7 @@ import dev.converge.node.store.StoreException;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.IncompatibleDataException;
-import dev.converge.pekko.LinkQuestions;
+import dev.converge.pekko.NodeQuestions;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.threads.Daemon;
@@ -128,7 +128,11 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    */
   static ConvergeNode start(NodeSetup setup) throws StartupException {
     ConvergeNode node = startIncarnation(setup);
-    Replicas replicas = node.wiring.replication.replicas();
+    if (node.partitions().layout().isPartitioned()) {
+      node.wiring.awaitSuccessors(SUCCESSION_LIMIT);
+      return node;
+    }
+    Replicas replicas = node.partitions().get(0).replicas();
     Optional<Boolean> succeeded = awaitSuccession(replicas);
     replicas.keepIncarnation();
     succeeded = succeeded.or(() -> awaitSuccession(replicas));
@@ -198,6 +202,10 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
     return config.name();
   }
 
+  LocalPartitions partitions() {
+    return wiring.partitions;
+  }
+
   /** Returns the replicated entities. */
   public Entities entities() {
     return wiring.entities;
@@ -248,7 +256,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    */
   public void introduce(String name, Endpoint remote) {
     wiring.connections.listen();
-    wiring.replication.replicas().introduce(name, remote.toString());
+    wiring.cluster.introduce(name, remote.toString());
   }
 
   /**
@@ -274,11 +282,10 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
       if (!ready) {
         throw new IllegalStateException(config.name() + " is stopping");
       }
-      LinkQuestions questions = new LinkQuestions(wiring.replication.link());
       ActorCluster actors =
           ActorCluster.start(
               config.name(),
-              questions,
+              new NodeQuestions(wiring.partitions),
               wiring.store::nodes,
               ActorSettings.ofProgram(config, settings),
               program,
@@ -379,7 +386,8 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    * replica is retired, or when its database turns out to be an outdated copy, for example after a
    * database failover to a lagging standby. The node then rejects writes until it is stopped and
    * started again, as a new incarnation if necessary. {@link RestartingNode} does this
-   * automatically.
+   * automatically. With several partitions the stage never completes, because the node restarts the
+   * affected partition itself.
    */
   public CompletionStage<Void> over() {
     return wiring.over;

@@ -1,12 +1,17 @@
 package dev.converge.node;
 
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.pekko.Partition;
 import dev.converge.pekko.peer.PeerStatus;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,29 +25,60 @@ final class LastRows {
   private static final Duration POLL = Duration.ofMillis(20);
 
   private final String self;
-  private final LongSupplier written;
-  private final Supplier<Set<String>> members;
-  private final Supplier<Map<String, PeerStatus>> peers;
+  private final Supplier<List<Log>> logs;
 
   /** The deadline of the wait; 0 before the wait begins. */
   private long limit;
 
   /**
-   * Tracks the rows of one node.
+   * The node's own log in one partition.
    *
-   * @param written the end of its own log
-   * @param members the names of the present set of replicas, {@code self} among them
+   * @param end its end at one moment
+   * @param members the names of the present set of replicas, this one among them
    * @param peers how its peers stand, by name
    */
-  LastRows(
-      String self,
-      LongSupplier written,
-      Supplier<Set<String>> members,
-      Supplier<Map<String, PeerStatus>> peers) {
+  record Log(long end, Supplier<Set<String>> members, Supplier<Map<String, PeerStatus>> peers) {
+    static Log of(Partition partition) {
+      return new Log(
+          partition.database().held().get(partition.database().self()),
+          () -> names(partition.replicas().set()),
+          () -> partition.link().status());
+    }
+
+    private static Set<String> names(@Nullable ReplicaSet set) {
+      return set == null
+          ? Set.of()
+          : set.members().stream().map(ReplicaId::name).collect(Collectors.toSet());
+    }
+
+    private boolean isWorthWaiting() {
+      return !isWithMajority()
+          && peers.get().values().stream()
+              .anyMatch(peer -> peer.isUp() && isMember(peer) && peer.acknowledged() < end);
+    }
+
+    private boolean isWithMajority() {
+      long have =
+          1
+              + peers.get().values().stream()
+                  .filter(peer -> isMember(peer) && peer.acknowledged() >= end)
+                  .count();
+      return have > members.get().size() / 2;
+    }
+
+    private boolean isMember(PeerStatus peer) {
+      return members.get().contains(peer.name());
+    }
+  }
+
+  /**
+   * Tracks the rows of one node.
+   *
+   * @param logs its logs in the open partitions, as they are at the time of the call
+   */
+  LastRows(String self, Supplier<List<Log>> logs) {
     this.self = self;
-    this.written = written;
-    this.members = members;
-    this.peers = peers;
+    this.logs = logs;
   }
 
   /**
@@ -50,40 +86,21 @@ final class LastRows {
    * only for those that can be reached.
    */
   synchronized void await() throws InterruptedException {
-    long end = written.getAsLong();
+    List<Log> written = logs.get();
     limit = limit == 0 ? System.nanoTime() + LIMIT.toNanos() : limit;
-    while (isWorthWaiting(end) && limit - System.nanoTime() > 0) {
+    while (written.stream().anyMatch(Log::isWorthWaiting) && limit - System.nanoTime() > 0) {
       TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
     }
   }
 
   /** Says so if it was in vain. */
   void report() {
-    if (!isWithMajority(written.getAsLong())) {
+    if (!logs.get().stream().allMatch(Log::isWithMajority)) {
       LOG.warn(
           "some writes of {} are not replicated to a majority; they will be replicated when"
               + " {} is running again",
           self,
           self);
     }
-  }
-
-  private boolean isWorthWaiting(long end) {
-    return !isWithMajority(end)
-        && peers.get().values().stream()
-            .anyMatch(peer -> peer.isUp() && isMember(peer) && peer.acknowledged() < end);
-  }
-
-  private boolean isWithMajority(long end) {
-    long have =
-        1
-            + peers.get().values().stream()
-                .filter(peer -> isMember(peer) && peer.acknowledged() >= end)
-                .count();
-    return have > members.get().size() / 2;
-  }
-
-  private boolean isMember(PeerStatus peer) {
-    return members.get().contains(peer.name());
   }
 }

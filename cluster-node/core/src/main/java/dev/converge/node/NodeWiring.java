@@ -1,14 +1,14 @@
 package dev.converge.node;
 
 import com.typesafe.config.Config;
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.engine.membership.ReplicaSet;
+import com.typesafe.config.ConfigFactory;
 import dev.converge.node.backup.NodeBackup;
 import dev.converge.node.cluster.Channels;
 import dev.converge.node.cluster.ClusterRuntime;
 import dev.converge.node.cluster.LinkAddresses;
 import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.PartitionSettings;
 import dev.converge.node.entity.CrdtTypes;
 import dev.converge.node.entity.DocumentSettings;
 import dev.converge.node.entity.HostedType;
@@ -31,10 +31,13 @@ import dev.converge.node.lifecycle.PekkoManifests;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.metrics.NodeMetrics;
 import dev.converge.node.metrics.NodeState;
+import dev.converge.node.metrics.NodeStates;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.NodeTls;
 import dev.converge.node.storage.Incarnations;
 import dev.converge.node.storage.NodeStorage;
+import dev.converge.node.storage.RestoreMark;
+import dev.converge.node.storage.StoredLayout;
 import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.store.StoreLimits;
 import dev.converge.node.sync.DeviceRegistry;
@@ -44,26 +47,25 @@ import dev.converge.node.telemetry.TelemetryService;
 import dev.converge.node.tracing.Telemetry;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.Housekeeping;
-import dev.converge.pekko.LinkQuestions;
 import dev.converge.pekko.NodeClock;
-import dev.converge.pekko.NodeParts;
+import dev.converge.pekko.NodeQuestions;
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.Partitions;
 import dev.converge.pekko.ReplicaHome;
-import dev.converge.pekko.Replication;
+import dev.converge.pekko.SharedResources;
 import dev.converge.pekko.connection.AddressExchange;
 import dev.converge.pekko.connection.ConnectionSettings;
 import dev.converge.pekko.connection.PeerConnections;
+import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.memory.MemoryBudget;
-import dev.converge.pekko.trace.WriteTraces;
+import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.partition.PartitionLayout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -71,7 +73,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -92,7 +93,7 @@ final class NodeWiring {
   /** Completes when a part that the node cannot do without has ended. */
   final CompletableFuture<Throwable> ended = new CompletableFuture<>();
 
-  /** Completes when this incarnation of the replica is over. */
+  /** Completes when the incarnation of a single partition is over; several restart themselves. */
   final CompletableFuture<Void> over = new CompletableFuture<>();
 
   final ActorSystem<Void> system;
@@ -100,7 +101,7 @@ final class NodeWiring {
   final Entities entities;
   final ReplicatedStore store;
   final ClusterRuntime cluster;
-  final Replication replication;
+  final LocalPartitions partitions;
   final PeerConnections connections;
   final NetworkConfig network;
   final ClassLoader plugins;
@@ -108,7 +109,7 @@ final class NodeWiring {
   private final Readiness readiness;
   private final HealthMonitor monitor;
   final NodeMetrics metrics = new NodeMetrics(this::state);
-  private final JournalDatabase database;
+  private final NodeStates states;
   private final Telemetry telemetry;
   private final Optional<TelemetryService> readings;
   private final NodeConfig config;
@@ -127,6 +128,7 @@ final class NodeWiring {
     this.parts = parts;
     OptionalLibrary.requireFor(config);
     network = NetworkConfig.from(raw);
+    PartitionLayout layout = PartitionSettings.from(raw, config);
     hasHttp = setup.hasHttp();
     if (hasHttp) {
       Exposure.check(config);
@@ -139,28 +141,25 @@ final class NodeWiring {
     config.tls().ifPresent(files -> NodeTls.of(files).configure(!config.peers().isEmpty(), raw));
     telemetry = Telemetry.of(config.name());
     parts.add("traces", telemetry::close);
+    StoredLayout.require(config, layout);
+    RestoreMark.requireAbsent(config, layout);
+    SharedResources shared =
+        new SharedResources(layout, MemoryBudget.of(raw.withFallback(ConfigFactory.load())), ended);
+    parts.add("shared resources", shared::close);
     Incarnations incarnations = new Incarnations(wallMillis);
-    ReplicaHome home = NodeStorage.open(config, incarnations);
-    parts.add("database", home::close);
-    database = home.database();
-    database.useClock(wallMillis);
-    LOG.info("{} is starting as replica {}", config.name(), database.self());
-
-    system =
-        ActorSystem.create(
-            Behaviors.empty(),
-            "node",
-            BootstrapSetup.create(ActorSettings.ofNode(config, raw, database))
-                .withClassloader(PekkoManifests.only()));
-    parts.add(
-        "node system",
-        () -> {
-          system.terminate();
-          StartedParts.await(system.getWhenTerminated());
-        });
+    DocumentSettings documents = new DocumentSettings(config.documents());
+    partitions =
+        new LocalPartitions(
+            config.name(),
+            layout,
+            id -> openJournal(setup, id, incarnations, shared, documents),
+            over,
+            ended);
+    parts.add("database", partitions::close);
+    JournalDatabase anyJournal = partitions.openJournals().get(0);
+    system = startSystem(setup, layout, anyJournal, parts, ended);
 
     plugins = Plugins.in(config.entities().plugins());
-    DocumentSettings documents = new DocumentSettings(database, config.documents());
     List<HostedType<?, ?, ?>> served =
         new ArrayList<>(documents.applyTo(ReadyMadeTypes.with(config.documents(), plugins)));
     served.addAll(setup.servedTypes());
@@ -171,73 +170,56 @@ final class NodeWiring {
     types.add(DeviceRegistry.TYPE);
     NodeClock clock = new NodeClock(wallMillis);
     ConnectionSettings link = LinkAddresses.settings(config, network, raw);
-    connections = PeerConnections.create(system.classicSystem(), config.name(), link);
+    connections = PeerConnections.create(system.classicSystem(), config.name(), link, layout);
     parts.add("peer connections", connections::close);
     if (hasHttp || !config.peers().isEmpty()) {
       connections.listen();
     }
     config.peers().forEach(peer -> connections.expect(peer.name(), peer.remote().toString()));
-    replication =
-        new Replication(
-            home,
-            connections.channel(Channels.ENTITIES),
-            config.peers().stream().map(NodeConfig.Peer::name).collect(Collectors.toSet()),
-            clock,
-            NodeStorage.settings(config, raw));
-    parts.add("replication", replication::close);
-    WriteTraces traces =
-        new WriteTraces(telemetry.api(), config.name(), config.tracing().showsIds());
-    replication.link().follow(traces);
-    LinkQuestions questions = new LinkQuestions(replication.link());
-    entities =
-        Entities.on(
-            system,
-            database,
-            NodeParts.on(database, replication.replicas(), questions, clock).with(traces),
-            types,
-            NodeStorage.entities(config.entities()));
-    parts.add("entities", () -> StartedParts.await(entities.stop()));
-    config.documents().forEach((type, rules) -> entities.declareSettings(type, describe(rules)));
-    documents.start(questions, replication.replicas(), system.executionContext(), entities::reload);
-    parts.add("document settings", documents::close);
-    replication.start(entities.side());
-    AddressExchange addresses = AddressExchange.start(replication.link(), connections, ended);
-    parts.add("addresses", addresses::close);
-    readings = TelemetryService.start(config, hosted, entities, database, wallMillis, ended);
-    readings.ifPresent(service -> parts.add("telemetry", service::close));
-    Housekeeping housekeeping =
-        Housekeeping.start(
-            replication,
-            entities,
-            config.entities().retention(),
-            config.entities().archive(),
-            (key, position) -> readings.map(it -> it.release(key, position)).orElse(true));
-    parts.add("housekeeping", housekeeping::close);
 
+    Optional<Entities> routed =
+        layout.isPartitioned() ? Optional.of(Entities.across(partitions, types)) : Optional.empty();
+    routed.ifPresent(all -> parts.add("entity routing", () -> StartedParts.await(all.stop())));
+    readings = TelemetryService.start(config, hosted, partitions, wallMillis, ended);
+    readings.ifPresent(service -> parts.add("telemetry", service::close));
+    // The wall clock may have been set back since the last run.
+    partitions.onOpen(partition -> clock.observe(partition.database().promise().time()));
+    parts.add("partitions", partitions::stop);
+    partitions.start(
+        new HostContext(
+            setup,
+            system,
+            connections,
+            shared,
+            types,
+            documents,
+            clock,
+            telemetry.api(),
+            (key, position) -> readings.map(it -> it.release(key, position)).orElse(true)));
+    entities = routed.isPresent() ? routed.get() : partitions.get(0).entities();
+    NodeQuestions questions = new NodeQuestions(partitions);
+    AddressExchange addresses =
+        AddressExchange.start(questions, questions::known, connections, ended);
+    parts.add("addresses", addresses::close);
+
+    StoreMembers members = new StoreMembers(partitions);
     store =
         new ReplicatedStore(
             config.name(),
             incarnations,
             clock,
-            Math.max(config.peers().size() + 1, storedMembers(replication.replicas())),
+            Math.max(config.peers().size() + 1, storedMembers(partitions, members)),
             StoreLimits.DEFAULT.withValues(config.maxValueBytes()),
             system.executionContext()::execute,
             NodeStorage.openStore(config),
             NodeStorage.expiry(config));
     parts.add("store", store::close);
-    store.retiredWhere(replication.replicas()::isRetired);
-    store.connect(connections.channel(Channels.STORE), () -> members(replication.replicas()));
-    cluster =
-        new ClusterRuntime(
-            config,
-            hasHttp,
-            link.secret(),
-            replication.replicas(),
-            replication.link(),
-            connections,
-            ended);
+    store.retiredWhere(members::isRetired);
+    store.connect(connections.channel(Channels.STORE), members::names);
+    cluster = new ClusterRuntime(config, hasHttp, link.secret(), partitions, connections, ended);
     parts.add("discovery", cluster::close);
     cluster.start();
+    cluster.requireSameLayout();
 
     readiness =
         new Readiness(
@@ -247,17 +229,58 @@ final class NodeWiring {
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     monitor =
         new HealthMonitor(
-            NodeStorage.folder(config), database, replication.replicas(), store.condition(), ended);
+            NodeStorage.folder(config), partitions, partitions::detail, store.condition(), ended);
     parts.add("health", monitor::close);
-    List.of(
-            database.ended(),
-            replication.ended(),
-            housekeeping.ended(),
-            store.ended(),
-            system
-                .getWhenTerminated()
-                .thenApply(done -> new IllegalStateException("its actor system has terminated")))
-        .forEach(stage -> stage.thenAccept(ended::complete));
+    states = new NodeStates(config, partitions, cluster, this::health, store::size);
+    store.ended().thenAccept(ended::complete);
+    system
+        .getWhenTerminated()
+        .thenRun(() -> ended.complete(new IllegalStateException("its actor system has terminated")));
+  }
+
+  private static ReplicaHome openJournal(
+      NodeSetup setup,
+      PartitionId id,
+      Incarnations incarnations,
+      SharedResources shared,
+      DocumentSettings documents) {
+    ReplicaHome home = NodeStorage.open(setup.config(), id, incarnations, shared.journals());
+    try {
+      home.database().useClock(setup.wallMillis());
+      documents.read(home.database());
+    } catch (RuntimeException e) {
+      home.close();
+      throw e;
+    }
+    LOG.info("{} is starting as replica {}", setup.config().name(), home.database().self());
+    return home;
+  }
+
+  /** Starts the actor system; {@code journal} only supplies the settings of its plugins. */
+  private static ActorSystem<Void> startSystem(
+      NodeSetup setup,
+      PartitionLayout layout,
+      JournalDatabase journal,
+      StartedParts parts,
+      CompletableFuture<Throwable> ended) {
+    ActorSystem<Void> started =
+        ActorSystem.create(
+            Behaviors.empty(),
+            "node",
+            BootstrapSetup.create(ActorSettings.ofNode(setup.config(), setup.raw(), journal))
+                .withClassloader(PekkoManifests.only()));
+    if (layout.isPartitioned()) {
+      RootJournal root = new RootJournal(setup, ended);
+      parts.add("root journal", root::close);
+      root.serve(JournalBinding.of(started.classicSystem()));
+    }
+    parts.add(
+        "node system",
+        () -> {
+          started.terminate();
+          StartedParts.await(started.getWhenTerminated());
+        });
+    return started;
   }
 
   /**
@@ -273,10 +296,7 @@ final class NodeWiring {
     this.transition = transition;
     LastRows lastRows =
         new LastRows(
-            config.name(),
-            () -> database.held().get(database.self()),
-            () -> members(replication.replicas()),
-            () -> replication.link().status());
+            config.name(), () -> partitions.open().stream().map(LastRows.Log::of).toList());
     parts.add(
         "replication of pending writes",
         () -> {
@@ -285,35 +305,28 @@ final class NodeWiring {
             lastRows.report();
           }
         });
-    replication.over().thenAccept(over::complete);
     if (!hasHttp) {
-      awaitWrites(replication.replicas());
+      awaitWrites();
+      cluster.requireSameLayout();
       return new Departure(config.drainTime(), Optional.empty(), lastRows);
     }
     Optional<Edge> edge =
         config.edge().enabled() ? Optional.of(startEdge(metrics.sync())) : Optional.empty();
-    NodeBackup backup =
-        new NodeBackup(
-            config.name(), database, store::export, replication.replicas()::level, wallMillis);
+    NodeBackup backup = new NodeBackup(config.name(), partitions, store::export, wallMillis);
     List<RouteGroup> routes =
         List.of(
-            new EntityApi(entities, database),
+            new EntityApi(entities, partitions),
             new StoreApi(store),
             new StreamApi(entities, store),
             new AdminApi(
-                cluster,
-                replication.replicas(),
-                entities.names(),
-                backup,
-                metrics,
-                this::health,
-                leave),
+                cluster, partitions, entities.names(), backup, metrics, this::health, leave),
             new EdgeApi(edge, readings, metrics.sync()));
     HttpApi http =
         HttpApi.start(
             system, config, hosted, entities.backlog(), metrics.http(), telemetry.api(), routes);
     parts.add("HTTP", () -> StartedParts.await(http.stop(StartedParts.STEP_LIMIT.minusSeconds(1))));
-    awaitWrites(replication.replicas());
+    awaitWrites();
+    cluster.requireSameLayout();
     if (edge.isPresent() && config.edge().mqtt().isPresent()) {
       MqttProvider provider = MqttProvider.load();
       MqttProvider.Connection mqtt =
@@ -342,10 +355,8 @@ final class NodeWiring {
     Edge edge =
         new Edge(
             config,
-            entities,
-            replication.replicas(),
-            database,
-            new LinkQuestions(replication.link()),
+            partitions,
+            new NodeQuestions(partitions),
             hosted,
             EntityApi.conflicts(entities),
             metrics,
@@ -361,10 +372,31 @@ final class NodeWiring {
    * whether they expect it. A started node should be ready for commands; one that has to join takes
    * longer, and reports that.
    */
-  private void awaitWrites(Replicas replicas) {
+  private void awaitWrites() {
     long end = System.nanoTime() + WRITE_GRACE.toNanos();
-    while ((replicas.membershipRefusal() != null || isForming()) && System.nanoTime() < end) {
+    while ((refusesWrites() || isForming()) && System.nanoTime() < end) {
       LockSupport.parkNanos(POLL.toNanos());
+    }
+  }
+
+  private boolean refusesWrites() {
+    return partitions.open().stream().anyMatch(it -> it.replicas().membershipRefusal() != null)
+        || partitions.isRestarting();
+  }
+
+  /**
+   * Gives several partitions time to continue as new incarnations after a machine crash. Those that
+   * take longer do so while the node serves.
+   */
+  void awaitSuccessors(Duration limit) {
+    List<CompletableFuture<Boolean>> checks =
+        partitions.open().stream()
+            .map(partition -> partition.replicas().succeeded().toCompletableFuture())
+            .map(check -> check.completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS))
+            .toList();
+    if (checks.stream().map(CompletableFuture::join).toList().contains(true)
+        || partitions.isRestarting()) {
+      awaitWrites();
     }
   }
 
@@ -373,64 +405,31 @@ final class NodeWiring {
    * earlier record neither their author nor the hash of their command.
    */
   private boolean isForming() {
-    Replicas replicas = replication.replicas();
+    return partitions.open().stream().map(Partition::replicas).anyMatch(this::isSetForming);
+  }
+
+  private boolean isSetForming(Replicas replicas) {
     return replicas.set() == null
         ? config.peers().stream().allMatch(peer -> connections.isUp(peer.name()))
         : replicas.isLevelRising();
   }
 
-  /** Collects the state for metrics, omitting the replica set if it does not answer quickly. */
   private CompletionStage<NodeState> state() {
-    return replication
-        .replicas()
-        .status()
-        .toCompletableFuture()
-        .orTimeout(StartedParts.STEP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-        .handle(
-            (replicas, error) ->
-                new NodeState(
-                    database.self(),
-                    health(),
-                    cluster.view(),
-                    database.held(),
-                    entities.status(),
-                    entities.conflicted().size(),
-                    store.size(),
-                    replication.link().status(),
-                    replication.link().reports(),
-                    Optional.ofNullable(replicas),
-                    config.tls().map(files -> NodeTls.of(files).state()),
-                    entities.types()));
-  }
-
-  private static String describe(NodeConfig.DocumentTypeConfig rules) {
-    return "resolver %s, on-delete-update %s, on-create-create %s"
-            .formatted(rules.resolver(), rules.onDeleteUpdate(), rules.onCreateCreate())
-            .toLowerCase(Locale.ROOT)
-            .replace('_', '-')
-        + ", sealed "
-        + new TreeSet<>(rules.sealed());
+    return states.collect();
   }
 
   /**
-   * Returns the size of the stored replica set. It can exceed the configured nodes, and a store
-   * that believes itself alone does not wait for what peers hold of its earlier runs.
+   * Returns the number of nodes in the stored replica sets. It can exceed the configured nodes, and
+   * a store that believes itself alone does not wait for what peers hold of its earlier runs.
    */
-  private static int storedMembers(Replicas replicas) {
-    // The request is queued behind the task that loads the set.
-    return replicas
-        .status()
-        .toCompletableFuture()
+  private static int storedMembers(Partitions partitions, StoreMembers members) {
+    // Each request is queued behind the task that loads the set.
+    return CompletableFuture.allOf(
+            partitions.open().stream()
+                .map(partition -> partition.replicas().status().toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new))
         .orTimeout(StartedParts.STEP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-        .handle((status, error) -> members(replicas).size())
+        .handle((loaded, error) -> members.names().size())
         .join();
-  }
-
-  /** Returns the names of the present set of replicas; none while this node belongs to no set. */
-  private static Set<String> members(Replicas replicas) {
-    ReplicaSet set = replicas.set();
-    return set == null
-        ? Set.of()
-        : set.members().stream().map(ReplicaId::name).collect(Collectors.toSet());
   }
 }

@@ -3,7 +3,7 @@ package dev.converge.node;
 import com.typesafe.config.Config;
 import dev.converge.node.actors.ActorCluster;
 import dev.converge.node.lifecycle.OptionalLibrary;
-import dev.converge.pekko.LinkQuestions;
+import dev.converge.pekko.NodeQuestions;
 import dev.converge.pekko.threads.Daemon;
 import dev.converge.pekko.threads.Worker;
 import java.time.Duration;
@@ -98,7 +98,7 @@ final class PluginActors {
     ActorCluster started =
         ActorCluster.start(
             node.name(),
-            new LinkQuestions(wiring.replication.link()),
+            new NodeQuestions(wiring.partitions),
             wiring.store::nodes,
             settings,
             system -> plugins.forEach(plugin -> run(plugin, system)),

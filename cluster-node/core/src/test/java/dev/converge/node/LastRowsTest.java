@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.peer.PeerStatus;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,7 +28,13 @@ class LastRowsTest {
   }
 
   private LastRows rows(String... members) {
-    return new LastRows("node-1", () -> WRITTEN, () -> Set.of(members), () -> peers);
+    // The first partition has nothing to wait for, so the second one decides.
+    return new LastRows(
+        "node-1",
+        () ->
+            List.of(
+                new LastRows.Log(0, () -> Set.of("node-1"), Map::of),
+                new LastRows.Log(WRITTEN, () -> Set.of(members), () -> peers)));
   }
 
   @Test

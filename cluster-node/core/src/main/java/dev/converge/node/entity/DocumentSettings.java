@@ -7,11 +7,13 @@ import dev.converge.pekko.replication.ReplicaState;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -23,9 +25,10 @@ import org.slf4j.LoggerFactory;
  * Keeps the settings that judge document events which name none: those of released versions, and
  * those written while an upgrade was held. A node stores the settings that it first finds. A node
  * that starts without data takes them from a peer instead, because its configuration may be newer
- * than the events that it is about to receive. Thread-safe.
+ * than the events that it is about to receive. All partitions run the same types, so they have the
+ * same settings, and each stores a copy. Thread-safe.
  */
-public final class DocumentSettings implements AutoCloseable {
+public final class DocumentSettings {
   /** The name of the journal's state, and the topic of the request to peers. */
   public static final String NAME = "first-document-settings";
 
@@ -33,27 +36,38 @@ public final class DocumentSettings implements AutoCloseable {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
   private static final long PAUSE_MILLIS = 50;
 
-  private final ReplicaLog log;
   private final Map<String, DocumentPolicy> configured = new HashMap<>();
-  private volatile FirstSettings known;
-  private volatile boolean isClosed;
 
-  /** Reads the stored settings and adds those of new types. Blocks on the database. */
-  public DocumentSettings(ReplicaLog log, Map<String, DocumentTypeConfig> documents) {
-    this.log = log;
+  /** Guarded by this. */
+  private final Set<Copy> copies = new HashSet<>();
+
+  private volatile FirstSettings known = new FirstSettings(false, Map.of(), Set.of());
+
+  /** Creates the settings of a node; {@link #read} its journals before using them. */
+  public DocumentSettings(Map<String, DocumentTypeConfig> documents) {
     documents.forEach((type, rules) -> configured.put(type, ReadyMadeTypes.policy(rules)));
-    FirstSettings stored =
-        log.state(NAME)
-            .map(FirstSettings::decode)
-            .orElseGet(() -> new FirstSettings(!log.held().isEmpty(), Map.of(), Set.of()));
-    known = stored.with(configured);
-    if (!known.equals(stored)) {
-      log.putState(NAME, known.encode()).toCompletableFuture().join();
+  }
+
+  /** Adds the settings that a partition has stored. Blocks on the database. */
+  public void read(ReplicaLog log) {
+    FirstSettings stored = storedIn(log);
+    synchronized (this) {
+      change(known.including(stored));
     }
   }
 
-  /** Returns the types, the configured document types among them with these settings. */
-  public List<HostedType<?, ?, ?>> applyTo(List<HostedType<?, ?, ?>> types) {
+  private static FirstSettings storedIn(ReplicaLog log) {
+    return log.state(NAME)
+        .map(FirstSettings::decode)
+        .orElseGet(() -> new FirstSettings(!log.held().isEmpty(), Map.of(), Set.of()));
+  }
+
+  /**
+   * Adds the settings of new types, and returns the types, the configured document types among them
+   * with these settings.
+   */
+  public synchronized List<HostedType<?, ?, ?>> applyTo(List<HostedType<?, ?, ?>> types) {
+    change(known.with(configured));
     return types.stream().<HostedType<?, ?, ?>>map(this::applyTo).toList();
   }
 
@@ -70,68 +84,109 @@ public final class DocumentSettings implements AutoCloseable {
   }
 
   /**
-   * Answers peers, and asks them if this node started without data.
+   * Returns a partition's copy of the settings, which is not started yet.
    *
    * @param reload is called if the settings have changed, so that entities in memory fold again
    */
-  public void start(PeerRequests peers, ReplicaState replicas, Executor executor, Runnable reload) {
-    peers.handle(NAME, request -> CompletableFuture.completedFuture(known.encode()));
-    Executor later =
-        CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, executor);
-    learn(peers, () -> replicas.refusesWrites() == null, later, reload);
+  public Copy copyIn(ReplicaLog log, Runnable reload) {
+    return new Copy(log, reload);
   }
 
-  /** Asks until a peer knows the settings, or this node is a member and no peer does. */
-  private void learn(
-      PeerRequests peers, BooleanSupplier isMember, Executor later, Runnable reload) {
-    if (known.isSettled() || isClosed) {
-      return;
+  private synchronized void adopt(Copy asker, FirstSettings peer) {
+    if (copies.contains(asker) && !known.isSettled() && peer.isSettled()) {
+      change(known.adopting(peer));
     }
-    boolean isLastRound = isMember.getAsBoolean();
-    CompletableFuture<?>[] answers =
-        peers.peers().stream()
-            .map(peer -> peers.ask(peer, NAME, new byte[0], ANSWER_LIMIT))
-            .map(
-                answer ->
-                    answer
-                        .thenAccept(bytes -> adopt(FirstSettings.decode(bytes), reload))
-                        .toCompletableFuture())
-            .toArray(CompletableFuture<?>[]::new);
-    CompletableFuture.allOf(answers)
-        .whenCompleteAsync(
-            (done, error) -> {
-              // Released versions refuse the request; only a missing answer is worth another try.
-              if (isLastRound
-                  && !(error != null && Failures.cause(error) instanceof TimeoutException)) {
-                adopt(new FirstSettings(true, Map.of(), Set.of()), reload);
-              }
-              learn(peers, isMember, later, reload);
-            },
-            later);
   }
 
-  private synchronized void adopt(FirstSettings peer, Runnable reload) {
+  private synchronized void change(FirstSettings next) {
     FirstSettings before = known;
-    if (isClosed || before.isSettled() || !peer.isSettled()) {
+    known = next;
+    if (next.equals(before)) {
       return;
     }
-    known = before.adopting(peer);
-    log.putState(NAME, known.encode())
-        .exceptionally(
-            error -> {
-              LOG.warn(
-                  "cannot store the initial document settings; they will be requested again"
-                      + " at the next start",
-                  error);
-              return null;
-            });
-    if (!known.first().equals(before.first())) {
-      reload.run();
+    for (Copy copy : copies) {
+      copy.log
+          .putState(NAME, next.encode())
+          .exceptionally(
+              error -> {
+                LOG.warn(
+                    "cannot store the initial document settings; they will be requested again"
+                        + " at the next start",
+                    error);
+                return null;
+              });
+      if (!next.first().equals(before.first())) {
+        copy.reload.run();
+      }
     }
   }
 
-  @Override
-  public synchronized void close() {
-    isClosed = true;
+  /** The settings in one partition's journal, kept up to date until they are closed. */
+  public final class Copy implements AutoCloseable {
+    private final ReplicaLog log;
+    private final Runnable reload;
+    private volatile boolean isClosed;
+
+    private Copy(ReplicaLog log, Runnable reload) {
+      this.log = log;
+      this.reload = reload;
+    }
+
+    /**
+     * Stores the settings, answers the partition's peers, and asks them if this node started
+     * without data. Blocks on the database.
+     */
+    public void start(PeerRequests peers, ReplicaState replicas, Executor executor) {
+      store(storedIn(log)).toCompletableFuture().join();
+      peers.handle(NAME, request -> CompletableFuture.completedFuture(known.encode()));
+      Executor later =
+          CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, executor);
+      learn(peers, () -> replicas.refusesWrites() == null, later);
+    }
+
+    private CompletionStage<Void> store(FirstSettings stored) {
+      synchronized (DocumentSettings.this) {
+        copies.add(this);
+        return known.equals(stored)
+            ? CompletableFuture.completedFuture(null)
+            : log.putState(NAME, known.encode());
+      }
+    }
+
+    /** Asks until a peer knows the settings, or this node is a member and no peer does. */
+    private void learn(PeerRequests peers, BooleanSupplier isMember, Executor later) {
+      if (known.isSettled() || isClosed) {
+        return;
+      }
+      boolean isLastRound = isMember.getAsBoolean();
+      CompletableFuture<?>[] answers =
+          peers.peers().stream()
+              .map(peer -> peers.ask(peer, NAME, new byte[0], ANSWER_LIMIT))
+              .map(
+                  answer ->
+                      answer
+                          .thenAccept(bytes -> adopt(this, FirstSettings.decode(bytes)))
+                          .toCompletableFuture())
+              .toArray(CompletableFuture<?>[]::new);
+      CompletableFuture.allOf(answers)
+          .whenCompleteAsync(
+              (done, error) -> {
+                // Released versions refuse the request; only a missing answer is worth another try.
+                if (isLastRound
+                    && !(error != null && Failures.cause(error) instanceof TimeoutException)) {
+                  adopt(this, new FirstSettings(true, Map.of(), Set.of()));
+                }
+                learn(peers, isMember, later);
+              },
+              later);
+    }
+
+    @Override
+    public void close() {
+      synchronized (DocumentSettings.this) {
+        isClosed = true;
+        copies.remove(this);
+      }
+    }
   }
 }

@@ -45,6 +45,15 @@ record FirstSettings(boolean isSettled, Map<String, Integer> first, Set<String> 
     return new FirstSettings(true, codes, escalating);
   }
 
+  /** Adds the settings of another partition. Settled ones win, otherwise these. */
+  FirstSettings including(FirstSettings other) {
+    if (other.isSettled && !isSettled) {
+      return adopting(other);
+    }
+    FirstSettings both = other.adopting(this);
+    return new FirstSettings(isSettled, both.first, both.manual);
+  }
+
   byte[] encode() {
     ObjectNode json = Json.object().put("version", VERSION).put("settled", isSettled);
     new TreeMap<>(first).forEach(json.putObject("first")::put);

@@ -10,10 +10,21 @@ import java.util.TreeMap;
  *
  * @param causes why it is not ready, each with the details for an operator; empty if it is ready
  * @param disk empty if the databases are on a server
+ * @param unavailablePartitions the partitions that are closed or refuse writes, each with the
+ *     details for an operator; always empty on a node with one partition
  */
-public record Health(Map<Cause, String> causes, Optional<DiskSpace> disk) {
+public record Health(
+    Map<Cause, String> causes,
+    Optional<DiskSpace> disk,
+    Map<Integer, String> unavailablePartitions) {
   public Health {
     causes = Collections.unmodifiableMap(new TreeMap<>(causes));
+    unavailablePartitions = Collections.unmodifiableMap(new TreeMap<>(unavailablePartitions));
+  }
+
+  /** Creates the health of a node whose partitions are all available. */
+  public Health(Map<Cause, String> causes, Optional<DiskSpace> disk) {
+    this(causes, disk, Map.of());
   }
 
   /** Returns the health of a node of which only the readiness is known. */

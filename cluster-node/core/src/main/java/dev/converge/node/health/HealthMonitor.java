@@ -1,17 +1,21 @@
 package dev.converge.node.health;
 
 import dev.converge.node.store.StoreCondition;
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.Partitions;
 import dev.converge.pekko.journal.CommitFailure;
-import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.threads.Worker;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +24,9 @@ import org.slf4j.LoggerFactory;
  * The source of a node's {@link Health}. The journal and the store probe their databases
  * themselves; this class samples the disk and the heap, and suspends client writes before the disk
  * is completely full. Thread-safe.
+ *
+ * <p>A node with several partitions is ready while one of them accepts writes. A fault in one
+ * partition can affect it on all nodes, and must not take them all out of a load balancer.
  */
 public final class HealthMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
@@ -28,41 +35,51 @@ public final class HealthMonitor implements AutoCloseable {
   /** A heap that is full for fewer samples in a row is a burst of load. */
   private static final int HEAP_SAMPLES = 6;
 
+  /** How long a starting node waits for all its open partitions to accept writes: 30 seconds. */
+  private static final int START_SAMPLES = 60;
+
   private final Optional<Path> folder;
-  private final JournalDatabase journal;
-  private final Replicas replicas;
+  private final Partitions partitions;
+  private final IntFunction<String> closedBecause;
   private final StoreCondition store;
   private final CompletableFuture<Throwable> ended;
   private final Worker worker;
   private volatile Optional<DiskSpace> disk = Optional.empty();
   private volatile boolean isDiskFull;
   private volatile boolean isHeapFull;
+  private volatile boolean hasStarted;
   private int fullHeapSamples;
+  private int startSamples;
 
   /**
    * Takes a first sample and starts sampling.
    *
    * @param folder where the database files are; empty if the databases are on a server
+   * @param closedBecause says why a partition is closed, with the details for an operator
    * @param ended completes when the node cannot continue, as when another process has its database
    */
   public HealthMonitor(
       Optional<Path> folder,
-      JournalDatabase journal,
-      Replicas replicas,
+      Partitions partitions,
+      IntFunction<String> closedBecause,
       StoreCondition store,
       CompletableFuture<Throwable> ended) {
     this.folder = folder;
-    this.journal = journal;
-    this.replicas = replicas;
+    this.partitions = partitions;
+    this.closedBecause = closedBecause;
     this.store = store;
     this.ended = ended;
     this.worker = new Worker("converge-health", 1, ended);
     sample();
+    partitions.onOpen(partition -> partition.replicas().suspendWrites(refusal(isDiskFull)));
     worker.repeat(INTERVAL, INTERVAL, this::sample);
   }
 
   private void sample() {
     folder.ifPresent(this::sampleDisk);
+    if (!hasStarted && (++startSamples > START_SAMPLES || allOpenAcceptWrites())) {
+      hasStarted = true;
+    }
     fullHeapSamples = store.isHeapFull() ? Math.min(fullHeapSamples + 1, HEAP_SAMPLES) : 0;
     boolean isFull = fullHeapSamples == HEAP_SAMPLES;
     if (isFull && !isHeapFull) {
@@ -84,11 +101,15 @@ public final class HealthMonitor implements AutoCloseable {
     } else if (now.isLow() && disk.filter(DiskSpace::isLow).isEmpty()) {
       LOG.warn("the disk is almost full: {} ({})", now, path);
     }
-    String refusal = isFull ? Cause.DISK_FULL.summary() : null;
-    replicas.suspendWrites(refusal);
+    String refusal = refusal(isFull);
+    partitions.open().forEach(partition -> partition.replicas().suspendWrites(refusal));
     store.suspendWrites(refusal);
     disk = now.total() > 0 ? Optional.of(now) : Optional.empty();
     isDiskFull = isFull;
+  }
+
+  private static @Nullable String refusal(boolean isFull) {
+    return isFull ? Cause.DISK_FULL.summary() : null;
   }
 
   /**
@@ -103,19 +124,56 @@ public final class HealthMonitor implements AutoCloseable {
     if (isDiskFull) {
       causes.put(Cause.DISK_FULL, space.map(DiskSpace::toString).orElse(""));
     }
-    addFailure(causes, "the journal", journal.failure());
+    Map<Integer, String> unavailable = addPartitions(causes);
     addFailure(causes, "the store", store.failure());
     if (ended.isDone()) {
       causes.put(Cause.FENCED, String.valueOf(ended.join().getMessage()));
     }
-    String refusal = replicas.membershipRefusal();
-    if (refusal != null) {
-      causes.putIfAbsent(membershipCause(), refusal);
-    }
     if (isHeapFull) {
       causes.put(Cause.MEMORY_EXHAUSTED, Cause.MEMORY_EXHAUSTED.summary());
     }
-    return new Health(causes, space);
+    return new Health(causes, space, partitions.layout().isPartitioned() ? unavailable : Map.of());
+  }
+
+  /** Adds the causes that make the whole node unready, and returns the unavailable partitions. */
+  private Map<Integer, String> addPartitions(Map<Cause, String> causes) {
+    if (!hasStarted && allOpenAcceptWrites()) {
+      hasStarted = true;
+    }
+    int count = partitions.layout().count();
+    Map<Cause, String> found = new EnumMap<>(Cause.class);
+    Map<Integer, String> unavailable = new TreeMap<>();
+    for (int number = 0; number < count; number++) {
+      Optional<Partition> partition = partitions.find(number);
+      Map<Cause, String> own =
+          partition.isPresent()
+              ? causesOf(partition.get())
+              : Map.of(Cause.DATABASE_UNAVAILABLE, closedBecause.apply(number));
+      String prefix = count == 1 ? "" : "partition " + number + ": ";
+      own.forEach((cause, detail) -> found.putIfAbsent(cause, prefix + detail));
+      if (!own.isEmpty()) {
+        unavailable.put(number, String.join("; ", own.values()));
+      }
+    }
+    if (!hasStarted || unavailable.size() == count) {
+      found.forEach(causes::putIfAbsent);
+    }
+    return unavailable;
+  }
+
+  private boolean allOpenAcceptWrites() {
+    List<Partition> open = partitions.open();
+    return !open.isEmpty() && open.stream().allMatch(partition -> causesOf(partition).isEmpty());
+  }
+
+  private Map<Cause, String> causesOf(Partition partition) {
+    Map<Cause, String> causes = new EnumMap<>(Cause.class);
+    addFailure(causes, "the journal", partition.database().failure());
+    String refusal = partition.replicas().membershipRefusal();
+    if (refusal != null) {
+      causes.put(membershipCause(partition.replicas()), refusal);
+    }
+    return causes;
   }
 
   private void addFailure(Map<Cause, String> causes, String part, @Nullable CommitFailure failure) {
@@ -126,7 +184,7 @@ public final class HealthMonitor implements AutoCloseable {
     }
   }
 
-  private Cause membershipCause() {
+  private static Cause membershipCause(Replicas replicas) {
     return switch (replicas.phase()) {
       case OVER -> Cause.FENCED;
       case CHECKING, FETCHING -> Cause.CHECKING;

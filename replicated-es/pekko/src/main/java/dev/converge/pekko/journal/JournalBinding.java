@@ -15,6 +15,7 @@ public final class JournalBinding implements Extension {
   private static final Id ID = new Id();
 
   private final CompletableFuture<JournalDatabase> database = new CompletableFuture<>();
+  private final CompletableFuture<Void> requested = new CompletableFuture<>();
 
   private static final class Id extends AbstractExtensionId<JournalBinding> {
     @Override
@@ -43,7 +44,13 @@ public final class JournalBinding implements Extension {
     }
   }
 
+  /** Completes when a plugin first needs the database, so that it can be opened on demand. */
+  public CompletionStage<Void> requested() {
+    return requested;
+  }
+
   CompletionStage<JournalDatabase> database() {
+    requested.complete(null);
     return database;
   }
 }

@@ -1,0 +1,28 @@
+package dev.converge.node;
+
+import dev.converge.node.entity.DocumentSettings;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.NodeClock;
+import dev.converge.pekko.SharedResources;
+import dev.converge.pekko.connection.PeerConnections;
+import io.opentelemetry.api.OpenTelemetry;
+import java.util.List;
+import java.util.function.BiPredicate;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * The parts of a node that all its partitions use, and that outlive them.
+ *
+ * @param clock the store's clock, which a single partition shares
+ * @param release decides whether an entity's rows up to a position may be compacted; may block
+ */
+record HostContext(
+    NodeSetup setup,
+    ActorSystem<Void> system,
+    PeerConnections connections,
+    SharedResources shared,
+    List<EntityType<?, ?, ?>> types,
+    DocumentSettings documents,
+    NodeClock clock,
+    OpenTelemetry telemetry,
+    BiPredicate<String, Long> release) {}

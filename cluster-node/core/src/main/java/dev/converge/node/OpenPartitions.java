@@ -1,0 +1,62 @@
+package dev.converge.node;
+
+import dev.converge.pekko.Partition;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Which partitions are open at one moment, and why the others are not. Immutable, so that a request
+ * finds its partition without a lock.
+ */
+final class OpenPartitions {
+  private final List<State> states;
+  private final List<Partition> open;
+
+  /**
+   * The state of one partition.
+   *
+   * @param reason why it is closed, for any caller: it names no path, host or entity
+   * @param detail the same for operators
+   */
+  record State(Optional<Partition> partition, String reason, String detail) {
+    static State open(Partition partition) {
+      // A caller that has just missed it asks for the reason.
+      return new State(Optional.of(partition), "it was restarting", "it was restarting");
+    }
+
+    static State closed(String reason) {
+      return new State(Optional.empty(), reason, reason);
+    }
+
+    static State failed(String reason, Throwable cause) {
+      String message = cause.getMessage();
+      return new State(
+          Optional.empty(), reason, reason + ": " + (message == null ? cause.toString() : message));
+    }
+  }
+
+  private OpenPartitions(List<State> states) {
+    this.states = states;
+    this.open = states.stream().flatMap(state -> state.partition().stream()).toList();
+  }
+
+  static OpenPartitions none(int count, String reason) {
+    return new OpenPartitions(Collections.nCopies(count, State.closed(reason)));
+  }
+
+  OpenPartitions with(int number, State state) {
+    List<State> next = new ArrayList<>(states);
+    next.set(number, state);
+    return new OpenPartitions(next);
+  }
+
+  State get(int number) {
+    return states.get(number);
+  }
+
+  List<Partition> open() {
+    return open;
+  }
+}

@@ -1,0 +1,170 @@
+package dev.converge.node;
+
+import dev.converge.node.cluster.Channels;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.entity.DocumentSettings;
+import dev.converge.node.storage.NodeStorage;
+import dev.converge.pekko.Entities;
+import dev.converge.pekko.Housekeeping;
+import dev.converge.pekko.LinkQuestions;
+import dev.converge.pekko.NodeClock;
+import dev.converge.pekko.NodeParts;
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.ReplicaHome;
+import dev.converge.pekko.Replication;
+import dev.converge.pekko.connection.PartitionTransport;
+import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.membership.Replicas;
+import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.peer.PeerLink;
+import dev.converge.pekko.trace.WriteTraces;
+import java.util.List;
+import java.util.Locale;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/**
+ * A partition's replica on its open journal: clock, replication, entities and housekeeping. It runs
+ * once; {@link LocalPartitions} decides when it stops and whether another one follows. Thread-safe.
+ */
+@SuppressWarnings("deprecation") // the wiring is deprecated for applications only
+final class PartitionHost implements Partition {
+  private final PartitionId id;
+  private final JournalDatabase database;
+  private final Replication replication;
+  private final Entities entities;
+  private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
+
+  /** Guarded by this until the host is stopped. */
+  private final StartedParts parts;
+
+  private boolean isStopped;
+
+  /** Starts a host, or stops what it has started and throws. Blocks on the database. */
+  static PartitionHost start(PartitionId id, ReplicaHome home, HostContext node) {
+    StartedParts parts = new StartedParts(id.replicaName(node.setup().config().name()));
+    try {
+      return new PartitionHost(id, home, node, parts);
+    } catch (RuntimeException e) {
+      parts.stop();
+      throw e;
+    }
+  }
+
+  private PartitionHost(PartitionId id, ReplicaHome home, HostContext node, StartedParts parts) {
+    NodeConfig config = node.setup().config();
+    this.id = id;
+    this.parts = parts;
+    database = home.database();
+    // With one clock, a slow write would hold back the watermarks of all partitions.
+    NodeClock clock = id.isWhole() ? node.clock() : new NodeClock(node.setup().wallMillis());
+    PartitionTransport transport = Channels.entities(node.connections(), id);
+    parts.add("transport", transport::close);
+    replication =
+        new Replication(
+            home,
+            transport,
+            config.peers().stream()
+                .map(peer -> id.replicaName(peer.name()))
+                .collect(Collectors.toSet()),
+            clock,
+            NodeStorage.settings(config, node.setup().raw()),
+            node.shared());
+    parts.add("replication", replication::close);
+    WriteTraces traces =
+        new WriteTraces(node.telemetry(), config.name(), config.tracing().showsIds());
+    replication.link().follow(traces);
+    LinkQuestions questions = new LinkQuestions(replication.link());
+    entities =
+        Entities.ofPartition(
+            node.system(),
+            database,
+            NodeParts.on(database, replication.replicas(), questions, clock).with(traces),
+            node.types(),
+            NodeStorage.entities(config.entities()),
+            id,
+            node.shared());
+    parts.add("entities", () -> StartedParts.await(entities.stop()));
+    config.documents().forEach((type, rules) -> entities.declareSettings(type, describe(rules)));
+    DocumentSettings.Copy documents = node.documents().copyIn(database, entities::reload);
+    parts.add("document settings", documents::close);
+    documents.start(questions, replication.replicas(), node.system().executionContext());
+    replication.start(entities.side());
+    Housekeeping housekeeping =
+        Housekeeping.start(
+            replication,
+            entities,
+            config.entities().retention(),
+            config.entities().archive().map(archive -> NodeStorage.below(archive, id)),
+            node.release(),
+            node.shared());
+    parts.add("housekeeping", housekeeping::close);
+    List.of(database.ended(), replication.ended(), housekeeping.ended())
+        .forEach(stage -> stage.thenAccept(ended::complete));
+  }
+
+  private static String describe(NodeConfig.DocumentTypeConfig rules) {
+    return "resolver %s, on-delete-update %s, on-create-create %s"
+            .formatted(rules.resolver(), rules.onDeleteUpdate(), rules.onCreateCreate())
+            .toLowerCase(Locale.ROOT)
+            .replace('_', '-')
+        + ", sealed "
+        + new TreeSet<>(rules.sealed());
+  }
+
+  @Override
+  public PartitionId id() {
+    return id;
+  }
+
+  @Override
+  public Entities entities() {
+    return entities;
+  }
+
+  @Override
+  public Replicas replicas() {
+    return replication.replicas();
+  }
+
+  @Override
+  public PeerLink link() {
+    return replication.link();
+  }
+
+  @Override
+  public JournalDatabase database() {
+    return database;
+  }
+
+  /** Completes when the replica's incarnation is over, or its journal has lost commits. */
+  CompletionStage<Void> over() {
+    return replication.over();
+  }
+
+  /** Completes when a part that the host cannot do without has ended. */
+  CompletionStage<Throwable> ended() {
+    return ended;
+  }
+
+  @Override
+  public void onClose(Runnable action) {
+    synchronized (this) {
+      if (!isStopped) {
+        parts.add("an attached service", action::run);
+        return;
+      }
+    }
+    action.run();
+  }
+
+  /** Stops what was attached, then the host's own parts. The journal stays open. Call it once. */
+  void stop() {
+    synchronized (this) {
+      isStopped = true;
+    }
+    parts.stop();
+  }
+}

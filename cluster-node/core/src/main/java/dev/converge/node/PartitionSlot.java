@@ -1,0 +1,84 @@
+package dev.converge.node;
+
+import dev.converge.pekko.ReplicaHome;
+import dev.converge.pekko.partition.PartitionId;
+import java.time.Duration;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The journal and the host that a partition has at present. Thread-safe; its lock is held while it
+ * blocks on the database.
+ */
+final class PartitionSlot {
+  private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
+  private static final Duration FIRST_DELAY = Duration.ofMillis(100);
+  private static final Duration LONGEST_DELAY = Duration.ofSeconds(5);
+
+  /** A host that ran for this long did not fail because of how it was opened. */
+  private static final Duration STABLE = Duration.ofSeconds(30);
+
+  final PartitionId id;
+  private final Function<PartitionId, ReplicaHome> journals;
+  private @Nullable ReplicaHome home;
+  private @Nullable PartitionHost host;
+  private long startedAt;
+  private Duration delay = Duration.ZERO;
+
+  PartitionSlot(PartitionId id, Function<PartitionId, ReplicaHome> journals) {
+    this.id = id;
+    this.journals = journals;
+  }
+
+  /** Returns the journal, and opens it if necessary. */
+  synchronized ReplicaHome openJournal() {
+    ReplicaHome opened = home;
+    if (opened == null) {
+      opened = journals.apply(id);
+      home = opened;
+    }
+    return opened;
+  }
+
+  synchronized PartitionHost startHost(HostContext context) {
+    PartitionHost started = PartitionHost.start(id, openJournal(), context);
+    host = started;
+    startedAt = System.nanoTime();
+    return started;
+  }
+
+  synchronized void stopHost() {
+    PartitionHost running = host;
+    if (running != null) {
+      host = null;
+      if (System.nanoTime() - startedAt > STABLE.toNanos()) {
+        delay = Duration.ZERO;
+      }
+      running.stop();
+    }
+  }
+
+  /** Stops the host and closes the journal. */
+  synchronized void close() {
+    stopHost();
+    ReplicaHome opened = home;
+    home = null;
+    try {
+      if (opened != null) {
+        opened.close();
+      }
+    } catch (RuntimeException e) {
+      LOG.warn("the database of {} did not close cleanly: {}", id, e.toString());
+    }
+  }
+
+  /** Returns the pause before the next opening: none at first, then twice as long each time. */
+  synchronized Duration nextDelay() {
+    Duration next = delay;
+    Duration doubled = next.isZero() ? FIRST_DELAY : next.multipliedBy(2);
+    delay = doubled.compareTo(LONGEST_DELAY) < 0 ? doubled : LONGEST_DELAY;
+    return next;
+  }
+}

@@ -1,0 +1,61 @@
+package dev.converge.node;
+
+import dev.converge.node.storage.NodeStorage;
+import dev.converge.pekko.journal.JournalBinding;
+import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.threads.Worker;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The journal of the application's own persistent actors on a node with several partitions, any of
+ * which can close. It is opened on first use, because few nodes need its threads and connections.
+ * Thread-safe.
+ */
+final class RootJournal implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
+  private static final Duration RETRY = Duration.ofSeconds(5);
+
+  private final NodeSetup setup;
+  private final CompletableFuture<Throwable> ended;
+  private final Worker worker;
+  private @Nullable JournalDatabase database;
+
+  RootJournal(NodeSetup setup, CompletableFuture<Throwable> ended) {
+    this.setup = setup;
+    this.ended = ended;
+    this.worker = new Worker("converge-root-journal", 1, ended);
+  }
+
+  void serve(JournalBinding binding) {
+    binding.requested().thenRun(() -> worker.repeat(Duration.ZERO, RETRY, () -> open(binding)));
+  }
+
+  private synchronized void open(JournalBinding binding) {
+    if (worker.isShutdown()) {
+      return;
+    }
+    try {
+      JournalDatabase opened = NodeStorage.openRoot(setup.config());
+      database = opened;
+      opened.useClock(setup.wallMillis());
+      opened.ended().thenAccept(ended::complete);
+      binding.bind(opened);
+      worker.shutdown();
+    } catch (JournalException e) {
+      LOG.error("persistent actors are waiting for their journal: {}", e.getMessage());
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    worker.shutdown();
+    if (database != null) {
+      database.close();
+    }
+  }
+}
