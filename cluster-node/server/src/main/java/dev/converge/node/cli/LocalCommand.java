@@ -4,6 +4,7 @@ import dev.converge.node.cli.local.ChildCommand;
 import dev.converge.node.cli.local.LocalBroker;
 import dev.converge.node.cli.local.LocalCluster;
 import dev.converge.node.cli.local.LocalLayout;
+import dev.converge.node.cli.local.LocalStorage;
 import dev.converge.node.lifecycle.StartupException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -86,6 +87,23 @@ final class LocalCommand implements Callable<Integer> {
               + " listens on PORT, or on ${FALLBACK-VALUE} if PORT is omitted.")
   private @Nullable Integer mqttPort;
 
+  @Option(
+      names = "--partitions",
+      paramLabel = "N",
+      description =
+          "Number of partitions: 1, 2, 4, 8, 16, 32 or 64. It must match the existing data."
+              + " Default: 1.")
+  private @Nullable Integer partitions;
+
+  @Option(
+      names = "--database",
+      paramLabel = "URL",
+      description =
+          "Store the data in PostgreSQL, such as jdbc:postgresql://localhost/test?user=ada. Node N"
+              + " uses schemas named converge_node_N, which --fresh drops. The password is read"
+              + " from CONVERGE_DATABASE_PASSWORD.")
+  private @Nullable String database;
+
   LocalCommand(Class<?> mainClass) {
     this.mainClass = mainClass;
   }
@@ -125,7 +143,10 @@ final class LocalCommand implements Callable<Integer> {
           remotePort,
           Optional.ofNullable(config),
           secure,
-          mqttPort == null ? OptionalInt.empty() : OptionalInt.of(mqttPort));
+          mqttPort == null ? OptionalInt.empty() : OptionalInt.of(mqttPort),
+          new LocalStorage(
+              partitions == null ? OptionalInt.empty() : OptionalInt.of(partitions),
+              Optional.ofNullable(database)));
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
     }

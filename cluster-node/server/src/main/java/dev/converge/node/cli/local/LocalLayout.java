@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
  * @param settings a configuration file whose settings all nodes share, over the built-in ones
  * @param isSecure whether the nodes have certificates, and ask who somebody is
  * @param mqttPort the port of a broker on this machine, over which the nodes serve devices
+ * @param storage the nodes' partitions and database
  */
 public record LocalLayout(
     int nodes,
@@ -27,7 +28,8 @@ public record LocalLayout(
     int remotePort,
     Optional<Path> settings,
     boolean isSecure,
-    OptionalInt mqttPort) {
+    OptionalInt mqttPort,
+    LocalStorage storage) {
   /** The most nodes that one machine is asked to run. */
   public static final int MAX_NODES = 16;
 
@@ -63,7 +65,15 @@ public record LocalLayout(
       int remotePort,
       Optional<Path> settings,
       boolean isSecure) {
-    this(nodes, data, httpPort, remotePort, settings, isSecure, OptionalInt.empty());
+    this(
+        nodes,
+        data,
+        httpPort,
+        remotePort,
+        settings,
+        isSecure,
+        OptionalInt.empty(),
+        LocalStorage.DEFAULT);
   }
 
   /** Creates a layout open to all programs of this machine. */
@@ -127,6 +137,7 @@ public record LocalLayout(
     text.append("\n  node.stop-timeout = 10s\n");
     text.append("  http { host = ").append(listener(httpPort + n - 1)).append(" }\n");
     text.append("  remote { host = ").append(listener(remotePort + n - 1)).append(" }\n");
+    text.append(storage.configText(n));
     if (mqttPort.isPresent()) {
       text.append("  edge.mqtt.url = ")
           .append(ConfigUtil.quoteString(LocalBroker.url(mqttPort.getAsInt())));

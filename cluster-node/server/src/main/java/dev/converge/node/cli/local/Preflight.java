@@ -37,6 +37,7 @@ final class Preflight {
     // The folders first: a second start of a running cluster is told so, not of a taken port.
     checkFolders(layout, fresh);
     checkPorts(layout);
+    layout.storage().prepare(layout.nodes(), fresh);
     if (fresh) {
       for (Path folder : nodeFolders(layout.data())) {
         delete(folder);

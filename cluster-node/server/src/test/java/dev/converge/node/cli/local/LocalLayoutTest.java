@@ -9,6 +9,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +47,33 @@ class LocalLayoutTest {
     assertThat(loaded.node().faultsEnabled()).isFalse();
     assertThat(loaded.node().documents()).containsKeys("memo", "note");
     assertThat(loaded.raw().getString("pekko.loglevel")).isEqualTo("DEBUG");
+  }
+
+  @Test
+  void eachNodeGetsThePartitionCountAndASchemaOfItsOwn() throws Exception {
+    LocalStorage storage =
+        new LocalStorage(OptionalInt.of(4), Optional.of("jdbc:postgresql://db/test?user=ada"));
+    LocalLayout layout =
+        new LocalLayout(
+            3, folder, 8551, 25551, Optional.empty(), false, OptionalInt.empty(), storage);
+
+    var loaded = ConfigLoader.load(Files.writeString(folder.resolve("x.conf"), layout.configText(2)));
+
+    assertThat(loaded.raw().getInt("converge.partitions.count")).isEqualTo(4);
+    assertThat(loaded.node().database().user()).isEqualTo("ada");
+    assertThat(loaded.node().database().url())
+        .isEqualTo("jdbc:postgresql://db/test?user=ada&currentSchema=converge_node_2");
+  }
+
+  @Test
+  void invalidStorageNamesTheOption() {
+    assertThatThrownBy(() -> new LocalStorage(OptionalInt.of(3), Optional.empty()))
+        .hasMessage("--partitions must be 1, 2, 4, 8, 16, 32 or 64, not 3");
+    assertThatThrownBy(() -> new LocalStorage(OptionalInt.empty(), Optional.of("db/test")))
+        .hasMessageStartingWith("--database must be a JDBC URL");
+    Optional<String> withSchema = Optional.of("jdbc:postgresql:test?currentSchema=a");
+    assertThatThrownBy(() -> new LocalStorage(OptionalInt.empty(), withSchema))
+        .hasMessageStartingWith("--database must not set currentSchema");
   }
 
   @Test
