@@ -153,7 +153,10 @@ public final class Entities {
   public static Entities across(
       Partitions partitions, Collection<? extends EntityType<?, ?, ?>> types) {
     return new Entities(
-        types, named -> RoutedEntities.over(partitions, RoutedEntities.REOPENING_LIMIT));
+        types,
+        named ->
+            RoutedEntities.over(
+                partitions, FinalFeed.across(partitions), RoutedEntities.REOPENING_LIMIT));
   }
 
   /**

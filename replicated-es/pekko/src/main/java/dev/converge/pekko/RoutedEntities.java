@@ -45,10 +45,10 @@ final class RoutedEntities implements EntityPlacement {
   /** What all partitions of a node have in common, taken from the first one that opens. */
   private record Common(ReplicaId self, NodeClock clock) {}
 
-  private RoutedEntities(Partitions partitions, Duration reopeningLimit) {
+  private RoutedEntities(Partitions partitions, FinalFeed feed, Duration reopeningLimit) {
     this.partitions = partitions;
     this.names = new ReplicaNames(List.of(), partitions.layout().count());
-    this.feed = FinalFeed.across(partitions);
+    this.feed = feed;
     for (int i = 0; i < partitions.layout().count(); i++) {
       int number = i;
       routes.add(
@@ -59,8 +59,8 @@ final class RoutedEntities implements EntityPlacement {
     }
   }
 
-  static RoutedEntities over(Partitions partitions, Duration reopeningLimit) {
-    RoutedEntities entities = new RoutedEntities(partitions, reopeningLimit);
+  static RoutedEntities over(Partitions partitions, FinalFeed feed, Duration reopeningLimit) {
+    RoutedEntities entities = new RoutedEntities(partitions, feed, reopeningLimit);
     partitions.onOpen(entities::opened);
     return entities;
   }

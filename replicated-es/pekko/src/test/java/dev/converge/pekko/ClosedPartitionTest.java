@@ -151,7 +151,7 @@ class ClosedPartitionTest {
   @BeforeEach
   void start() {
     partitions.start(0, folder);
-    entities = Entities.across(partitions, List.of(NOTES));
+    entities = across(RoutedEntities.REOPENING_LIMIT);
     partitions.start(1, folder);
     join(entities.get(NOTES, "a/1").run(new Append("one")));
     join(entities.get(NOTES, "b/1").run(new Append("one")));
@@ -160,6 +160,13 @@ class ClosedPartitionTest {
   @AfterEach
   void stop() {
     partitions.clusters.forEach(TestCluster::close);
+  }
+
+  /** Works like {@link Entities#across} without the merged feed, which needs membership. */
+  private Entities across(Duration reopeningLimit) {
+    FinalFeed feed = partitions.get(0).entities().feed();
+    return new Entities(
+        List.of(NOTES), types -> RoutedEntities.over(partitions, feed, reopeningLimit));
   }
 
   private static void assertThrows(ThrowingCallable call) {
@@ -234,9 +241,7 @@ class ClosedPartitionTest {
 
   @Test
   void a_subscription_fails_if_its_partition_stays_closed() {
-    Entities impatient =
-        new Entities(
-            List.of(NOTES), types -> RoutedEntities.over(partitions, Duration.ofMillis(1)));
+    Entities impatient = across(Duration.ofMillis(1));
     Subscriber subscriber = subscribe(impatient.get(NOTES, "a/1"));
     eventually(() -> assertThat(subscriber.states).isNotEmpty());
     partitions.close(1);
