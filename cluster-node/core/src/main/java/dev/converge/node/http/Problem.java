@@ -14,7 +14,6 @@ import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.HistoryGivenUpException;
-import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.PreconditionFailedException;
 import dev.converge.pekko.RequestReusedException;
 import dev.converge.pekko.StaleContextException;
@@ -206,14 +205,6 @@ public final class Problem extends RuntimeException {
           .erasure()
           .map(erasure -> problem.with("erased", Answers.erased(erasure, erased.node())))
           .orElse(problem);
-    }
-    if (e instanceof PartitionUnavailableException closed) {
-      // The cause can name hosts and paths, which not every caller may see.
-      return unavailable(
-          "partition "
-              + closed.partition()
-              + " is unavailable on this node; retry, or use another node. GET /v1/status"
-              + " reports the cause");
     }
     if (e instanceof EntityUnavailableException
         || e instanceof Credentials.UnavailableException
