@@ -33,12 +33,12 @@ enum PlantedFault {
       "if (peer.name.isEmpty()) {"),
   /** A write is acknowledged as soon as it is queued, and commits are slow. */
   ACKNOWLEDGE_BEFORE_COMMIT(
-      "replicated-es/pekko/src/main/java/dev/converge/pekko/journal/CommitThread.java",
+      "replicated-es/pekko/src/main/java/dev/converge/pekko/journal/CommitQueue.java",
       "void submit(Job job) {",
       "void submit(Job job) { if (job instanceof Write write) { write.done().complete(null); }",
-      "LogTransaction.Outcome outcome = sql.commit(jobs);",
+      "return new Part(this, jobs, bytes);",
       "java.util.concurrent.locks.LockSupport.parkNanos(100_000_000L);"
-          + " LogTransaction.Outcome outcome = sql.commit(jobs);");
+          + " return new Part(this, jobs, bytes);");
 
   private final String source;
 

@@ -7,6 +7,7 @@ import dev.converge.pekko.journal.DatabaseFile;
 import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.FormerSchemas;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.journal.JournalGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -136,8 +137,8 @@ interface DatabaseLocation {
    * by its address has no attic.
    */
   record Server(DatabaseAddress present, FormerSchemas attic) implements DatabaseLocation {
-    Server(DatabaseAddress present) {
-      this(present, new FormerSchemas(present));
+    Server(DatabaseAddress present, JournalGroup group) {
+      this(present, new FormerSchemas(present, group));
     }
 
     @Override

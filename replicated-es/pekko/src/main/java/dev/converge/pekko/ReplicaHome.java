@@ -6,12 +6,17 @@ import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.Replicas;
+import dev.converge.pekko.partition.PartitionLayout;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,13 +36,16 @@ public final class ReplicaHome implements AutoCloseable {
   private final JournalDatabase database;
   private final List<JournalDatabase> attics;
   private final LongSupplier newIncarnation;
+  private final @Nullable JournalGroup ownGroup;
 
   private ReplicaHome(
       DatabaseLocation place,
       JournalDatabase database,
       List<JournalDatabase> attics,
-      LongSupplier newIncarnation) {
+      LongSupplier newIncarnation,
+      @Nullable JournalGroup ownGroup) {
     this.newIncarnation = newIncarnation;
+    this.ownGroup = ownGroup;
     this.place = place;
     this.database = database;
     this.attics = new ArrayList<>(attics);
@@ -51,7 +59,13 @@ public final class ReplicaHome implements AutoCloseable {
    * @throws JournalException if a database cannot be opened or moved
    */
   public static ReplicaHome at(DatabaseAddress address, String name, LongSupplier newIncarnation) {
-    return open(new DatabaseLocation.Server(address), name, newIncarnation);
+    return openAlone(group -> new DatabaseLocation.Server(address, group), name, newIncarnation);
+  }
+
+  /** Opens the databases on a server in a group, which the caller closes later. Internal. */
+  public static ReplicaHome at(
+      DatabaseAddress address, String name, LongSupplier newIncarnation, JournalGroup group) {
+    return open(new DatabaseLocation.Server(address, group), name, newIncarnation, group, false);
   }
 
   /**
@@ -75,20 +89,49 @@ public final class ReplicaHome implements AutoCloseable {
    */
   public static ReplicaHome open(
       Path folder, Dialect dialect, String name, boolean flushed, LongSupplier newIncarnation) {
-    return open(new DatabaseLocation.Folder(folder, dialect, flushed), name, newIncarnation);
+    DatabaseLocation place = new DatabaseLocation.Folder(folder, dialect, flushed);
+    return openAlone(group -> place, name, newIncarnation);
+  }
+
+  /** Opens a replica's directory in a group, which the caller closes later. Internal. */
+  public static ReplicaHome open(
+      Path folder,
+      Dialect dialect,
+      String name,
+      boolean flushed,
+      LongSupplier newIncarnation,
+      JournalGroup group) {
+    DatabaseLocation place = new DatabaseLocation.Folder(folder, dialect, flushed);
+    return open(place, name, newIncarnation, group, false);
+  }
+
+  private static ReplicaHome openAlone(
+      Function<JournalGroup, DatabaseLocation> place, String name, LongSupplier newIncarnation) {
+    JournalGroup own = new JournalGroup(PartitionLayout.SINGLE);
+    try {
+      return open(place.apply(own), name, newIncarnation, own, true);
+    } catch (RuntimeException e) {
+      own.close();
+      throw e;
+    }
   }
 
   private static ReplicaHome open(
-      DatabaseLocation place, String name, LongSupplier newIncarnation) {
-    JournalDatabase database =
-        JournalDatabase.open(place.present(), place.shown(), name, newIncarnation);
+      DatabaseLocation place,
+      String name,
+      LongSupplier newIncarnation,
+      JournalGroup group,
+      boolean ownsGroup) {
+    Supplier<JournalDatabase> present =
+        () -> JournalDatabase.open(place.present(), place.shown(), name, newIncarnation, group);
+    JournalDatabase database = present.get();
     List<JournalDatabase> attics = new ArrayList<>();
     try {
       if (Replicas.isOver(database)) {
         ReplicaId former = database.self();
         database.close();
         place.moveUp(former);
-        database = JournalDatabase.open(place.present(), place.shown(), name, newIncarnation);
+        database = present.get();
         LOG.info(
             "incarnation {} has ended; starting with an empty database as {}",
             former,
@@ -99,13 +142,14 @@ public final class ReplicaHome implements AutoCloseable {
         ReplicaId former = database.self();
         database.handOver(
             successor, Replicas.statesOf(successor, database), HookMarks.renamedAfter(former));
-        database = JournalDatabase.open(place.present(), place.shown(), name, newIncarnation);
+        database = present.get();
         LOG.info("{} continues as {}, with the same data", former, successor);
       }
       for (DatabaseAddress former : place.attics()) {
-        attics.add(JournalDatabase.open(former, "the database at " + former, name, newIncarnation));
+        attics.add(
+            JournalDatabase.open(former, "the database at " + former, name, newIncarnation, group));
       }
-      return new ReplicaHome(place, database, attics, newIncarnation);
+      return new ReplicaHome(place, database, attics, newIncarnation, ownsGroup ? group : null);
     } catch (RuntimeException e) {
       attics.forEach(JournalDatabase::close);
       database.close();
@@ -150,5 +194,8 @@ public final class ReplicaHome implements AutoCloseable {
   public synchronized void close() {
     attics.forEach(JournalDatabase::close);
     database.close();
+    if (ownGroup != null) {
+      ownGroup.close();
+    }
   }
 }

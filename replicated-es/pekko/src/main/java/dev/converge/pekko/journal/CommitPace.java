@@ -14,6 +14,12 @@ public final class CommitPace {
   /** The interval between transaction starts under load. */
   private static final long APART_NANOS = 3_000_000;
 
+  /** What each writer adds to the interval if the writers are spread over several journals. */
+  private static final long WRITER_NANOS = 400_000;
+
+  /** The most by which that multiplies the interval. */
+  private static final int MAX_FACTOR = 5;
+
   private long next = System.nanoTime();
 
   /**
@@ -31,7 +37,21 @@ public final class CommitPace {
 
   /** Records the start of a transaction with this many writers. */
   public void begin(int writers) {
-    long now = System.nanoTime();
-    next = writers < BUSY ? now : now + APART_NANOS;
+    began(System.nanoTime(), writers, 1);
+  }
+
+  /** Records a round of commits that started at a {@link System#nanoTime}. */
+  void began(long start, int writers, int journals) {
+    next = start + interval(writers, journals);
+  }
+
+  /**
+   * Returns the nanoseconds between the starts of two rounds. Each journal in a round has a fixed
+   * cost, so writers that are spread over several need a longer interval for the same efficiency.
+   * It grows with their number, so that a light load keeps its latency.
+   */
+  static long interval(int writers, int journals) {
+    long longest = APART_NANOS * Math.min(journals, MAX_FACTOR);
+    return writers < BUSY ? 0 : Math.max(APART_NANOS, Math.min(writers * WRITER_NANOS, longest));
   }
 }

@@ -50,7 +50,7 @@ final class Compactor {
   private final ReplicaTable replicas;
   private final LogReader reader;
   private final Snapshots snapshots;
-  private final CommitThread commits;
+  private final CommitQueue commits;
   private final EntityIndex index;
 
   Compactor(
@@ -59,7 +59,7 @@ final class Compactor {
       ReplicaTable replicas,
       LogReader reader,
       Snapshots snapshots,
-      CommitThread commits,
+      CommitQueue commits,
       EntityIndex index) {
     this.source = source;
     this.writing = writing;

@@ -1,16 +1,20 @@
 package dev.converge.pekko.journal;
 
 import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
 import dev.converge.pekko.journal.database.Backend;
 import dev.converge.pekko.journal.database.FileBackend;
 import dev.converge.pekko.journal.database.H2Backend;
 import dev.converge.pekko.journal.database.PostgresqlBackend;
 import dev.converge.pekko.journal.database.SetupException;
 import dev.converge.pekko.journal.database.SqliteBackend;
+import dev.converge.pekko.partition.PartitionId;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The location of a replica's database.
@@ -117,6 +121,43 @@ public record DatabaseAddress(
     return new DatabaseAddress(dialect, url, user, password, other, flushed);
   }
 
+  /**
+   * Returns the address of a partition's journal. On PostgreSQL, that is the schema {@code
+   * NAME_pNUMBER}, which opening the journal creates. {@code NAME} is the URL's {@code
+   * currentSchema}, or else {@code public}. For a single partition or a file, it is this address.
+   * Internal.
+   *
+   * @throws JournalException if {@code NAME} is longer than 33 bytes
+   */
+  public DatabaseAddress ofPartition(PartitionId partition) {
+    return partition.isWhole() || dialect.isFile()
+        ? this
+        : inSchema(SchemaUrl.ofPartition(url, partition.number()));
+  }
+
+  /** Returns the address of another schema in the same PostgreSQL database. */
+  DatabaseAddress inSchema(String schema) {
+    return new DatabaseAddress(
+        dialect, SchemaUrl.with(url, schema), user, password, patience, flushed);
+  }
+
+  DatabaseAddress withoutSchema() {
+    return new DatabaseAddress(dialect, SchemaUrl.without(url), user, password, patience, flushed);
+  }
+
+  /** Returns the schema of an address from {@link #inSchema}; null if the server selects it. */
+  public @Nullable String schema() {
+    return dialect.isFile() ? null : SchemaUrl.exact(url);
+  }
+
+  /**
+   * Returns the time for which a paused process keeps its locks on a server. After a pause of this
+   * length it confirms that it still owns its journals.
+   */
+  Duration idleLimit() {
+    return PostgresqlBackend.idleLimit(patience);
+  }
+
   Backend backend() {
     return dialect.backend();
   }
@@ -139,7 +180,7 @@ public record DatabaseAddress(
    *
    * @throws JournalException if the driver is missing
    */
-  Connection connect() throws SQLException {
+  public Connection connect() throws SQLException {
     try {
       backend().requireDriver();
     } catch (SetupException e) {
@@ -167,6 +208,15 @@ public record DatabaseAddress(
     HikariConfig config = pool("converge-writer");
     backend().configureWriters(config);
     return config;
+  }
+
+  /** Starts a pool without a thread of its own, for a node with so many partitions. */
+  HikariDataSource start(HikariConfig config, int partitions, ScheduledExecutorService timers) {
+    config.setScheduledExecutor(timers);
+    if (partitions > 1) {
+      backend().configurePartitions(config, partitions);
+    }
+    return new HikariDataSource(config);
   }
 
   private HikariConfig pool(String name) {

@@ -28,8 +28,10 @@ import org.jspecify.annotations.Nullable;
  * at most two times {@link #FULL} rows. One thread adds; any may read or remove.
  */
 public final class EntityIndex {
-  /** The number of rows that are turned into runs together. */
+  /** The number of rows that are turned into runs together, divided among a node's partitions. */
   static final int FULL = 16_384;
+
+  private static final int LEAST_FULL = 512;
 
   /** The least number of entities whose runs are written in one commit. */
   private static final int SLICE = 256;
@@ -37,7 +39,8 @@ public final class EntityIndex {
   private volatile Part fresh = new Part();
   private volatile Part freezing = new Part();
 
-  private final StoredKeys keys = new StoredKeys();
+  private final int full;
+  private final StoredKeys keys;
 
   private final AtomicLong version = new AtomicLong();
 
@@ -47,6 +50,12 @@ public final class EntityIndex {
 
   /** The last key of the slices written so far; null if nothing is freezing. */
   private @Nullable String writtenTo;
+
+  /** Creates the index of one of so many partitions. */
+  EntityIndex(int partitions) {
+    this.full = Math.max(LEAST_FULL, FULL / partitions);
+    this.keys = new StoredKeys(partitions);
+  }
 
   /** The entities of one generation, for look-ups by hash and for listing in order. */
   private static final class Part {
@@ -143,7 +152,7 @@ public final class EntityIndex {
    */
   @Nullable Slice next(int rows) {
     if (writtenTo == null) {
-      if (freshRows < FULL) {
+      if (freshRows < full) {
         return null;
       }
       // Readers look at 'fresh' first: for a moment both are the same, and none is missed.

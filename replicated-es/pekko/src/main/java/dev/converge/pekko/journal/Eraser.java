@@ -2,8 +2,8 @@ package dev.converge.pekko.journal;
 
 import dev.converge.pekko.journal.ErasedEntities.Stage;
 import dev.converge.pekko.journal.database.FileScrubber;
+import dev.converge.pekko.journal.database.Upkeep;
 import dev.converge.pekko.journal.database.WriteAccess;
-import dev.converge.pekko.threads.Worker;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -11,9 +11,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,28 +28,22 @@ final class Eraser implements AutoCloseable {
   private final LogReader reader;
   private final ErasedEntities erased;
   private final FileScrubber scrubber;
-  private final Worker worker;
+  private final Upkeep worker;
 
   /** The entities that are overwritten and wait for the scrubber. Used by the worker only. */
   private final Set<String> overwritten = new HashSet<>();
 
-  /**
-   * @param ended gets the error that ends the thread
-   */
   Eraser(
       WriteAccess writing,
       LogReader reader,
       ErasedEntities erased,
       FileScrubber scrubber,
-      CompletableFuture<Throwable> ended) {
+      Upkeep worker) {
     this.writing = writing;
     this.reader = reader;
     this.erased = erased;
     this.scrubber = scrubber;
-    this.worker = new Worker("converge-eraser", 1, ended);
-    worker.setKeepAliveTime(10, TimeUnit.SECONDS);
-    worker.allowCoreThreadTimeOut(true);
-    worker.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    this.worker = worker;
     erased.onDecided(() -> begin(0));
     if (erased.hasDecided()) {
       begin(0);
@@ -60,15 +51,7 @@ final class Eraser implements AutoCloseable {
   }
 
   private void begin(long delayMillis) {
-    schedule(this::work, delayMillis);
-  }
-
-  private void schedule(Runnable task, long delayMillis) {
-    try {
-      worker.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException e) {
-      LOG.debug("the journal is closed; erasure resumes at the next start", e);
-    }
+    worker.schedule(this::work, delayMillis);
   }
 
   private void work() {
@@ -85,7 +68,7 @@ final class Eraser implements AutoCloseable {
     }
     if (!keys.isEmpty()) {
       overwritten.addAll(keys);
-      scrubber.scrub().thenRun(() -> schedule(() -> finish(keys), 0));
+      scrubber.scrub().thenRun(() -> worker.schedule(() -> finish(keys), 0));
     }
   }
 
@@ -102,6 +85,9 @@ final class Eraser implements AutoCloseable {
   }
 
   private void retry(Exception cause) {
+    if (cause instanceof FencedException) {
+      return; // the new owner resumes the erasure
+    }
     LOG.warn("an erasure failed and will be retried: {}", cause.getMessage());
     begin(AGAIN_MILLIS);
   }
@@ -164,13 +150,8 @@ final class Eraser implements AutoCloseable {
   /** Ends after what is under way. */
   @Override
   public void close() {
-    worker.shutdown();
-    try {
-      if (!worker.awaitTermination(10, TimeUnit.SECONDS)) {
-        LOG.warn("timed out waiting for an erasure in progress; it resumes at the next start");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (!worker.stop()) {
+      LOG.warn("timed out waiting for an erasure in progress; it resumes at the next start");
     }
   }
 }

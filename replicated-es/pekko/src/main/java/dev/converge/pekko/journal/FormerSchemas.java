@@ -1,8 +1,10 @@
 package dev.converge.pekko.journal;
 
+import static dev.converge.pekko.journal.database.SchemaTables.quoted;
+
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.journal.database.JournalSchema;
-import java.net.URLEncoder;
+import dev.converge.pekko.journal.database.SchemaTables;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -10,10 +12,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * The PostgreSQL schemas with the tables of a replica's former incarnations. They lie beside the
@@ -22,16 +22,57 @@ import java.util.stream.Collectors;
  * database.
  */
 public final class FormerSchemas {
-  private static final String ATTIC = "_attic_";
+  static final String ATTIC = "_attic_";
   private static final String DONE = "_done_";
-  private static final int LONGEST_NAME = 63;
+  static final int LONGEST_NAME = 63;
   private static final String NO_PRIVILEGE = "42501";
 
   private final DatabaseAddress address;
+  private final JournalGroup group;
 
-  /** Creates access to the former schemas of the present or future replica at {@code address}. */
-  public FormerSchemas(DatabaseAddress address) {
-    this.address = address;
+  /**
+   * Creates access to the former schemas of the present or future replica at {@code address}.
+   *
+   * @param group the group in which the replica's journals are opened
+   */
+  public FormerSchemas(DatabaseAddress address, JournalGroup group) {
+    this.address = group.resolve(address);
+    this.group = group;
+  }
+
+  /** Creates the schema of a partition if it is missing; does nothing for other journals. */
+  static void createForPartition(DatabaseAddress address, Connection connection)
+      throws SQLException {
+    String schema = address.schema();
+    if (schema == null || !SchemaUrl.isOfPartition(schema)) {
+      return;
+    }
+    // IF NOT EXISTS alone would need the privilege even for a schema that exists.
+    try (PreparedStatement query =
+        connection.prepareStatement("SELECT 1 FROM pg_catalog.pg_namespace WHERE nspname = ?")) {
+      query.setString(1, schema);
+      try (ResultSet found = query.executeQuery()) {
+        if (found.next()) {
+          return;
+        }
+      }
+    }
+    try (Statement statement = connection.createStatement()) {
+      statement.execute("CREATE SCHEMA IF NOT EXISTS " + quoted(schema));
+    } catch (SQLException e) {
+      throw new SQLException(
+          "cannot create the schema " + schema + ": " + e.getMessage() + remedy(address, e),
+          e.getSQLState(),
+          e);
+    }
+  }
+
+  private static String remedy(DatabaseAddress address, SQLException error) {
+    return NO_PRIVILEGE.equals(error.getSQLState())
+        ? "; allow the user to create schemas (GRANT CREATE ON DATABASE ... TO \""
+            + address.user()
+            + "\") and make it the owner of the tables, or give the node an empty database"
+        : "";
   }
 
   private interface Work<T> {
@@ -39,27 +80,34 @@ public final class FormerSchemas {
   }
 
   private <T> T transaction(String what, Work<T> work) {
-    try (Connection connection = address.connect()) {
+    try (Connection connection = group.server(address).readers().getConnection()) {
       connection.setAutoCommit(false);
       T result = work.run(connection, schema(connection));
       connection.commit();
       return result;
     } catch (SQLException e) {
-      throw new JournalException(
-          "cannot "
-              + what
-              + ": "
-              + e.getMessage()
-              + (NO_PRIVILEGE.equals(e.getSQLState())
-                  ? "; allow the user to create schemas (GRANT CREATE ON DATABASE ... TO \""
-                      + address.user()
-                      + "\") and make it the owner of the tables, or give the node an empty database"
-                  : ""),
-          e);
+      throw new JournalException("cannot " + what + ": " + e.getMessage() + remedy(address, e), e);
     }
   }
 
-  private static String schema(Connection connection) throws SQLException {
+  /** Checks that this process was the last to open a journal, and excludes others from now on. */
+  private void requireOwner(Connection connection, DatabaseAddress journal, String schema)
+      throws SQLException {
+    SchemaTables tables = new SchemaTables(schema);
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(tables.qualify("LOCK TABLE \"log_head\""));
+    }
+    long owner = Ownership.read(connection, tables.qualify(Ownership.OWNER));
+    if (!group.claims().holds(journal, owner)) {
+      throw Ownership.takenOver();
+    }
+  }
+
+  private String schema(Connection connection) throws SQLException {
+    String named = address.schema();
+    if (named != null) {
+      return named;
+    }
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery("SELECT current_schema()")) {
       row.next();
@@ -74,6 +122,7 @@ public final class FormerSchemas {
   /**
    * Moves the tables of an incarnation away, all or none, so that the next opening makes new ones.
    *
+   * @throws FencedException if another process has opened the journal since this one
    * @throws JournalException if the server does not do it; nothing is changed then
    */
   public void move(ReplicaId former) {
@@ -84,8 +133,8 @@ public final class FormerSchemas {
           if (attic.getBytes(StandardCharsets.UTF_8).length > LONGEST_NAME) {
             throw new SQLException("the schema name " + attic + " is too long");
           }
+          requireOwner(connection, address, schema);
           try (Statement statement = connection.createStatement()) {
-            statement.execute("SET LOCAL lock_timeout = " + address.patience().toMillis());
             statement.execute("CREATE SCHEMA " + quoted(attic));
             for (String table : JournalSchema.tables(address.backend().types())) {
               statement.execute(
@@ -121,7 +170,7 @@ public final class FormerSchemas {
               while (rows.next()) {
                 String name = rows.getString(1);
                 AtticName.incarnation(name.substring(prefix.length()))
-                    .ifPresent(incarnation -> found.put(incarnation, in(name)));
+                    .ifPresent(incarnation -> found.put(incarnation, address.inSchema(name)));
               }
             }
           }
@@ -139,42 +188,13 @@ public final class FormerSchemas {
     return transaction(
         "rename the schema of " + former,
         (connection, schema) -> {
+          String attic = schema + ATTIC + former.incarnation();
           String name = schema + DONE + former.incarnation();
+          requireOwner(connection, address.inSchema(attic), attic);
           try (Statement statement = connection.createStatement()) {
-            statement.execute(
-                "ALTER SCHEMA "
-                    + quoted(schema + ATTIC + former.incarnation())
-                    + " RENAME TO "
-                    + quoted(name));
+            statement.execute("ALTER SCHEMA " + quoted(attic) + " RENAME TO " + quoted(name));
           }
           return name;
         });
-  }
-
-  /** Returns the address of another schema in the same database. */
-  private DatabaseAddress in(String schema) {
-    String url = address.url();
-    int question = url.indexOf('?');
-    String options =
-        question < 0
-            ? ""
-            : Arrays.stream(url.substring(question + 1).split("&"))
-                .filter(option -> !option.startsWith("currentSchema="))
-                .map(option -> "&" + option)
-                .collect(Collectors.joining());
-    return new DatabaseAddress(
-        address.dialect(),
-        (question < 0 ? url : url.substring(0, question))
-            + "?currentSchema="
-            + URLEncoder.encode(quoted(schema), StandardCharsets.UTF_8)
-            + options,
-        address.user(),
-        address.password(),
-        address.patience(),
-        address.flushed());
-  }
-
-  private static String quoted(String name) {
-    return '"' + name.replace("\"", "\"\"") + '"';
   }
 }

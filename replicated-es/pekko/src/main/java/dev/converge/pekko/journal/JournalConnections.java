@@ -5,30 +5,40 @@ import com.zaxxer.hikari.HikariPoolMXBean;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.journal.database.Backend;
 import dev.converge.pekko.journal.database.JournalSchema;
+import dev.converge.pekko.journal.database.JournalSource;
+import dev.converge.pekko.journal.database.SchemaTables;
 import dev.converge.pekko.journal.database.Standby;
 import dev.converge.pekko.journal.database.WriteAccess;
+import dev.converge.pekko.journal.database.WriteLock;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.wire.SharedReplicaIds;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection pools of a journal: opens the database, creates its tables and the replica's
- * identity, and replaces dead connections. Thread-safe.
- *
- * @param pool connections for reading
- * @param writers connections for writing, used through {@code writing}
+ * The access of a journal to its database: opens it, creates its tables and the replica's identity,
+ * and replaces dead connections. Every write transaction checks the owner. Thread-safe.
  */
-record JournalConnections(
-    Backend backend, HikariDataSource pool, HikariDataSource writers, WriteAccess writing)
-    implements AutoCloseable {
+final class JournalConnections implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalConnections.class);
+
+  private final DatabaseAddress address;
+  private final JournalPools pools;
+  private final boolean isPartition;
+  private final SchemaTables tables;
+  private final JournalSource readers;
+  private final JournalSource writers;
+  private final Ownership ownership;
+  private final WriteAccess writing;
+  private final WriteAccess committing;
+  private final AtomicBoolean isClosed = new AtomicBoolean();
 
   /** The constructor of the object that uses and closes the connections. */
   interface Owner<T> {
@@ -36,38 +46,64 @@ record JournalConnections(
         throws SQLException;
   }
 
-  /** Opens the database and hands it to {@code owner}; closes it again if either step fails. */
+  private JournalConnections(DatabaseAddress address, JournalGroup group) {
+    this.address = address;
+    this.pools = address.dialect().isFile() ? group.openFile(address) : group.server(address);
+    this.isPartition = group.partitions() > 1;
+    this.tables = new SchemaTables(address.schema());
+    this.readers = new JournalSource(pools.readers(), tables);
+    this.writers = new JournalSource(pools.writers(), tables);
+    this.ownership = new Ownership(address, group.claims(), pools.pauses());
+    WriteLock turns = address.backend().newLock(address.flushed());
+    if (isPartition && turns.isAtServer()) {
+      // Upkeep that waits for a lock must not occupy a connection of the shared committers.
+      this.writing = new WriteAccess(turns, readers, ownership::guard);
+      this.committing = new WriteAccess(turns, writers, SharedTransaction.brief(ownership::guard));
+    } else {
+      this.writing = new WriteAccess(turns, writers, ownership::guard);
+      this.committing = writing;
+    }
+  }
+
+  /**
+   * Opens the database and hands it to {@code owner}; closes it again if either step fails.
+   *
+   * @throws FencedException if this process has lost the journal to another one
+   */
   static <T> T open(
       DatabaseAddress address,
+      JournalGroup group,
       String what,
       String name,
       LongSupplier newIncarnation,
       Owner<T> owner) {
     Backend backend = address.backend();
     address.prepare(connection -> JournalSchema.createIfMissing(connection, backend.types()));
-    List<HikariDataSource> pools = new ArrayList<>();
+    JournalConnections connections = null;
     try {
-      HikariDataSource pool = new HikariDataSource(address.readers());
-      pools.add(pool);
-      ReplicaTable replicas;
-      ReplicaId self;
-      // H2 uses no space again before the first turn of the writer below, so this needs none.
-      try (Connection connection = pool.getConnection()) {
-        backend.unlimited(connection);
-        JournalSchema.createIfMissing(connection, backend.types());
-        replicas = ReplicaTable.read(connection);
-      }
-      HikariDataSource writers = new HikariDataSource(address.writers());
-      pools.add(writers);
-      WriteAccess writing = new WriteAccess(backend.newLock(address.flushed()), writers);
-      self = identity(writing, replicas, name, newIncarnation);
-      return owner.take(
-          new JournalConnections(backend, pool, writers, writing),
-          SharedReplicaIds.of(self),
-          replicas);
+      connections = new JournalConnections(group.resolve(address), group);
+      ReplicaTable replicas = connections.setUp();
+      ReplicaId self = identity(connections.writing, replicas, name, newIncarnation);
+      return owner.take(connections, SharedReplicaIds.of(self), replicas);
     } catch (SQLException | RuntimeException e) {
-      pools.forEach(HikariDataSource::close);
-      throw new JournalException("cannot open " + what + ": " + Standby.said(e), e);
+      if (connections != null) {
+        connections.release();
+      }
+      String message = "cannot open " + what + ": " + Standby.said(e);
+      throw e instanceof FencedException
+          ? new FencedException(message)
+          : new JournalException(message, e);
+    }
+  }
+
+  private ReplicaTable setUp() throws SQLException {
+    // H2 uses no space again before the first turn of a writer, so this needs none.
+    try (Connection connection = readers.getConnection()) {
+      backend().unlimited(connection);
+      FormerSchemas.createForPartition(address, connection);
+      JournalSchema.createIfMissing(connection, backend().types());
+      ownership.begin(connection);
+      return ReplicaTable.read(connection);
     }
   }
 
@@ -91,6 +127,46 @@ record JournalConnections(
     return found;
   }
 
+  DatabaseAddress address() {
+    return address;
+  }
+
+  Backend backend() {
+    return address.backend();
+  }
+
+  /** Returns the connections for reading. */
+  DataSource pool() {
+    return readers;
+  }
+
+  /** Returns the access for writes beside the committer, such as compaction. */
+  WriteAccess writing() {
+    return writing;
+  }
+
+  /** Returns the access for the committer. */
+  WriteAccess committing() {
+    return committing;
+  }
+
+  Committers committers() {
+    return pools.committers();
+  }
+
+  SchemaTables tables() {
+    return tables;
+  }
+
+  Ownership ownership() {
+    return ownership;
+  }
+
+  /** Returns whether other partitions depend on this journal's committer. */
+  boolean isPartition() {
+    return isPartition;
+  }
+
   /** A question to the database. */
   interface Query<T> {
     T ask() throws SQLException;
@@ -104,12 +180,14 @@ record JournalConnections(
     try {
       return query.ask();
     } catch (SQLException e) {
-      renew(pool);
+      if (needsRenewal(e)) {
+        renew(pools.readers());
+      }
       if (e instanceof SQLTransientException) {
-        if (!backend.canLockOutReaders()) {
+        if (!backend().canLockOutReaders()) {
           throw failed(what, e);
         }
-        renew(writers);
+        renew(pools.writers());
       }
       return once(what, query);
     }
@@ -129,6 +207,22 @@ record JournalConnections(
   }
 
   /**
+   * Returns whether an error concerns the server or the connection, and so no journal in
+   * particular. The classes of SQLSTATE: connection, transaction state (which includes a read-only
+   * server), authorization, shutdown.
+   */
+  static boolean isOfServer(SQLException error) {
+    String state = error.getSQLState();
+    return error instanceof SQLTransientException
+        || (state != null && Stream.of("08", "25", "28", "57P").anyMatch(state::startsWith));
+  }
+
+  /** One failing partition must not keep replacing the connections of all. */
+  private boolean needsRenewal(SQLException why) {
+    return !isPartition || backend().isFile() || isOfServer(why);
+  }
+
+  /**
    * The pool does not see that a connection in steady use is dead: H2's errors mean nothing to it.
    */
   private static void renew(HikariDataSource pool) {
@@ -138,20 +232,34 @@ record JournalConnections(
     }
   }
 
-  /** Replaces all connections once they are idle. */
-  void renew() {
-    renew(writers);
-    renew(pool);
+  /** Replaces all connections once they are idle, if they may be the cause of an error. */
+  void renew(Exception why) {
+    if (!(why instanceof SQLException sql) || needsRenewal(sql)) {
+      renew(pools.writers());
+      renew(pools.readers());
+    }
   }
 
   @Override
   public void close() {
-    try (Connection connection = writers.getConnection()) {
-      writing.turns().closing(connection);
-    } catch (SQLException e) {
-      LOG.warn("the database was unavailable while it was being closed: {}", e.getMessage());
+    if (isClosed.getAndSet(true)) {
+      return;
     }
+    if (backend().isFile()) {
+      try (Connection connection = writers.getConnection()) {
+        writing.turns().closing(connection);
+      } catch (SQLException e) {
+        LOG.warn("the database was unavailable while it was being closed: {}", e.getMessage());
+      }
+    }
+    release();
+  }
+
+  private void release() {
+    readers.close();
     writers.close();
-    pool.close();
+    if (backend().isFile()) {
+      pools.close();
+    }
   }
 }

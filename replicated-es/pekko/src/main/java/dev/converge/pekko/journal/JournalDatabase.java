@@ -2,7 +2,6 @@ package dev.converge.pekko.journal;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import com.zaxxer.hikari.HikariDataSource;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
@@ -11,6 +10,7 @@ import dev.converge.engine.frontier.Retention;
 import dev.converge.pekko.journal.database.Backend;
 import dev.converge.pekko.journal.database.FileScrubber;
 import dev.converge.pekko.journal.database.SpaceReturn;
+import dev.converge.pekko.journal.database.UpkeepThreads;
 import dev.converge.pekko.journal.database.WriteAccess;
 import dev.converge.pekko.journal.row.EntryForm;
 import dev.converge.pekko.journal.row.ExportCodec;
@@ -18,6 +18,7 @@ import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.row.Row;
 import dev.converge.pekko.journal.row.Snapshot;
 import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -36,12 +37,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica's journal: the one entry to its reader, commit thread, checkpoints and upkeep.
+ * A replica's journal: the one entry to its reader, commit queue, checkpoints and upkeep. Its
+ * threads, and its connections to a server, belong to a {@link JournalGroup}.
  *
  * <p>In a file commits are with the operating system before they return, so what was acknowledged
  * survives the death of the process. Events are forced to the disk only if {@link
@@ -54,6 +57,8 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalDatabase.class);
 
   private volatile LongSupplier wallMillis = System::currentTimeMillis;
+  private final JournalGroup group;
+  private final boolean ownsGroup;
   private final JournalConnections connections;
   private final ReplicaId self;
   private final ReplicaTable replicas;
@@ -61,9 +66,9 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   private final LogTimes times;
   private final MessageRows messages;
   private final Snapshots snapshots;
-  private final CommitThread commits;
+  private final CommitQueue commits;
   private final JournalTransfer transfer;
-  private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
+  private final CompletableFuture<Throwable> ended;
   private final ErasedEntities erased = new ErasedEntities();
   private final StoredKeys keys;
   private final FileScrubber scrubber;
@@ -72,25 +77,31 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   private final Compactor compactor;
   private final SpaceReturn space;
 
-  private JournalDatabase(JournalConnections connections, ReplicaId self, ReplicaTable replicas)
+  private JournalDatabase(
+      JournalGroup group,
+      boolean ownsGroup,
+      JournalConnections connections,
+      ReplicaId self,
+      ReplicaTable replicas)
       throws SQLException {
     Backend backend = connections.backend();
-    HikariDataSource pool = connections.pool();
+    DataSource pool = connections.pool();
     WriteAccess writing = connections.writing();
+    UpkeepThreads threads = group.threads();
+    this.group = group;
+    this.ownsGroup = ownsGroup;
     this.connections = connections;
+    this.ended = connections.ownership().ended();
     this.self = self;
     this.replicas = replicas;
-    EntityIndex index = new EntityIndex();
-    this.reader = new LogReader(backend, pool, replicas, index, erased);
+    EntityIndex index = new EntityIndex(group.partitions());
+    this.reader =
+        new LogReader(backend, pool, replicas, index, erased, new RecentRuns(group.partitions()));
     this.times = new LogTimes(backend, pool, replicas);
     this.messages = new MessageRows(pool, writing);
     this.snapshots = new Snapshots(pool, writing);
-    this.commits =
-        new CommitThread(
-            LogTransaction.claim(writing, replicas, self, reader, index, erased),
-            writing.turns().isAtServer(),
-            connections::renew,
-            ended);
+    LogTransaction sql = LogTransaction.claim(connections, replicas, self, reader, index, erased);
+    this.commits = connections.committers().attach(sql, connections);
     this.transfer =
         new JournalTransfer(
             connections,
@@ -100,12 +111,12 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
             index,
             erased);
     this.repair = new RowRepair(writing, replicas, reader);
-    this.scrubber = new FileScrubber(writing, ended);
-    this.eraser = new Eraser(writing, reader, erased, scrubber, ended);
+    this.scrubber = new FileScrubber(writing, threads.scrubbing(ended));
+    this.eraser = new Eraser(writing, reader, erased, scrubber, threads.erasing(ended));
     this.compactor = new Compactor(pool, writing, replicas, reader, snapshots, commits, index);
-    this.space = SpaceReturn.start(writing);
+    this.space = SpaceReturn.start(writing, threads.space(ended));
     this.keys = index.keys();
-    keys.read(pool);
+    keys.read(pool, threads.loading(ended));
   }
 
   /**
@@ -126,14 +137,56 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * Opens a database, and creates the tables if they are not there.
+   * Opens a database with a group of its own, and creates the tables if they are not there.
    *
    * @param what names the database in errors
    * @throws JournalException as above
    */
   public static JournalDatabase open(
       DatabaseAddress address, String what, String name, LongSupplier newIncarnation) {
-    return JournalConnections.open(address, what, name, newIncarnation, JournalDatabase::new);
+    JournalGroup own = new JournalGroup(PartitionLayout.SINGLE);
+    try {
+      return open(address, what, name, newIncarnation, own, true);
+    } catch (RuntimeException e) {
+      own.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Opens a database in a group, which stays open when the database is closed.
+   *
+   * @throws FencedException if another process has opened the database since this group did
+   * @throws JournalException as above
+   */
+  public static JournalDatabase open(
+      DatabaseAddress address,
+      String what,
+      String name,
+      LongSupplier newIncarnation,
+      JournalGroup group) {
+    return open(address, what, name, newIncarnation, group, false);
+  }
+
+  private static JournalDatabase open(
+      DatabaseAddress address,
+      String what,
+      String name,
+      LongSupplier newIncarnation,
+      JournalGroup group,
+      boolean ownsGroup) {
+    return JournalConnections.open(
+        address,
+        group,
+        what,
+        name,
+        newIncarnation,
+        (opened, id, table) -> new JournalDatabase(group, ownsGroup, opened, id, table));
+  }
+
+  /** Returns the group, which other databases of the same partition may share. */
+  public JournalGroup group() {
+    return group;
   }
 
   /** Sets the clock that dates checkpoints; the default is the system clock. */
@@ -141,7 +194,10 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     wallMillis = millis;
   }
 
-  /** Sets the budget that limits the journal's caches; the default is that of the heap. */
+  /**
+   * Sets the node's budget, of which this journal's caches get the share of one partition; the
+   * default is that of the heap.
+   */
   public void useBudget(MemoryBudget budget) {
     keys.useBudget(budget);
   }
@@ -166,6 +222,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
    */
   public void handOver(
       ReplicaId successor, Map<String, byte[]> states, Map<String, String> renamed) {
+    commits.finish();
     commits.close();
     try {
       WriteAccess writing = connections.writing();
@@ -187,6 +244,11 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   @Override
   public @Nullable String timeline() {
     return commits.timeline();
+  }
+
+  @Override
+  public boolean isConfirmed() {
+    return connections.ownership().isConfirmed();
   }
 
   @Override
@@ -562,7 +624,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     return connections.read(what, query);
   }
 
-  CommitThread commits() {
+  CommitQueue commits() {
     return commits;
   }
 
@@ -600,7 +662,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
         "the journal's settings");
   }
 
-  /** Ends after the commit under way and closes the connections. */
+  /** Waits for the commit in flight, fails the waiting writes, and releases the database. */
   @Override
   public void close() {
     keys.close();
@@ -610,5 +672,8 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     scrubber.stop();
     connections.close();
     scrubber.close();
+    if (ownsGroup) {
+      group.close();
+    }
   }
 }

@@ -17,7 +17,7 @@ final class JournalTransfer {
 
   private final JournalConnections connections;
   private final LogExport export;
-  private final CommitThread commits;
+  private final CommitQueue commits;
   private final ReplicaTable replicas;
   private final EntityIndex index;
   private final ErasedEntities erased;
@@ -31,7 +31,7 @@ final class JournalTransfer {
   JournalTransfer(
       JournalConnections connections,
       LogExport export,
-      CommitThread commits,
+      CommitQueue commits,
       ReplicaTable replicas,
       EntityIndex index,
       ErasedEntities erased) {

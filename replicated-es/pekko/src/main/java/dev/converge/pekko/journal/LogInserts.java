@@ -39,6 +39,19 @@ final class LogInserts {
   /** Writes all that a batch has, beside the own head. */
   void write(Connection connection, LogHead before, Batch batch) throws SQLException {
     rows(connection, batch.rows());
+    held(connection, before, batch.head());
+    others(connection, batch);
+  }
+
+  /** Writes all that a batch has, beside the new rows of logs and their ends. */
+  void writeBesideLogs(Connection connection, Batch batch) throws SQLException {
+    if (batch.rows().stream().anyMatch(row -> row.plain() != null)) {
+      messages(connection, batch.rows());
+    }
+    others(connection, batch);
+  }
+
+  private void others(Connection connection, Batch batch) throws SQLException {
     imported(connection, batch.imported());
     for (Map.Entry<String, byte[]> value : batch.values().entrySet()) {
       put(connection, value.getKey(), value.getValue());
@@ -50,7 +63,6 @@ final class LogInserts {
       SnapshotSql.prune(connection, prune.persistenceId(), prune.base());
       MarkSql.prune(connection, prune.persistenceId(), prune.base());
     }
-    held(connection, before, batch.head());
     erased.write(connection, batch.erasing());
     for (Batch.Statements statements : batch.more()) {
       statements.run(connection);

@@ -64,19 +64,21 @@ final class LogReader {
   private final ReplicaTable replicas;
   private final EntityIndex index;
   private final ErasedEntities erased;
-  private final RecentRuns recent = new RecentRuns();
+  private final RecentRuns recent;
 
   LogReader(
       Backend backend,
       DataSource source,
       ReplicaTable replicas,
       EntityIndex index,
-      ErasedEntities erased) {
+      ErasedEntities erased,
+      RecentRuns recent) {
     this.backend = backend;
     this.source = source;
     this.replicas = replicas;
     this.index = index;
     this.erased = erased;
+    this.recent = recent;
   }
 
   /** Returns whether an entity is erased: what is read of it then has no contents. */

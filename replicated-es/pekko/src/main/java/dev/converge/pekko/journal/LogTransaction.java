@@ -1,6 +1,5 @@
 package dev.converge.pekko.journal;
 
-import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.journal.database.Rollback;
 import dev.converge.pekko.journal.database.Timeline;
@@ -12,8 +11,6 @@ import dev.converge.pekko.journal.row.Row;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogRow;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,8 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
@@ -32,16 +30,13 @@ import org.sqlite.SQLiteException;
  * in each of them: who comes second waits, and then sees what the first has done, and whether the
  * database has another owner by now. Isolation is READ COMMITTED.
  *
+ * <p>{@link #commit} runs a transaction for this journal alone. {@link SharedTransaction} runs the
+ * same steps, {@link #plan} and {@link #committed}, for several.
+ *
  * <p>Used by one thread; every method blocks on the database.
  */
 final class LogTransaction {
-  private static final String LOCK =
-      "SELECT \"owner\", \"commits\", \"next_position\", \"next_lsn\", \"promise\","
-          + " \"indexed_to\""
-          + " FROM \"log_head\" WHERE \"id\" = 1";
-  private static final String SET_HEAD =
-      "UPDATE \"log_head\" SET \"commits\" = ?, \"next_position\" = ?, \"next_lsn\" = ?,"
-          + " \"promise\" = ? WHERE \"id\" = 1";
+  private static final Logger LOG = LoggerFactory.getLogger(LogTransaction.class);
 
   static final String WENT_BACK =
       "the database has lost commits that it had acknowledged, for example after"
@@ -60,13 +55,15 @@ final class LogTransaction {
           SQLiteErrorCode.SQLITE_CONSTRAINT.code,
           SQLiteErrorCode.SQLITE_MISMATCH.code);
 
+  private final JournalConnections database;
   private final WriteAccess writing;
+  private final Ownership ownership;
   private final ReplicaTable replicas;
   private final LogReader reader;
   private final EntityIndex index;
   private final LogInserts inserts;
+  private final SharedStatements statements;
   private final ErasedEntities erased;
-  private long owner;
 
   /** The last head known to be committed. */
   private LogHead known;
@@ -76,7 +73,6 @@ final class LogTransaction {
   /** True if a commit failed with an unknown outcome. */
   private boolean doubtful;
 
-  private boolean takenOver;
   private boolean wentBack;
 
   /** See {@link ReplicaLog#timeline}. */
@@ -107,40 +103,61 @@ final class LogTransaction {
       List<Runnable> done,
       Map<Job, RuntimeException> refused) {}
 
+  /**
+   * The changes that a transaction makes to one journal.
+   *
+   * @param number the journal's commit count afterwards
+   * @param start the head before the transaction
+   * @param isChange false if there is nothing to write
+   * @param slice the runs of the entity index to write
+   */
+  record Plan(
+      LogTransaction log,
+      long number,
+      LogHead start,
+      Batch batch,
+      boolean isChange,
+      EntityIndex.@Nullable Slice slice,
+      List<Runnable> done,
+      Map<Job, RuntimeException> refused) {}
+
   private LogTransaction(
-      WriteAccess writing,
+      JournalConnections database,
       ReplicaTable replicas,
       LogReader reader,
       EntityIndex index,
       ErasedEntities erased,
       Claim claim) {
-    this.writing = writing;
+    this.database = database;
+    this.writing = database.committing();
+    this.ownership = database.ownership();
     this.replicas = replicas;
     this.reader = reader;
     this.index = index;
     this.erased = erased;
     this.inserts = new LogInserts(replicas, erased);
-    this.owner = claim.owner();
+    this.statements = new SharedStatements(database.tables(), replicas);
     this.known = claim.head();
     this.commits = claim.commits();
     this.timeline = claim.timeline();
   }
 
-  private record Claim(long owner, long commits, LogHead head, @Nullable String timeline) {}
+  private record Claim(long commits, LogHead head, @Nullable String timeline) {}
 
   /**
-   * Makes this process the owner of the database. Waits for a transaction of the owner before, who
-   * is refused from then on. Owners have chance in their numbers: a database that has lost the last
-   * one must not give it again.
+   * Makes this process the owner of the database, and reads the state that commits start from.
+   *
+   * @throws FencedException see {@link Ownership#claim}
    */
   static LogTransaction claim(
-      WriteAccess writing,
+      JournalConnections database,
       ReplicaTable replicas,
       ReplicaId self,
       LogReader reader,
       EntityIndex index,
       ErasedEntities erased)
       throws SQLException {
+    WriteAccess writing = database.writing();
     String timeline = null;
     if (writing.turns().isAtServer()) {
       try (Connection connection = writing.source().getConnection()) {
@@ -149,54 +166,16 @@ final class LogTransaction {
     }
     String found = timeline;
     Claim claim =
-        writing.transaction(
-            connection -> {
-              if (LogInserts.run(
-                      connection,
-                      "UPDATE \"log_head\" SET \"owner\" = \"owner\" + ? WHERE \"id\" = 1",
-                      ThreadLocalRandom.current().nextLong(1, 1L << 32))
-                  != 1) {
-                throw lostRow();
-              }
-              try (PreparedStatement query = connection.prepareStatement(LOCK);
-                  ResultSet row = query.executeQuery()) {
-                row.next();
-                erased.read(connection);
-                MarkSql.eraseLeft(connection);
-                LogReader.behind(connection, row.getLong(6), index::add);
-                return new Claim(
-                    row.getLong(1), row.getLong(2), head(connection, row, self, replicas), found);
-              }
-            });
-    return new LogTransaction(writing, replicas, reader, index, erased, claim);
-  }
-
-  private static SQLException lostRow() {
-    return new SQLException("the row of table log_head is missing; restore the database");
-  }
-
-  private static LogHead head(
-      Connection connection, ResultSet own, ReplicaId self, ReplicaTable replicas)
-      throws SQLException {
-    LogHead head =
-        new LogHead(
-            self,
-            own.getLong(3),
-            own.getLong(4),
-            LogHead.start(self).others(),
-            HybridTimestamp.ofPacked(own.getLong(5)));
-    try (PreparedStatement query =
-            connection.prepareStatement("SELECT \"origin\", \"next_lsn\" FROM \"log_held\"");
-        ResultSet rows = query.executeQuery()) {
-      while (rows.next()) {
-        ReplicaId origin = replicas.replicaOf(rows.getInt(1));
-        if (origin == null) {
-          throw new SQLException("log_held refers to the unknown replica number " + rows.getInt(1));
-        }
-        head = head.holding(origin, rows.getLong(2) - 1);
-      }
-    }
-    return head;
+        new WriteAccess(writing.turns(), writing.source(), database.ownership()::claim)
+            .transaction(
+                connection -> {
+                  HeadRow row = HeadRow.read(connection, HeadRow.SELECT);
+                  erased.read(connection);
+                  MarkSql.eraseLeft(connection);
+                  LogReader.behind(connection, row.indexedTo(), index::add);
+                  return new Claim(row.commits(), row.complete(connection, self, replicas), found);
+                });
+    return new LogTransaction(database, replicas, reader, index, erased, claim);
   }
 
   /** Returns the last head known to be committed. */
@@ -213,15 +192,24 @@ final class LogTransaction {
   Outcome commit(List<Job> jobs) throws SQLException {
     number(jobs);
     boolean forced = jobs.stream().anyMatch(Job::isForced);
-    try (WriteLock.Turn turn = writing.turns().take();
+    WriteLock turns = writing.turns();
+    try (WriteLock.Turn turn = database.isPartition() ? turns.takeBriefly() : turns.take();
         Connection connection = writing.source().getConnection()) {
-      boolean isNew = connections.add(connection.unwrap(Connection.class));
-      if (isNew && writing.turns().isAtServer()) {
+      Connection driver = connection.unwrap(Connection.class);
+      if (isNew(driver) && turns.isAtServer()) {
         timeline = Timeline.of(connection);
       }
       turn.begin(connection, forced);
       try {
-        return commit(connection, isNew, turn, jobs, forced);
+        checking();
+        Plan plan = plan(connection, driver, lock(connection), jobs);
+        if (plan.isChange()) {
+          write(connection, plan);
+          commitSurely(connection, turn, forced);
+        } else {
+          connection.rollback();
+        }
+        return committed(plan);
       } catch (SQLException e) {
         Rollback.after(e, connection);
         throw e;
@@ -234,7 +222,16 @@ final class LogTransaction {
   }
 
   /** Numbers new replicas before the lock is taken, since that needs its own transaction. */
-  private void number(List<Job> jobs) throws SQLException {
+  void number(List<Job> jobs) throws SQLException {
+    try {
+      numberAll(jobs);
+    } catch (JournalException e) {
+      // The owner has changed. The transaction finds that too, and refuses the jobs.
+      LOG.debug("cannot number a replica", e);
+    }
+  }
+
+  private void numberAll(List<Job> jobs) throws SQLException {
     LogRow last = null;
     for (Job job : jobs) {
       if (job instanceof Job.Store store) {
@@ -264,17 +261,50 @@ final class LogTransaction {
     }
   }
 
-  private Outcome commit(
-      Connection connection, boolean isNew, WriteLock.Turn turn, List<Job> jobs, boolean forced)
+  /** Returns whether this journal has not used a connection, which may lead to another server. */
+  boolean isNew(Connection driver) {
+    return !connections.contains(driver);
+  }
+
+  /** Records the timeline of the connection that the next transaction uses. */
+  void useTimeline(@Nullable String found) {
+    timeline = found;
+  }
+
+  /** Returns a view of a shared connection that reaches this journal's tables. */
+  Connection inSchema(Connection connection) {
+    return database.tables().on(connection);
+  }
+
+  SharedStatements statements() {
+    return statements;
+  }
+
+  /** See {@link Ownership#checking}. */
+  void checking() {
+    ownership.checking();
+  }
+
+  private HeadRow lock(Connection connection) throws SQLException {
+    return HeadRow.read(connection, writing.backend().locking(HeadRow.SELECT));
+  }
+
+  /**
+   * Decides what the jobs write. A plan that is not committed leaves no trace.
+   *
+   * @param driver the driver's connection behind {@code connection}
+   * @param row the head, which the transaction has locked
+   */
+  Plan plan(Connection connection, Connection driver, HeadRow row, List<Job> jobs)
       throws SQLException {
-    LogHead start = lock(connection, isNew);
+    catchUp(connection, driver, row);
     Map<Job, RuntimeException> refused = new LinkedHashMap<>();
     List<Runnable> done = new ArrayList<>();
-    Batch batch = new Batch(start, erased);
+    Batch batch = new Batch(known, erased);
     for (Job job : jobs) {
       try {
-        if (takenOver) {
-          throw takenOver();
+        if (ownership.isLost()) {
+          throw Ownership.takenOver();
         }
         if (wentBack && !(job instanceof Job.Put)) {
           throw new JournalException(WENT_BACK, null);
@@ -284,22 +314,109 @@ final class LogTransaction {
         refused.put(job, e);
       }
     }
-    if (batch.isEmpty(start)) {
-      connection.rollback();
-    } else {
-      batch.imported().forEach(row -> index.keys().add(row.key()));
-      batch.snapshots().forEach(snapshot -> index.keys().addSnapshot(snapshot.persistenceId()));
-      inserts.write(connection, start, batch);
-      EntityIndex.Slice slice = wentBack ? null : index.next(batch.rows().size());
-      if (slice != null) {
-        write(connection, slice);
+    boolean isChange = !batch.isEmpty(known);
+    batch.imported().forEach(imported -> index.keys().add(imported.key()));
+    batch.snapshots().forEach(snapshot -> index.keys().addSnapshot(snapshot.persistenceId()));
+    EntityIndex.Slice slice = isChange && !wentBack ? index.next(batch.rows().size()) : null;
+    return new Plan(this, commits + 1, known, batch, isChange, slice, done, refused);
+  }
+
+  /** Checks the owner, and reads the journal's state again if it may differ from the known one. */
+  private void catchUp(Connection connection, Connection driver, HeadRow row) throws SQLException {
+    boolean isNew = isNew(driver);
+    long owner = ownership.owner();
+    boolean isOlder = row.owner() < owner || (row.owner() == owner && row.commits() < commits);
+    if (isNew || doubtful || isOlder || row.commits() != commits) {
+      if (isNew && writing.turns().isAtServer()) {
+        replicas.reload(connection);
+      } else {
+        replicas.refresh(connection);
       }
-      setHead(connection, batch.head());
-      commitSurely(connection, turn, batch.head(), forced);
-      if (slice != null) {
-        index.written(slice);
-        writesAgain &= slice.end() == null;
+      erased.read(connection);
+      index.runsChanged();
+      LogHead now = row.complete(connection, known.self(), replicas);
+      if (isOlder) {
+        wentBack = true;
+      } else {
+        List<LogRow> rows = reader.between(connection, known.held(), now.held());
+        LogReader.behind(connection, known.nextPosition() - 1, index::add);
+        missed.addAll(rows);
+        writesAgain = true;
       }
+      commits = row.commits();
+      known = now;
+      doubtful = false;
+      connections.add(driver);
+    }
+    ownership.checked(row.owner());
+  }
+
+  private void write(Connection connection, Plan plan) throws SQLException {
+    inserts.write(connection, plan.start(), plan.batch());
+    writeSlice(connection, plan.slice());
+    LogInserts.run(connection, HeadRow.UPDATE, HeadRow.values(plan.number(), plan.batch().head()));
+  }
+
+  /** Writes what {@link SharedStatements#write} leaves; in most transactions, nothing. */
+  void writeRest(Connection connection, Plan plan) throws SQLException {
+    inserts.writeBesideLogs(connection, plan.batch());
+    writeSlice(connection, plan.slice());
+  }
+
+  private void writeSlice(Connection connection, EntityIndex.@Nullable Slice slice)
+      throws SQLException {
+    if (slice != null) {
+      EntityRuns.write(connection, slice.runs(), writesAgain);
+      Long end = slice.end();
+      if (end != null) {
+        LogInserts.run(connection, SET_INDEXED, end);
+      }
+    }
+  }
+
+  /** Commits; if the commit itself fails, only the database can tell whether it took place. */
+  private void commitSurely(Connection connection, WriteLock.Turn turn, boolean forced)
+      throws SQLException {
+    try {
+      turn.commit(connection, forced);
+    } catch (SQLException e) {
+      doubt();
+      if (!isCommitted(e)) {
+        throw e;
+      }
+    }
+  }
+
+  /** Records that a commit has failed with an unknown outcome. */
+  void doubt() {
+    doubtful = true;
+  }
+
+  /** Takes the lock, so that it waits for a commit that the server is still about. */
+  boolean isCommitted(SQLException why) {
+    try (Connection connection = writing.source().getConnection()) {
+      HeadRow row = lock(connection);
+      boolean isOwner = row.owner() == ownership.owner();
+      doubtful = !isOwner; // the commit count of another owner proves nothing
+      return isOwner && row.commits() == commits + 1;
+    } catch (SQLException e) {
+      why.addSuppressed(e);
+      return false;
+    }
+  }
+
+  /** Applies a plan to the state in memory, after its transaction. */
+  Outcome committed(Plan plan) {
+    Batch batch = plan.batch();
+    if (plan.isChange()) {
+      commits = plan.number();
+      known = batch.head();
+      doubtful = false;
+    }
+    EntityIndex.Slice slice = plan.slice();
+    if (slice != null) {
+      index.written(slice);
+      writesAgain &= slice.end() == null;
     }
     list(batch);
     // After its rows are in the index: whoever overwrites them finds all.
@@ -312,91 +429,7 @@ final class LogTransaction {
     }
     List<LogRow> untold = List.copyOf(missed);
     missed.clear();
-    return new Outcome(known, written, untold, done, refused);
-  }
-
-  private void write(Connection connection, EntityIndex.Slice slice) throws SQLException {
-    EntityRuns.write(connection, slice.runs(), writesAgain);
-    Long end = slice.end();
-    if (end != null) {
-      LogInserts.run(connection, SET_INDEXED, end);
-    }
-  }
-
-  /**
-   * @param isNew whether the connection is, and may lead to another server
-   */
-  private LogHead lock(Connection connection, boolean isNew) throws SQLException {
-    try (PreparedStatement query = connection.prepareStatement(writing.backend().locking(LOCK));
-        ResultSet row = query.executeQuery()) {
-      if (!row.next()) {
-        throw lostRow();
-      }
-      takenOver = row.getLong(1) > owner;
-      boolean isOlder = !takenOver && (row.getLong(1) < owner || row.getLong(2) < commits);
-      if (isNew || doubtful || isOlder || row.getLong(2) != commits) {
-        if (isNew && writing.turns().isAtServer()) {
-          replicas.reload(connection);
-        } else {
-          replicas.refresh(connection);
-        }
-        erased.read(connection);
-        index.runsChanged();
-        LogHead now = head(connection, row, known.self(), replicas);
-        if (isOlder) {
-          wentBack = true;
-          owner = row.getLong(1);
-        } else {
-          missed.addAll(reader.between(connection, known.held(), now.held()));
-          LogReader.behind(connection, known.nextPosition() - 1, index::add);
-          writesAgain = true;
-        }
-        commits = row.getLong(2);
-        known = now;
-        doubtful = false;
-      }
-      return known;
-    }
-  }
-
-  private void setHead(Connection connection, LogHead head) throws SQLException {
-    try (PreparedStatement update = connection.prepareStatement(SET_HEAD)) {
-      update.setLong(1, commits + 1);
-      update.setLong(2, head.nextPosition());
-      update.setLong(3, head.nextLsn());
-      update.setLong(4, head.promise().packed());
-      update.executeUpdate();
-    }
-  }
-
-  /** Commits; if the commit itself fails, only the database can tell whether it took place. */
-  private void commitSurely(
-      Connection connection, WriteLock.Turn turn, LogHead head, boolean forced)
-      throws SQLException {
-    try {
-      turn.commit(connection, forced);
-    } catch (SQLException e) {
-      doubtful = true;
-      if (!isCommitted(e)) {
-        throw e;
-      }
-    }
-    commits++;
-    known = head;
-  }
-
-  /** Takes the lock, so that it waits for a commit that the server is still about. */
-  private boolean isCommitted(SQLException why) {
-    try (Connection connection = writing.source().getConnection();
-        PreparedStatement query = connection.prepareStatement(writing.backend().locking(LOCK));
-        ResultSet row = query.executeQuery()) {
-      boolean committed = row.next() && row.getLong(1) == owner && row.getLong(2) == commits + 1;
-      doubtful = false;
-      return committed;
-    } catch (SQLException e) {
-      why.addSuppressed(e);
-      return false;
-    }
+    return new Outcome(known, written, untold, plan.done(), plan.refused());
   }
 
   /** Keeps what is known of rows up to date, after the commit. */
@@ -414,17 +447,6 @@ final class LogTransaction {
   /** Returns whether the outcome of the last commit is unknown. The next commit resolves that. */
   boolean isDoubtful() {
     return doubtful;
-  }
-
-  /** Returns whether another process owns the database now. */
-  boolean isTakenOver() {
-    return takenOver;
-  }
-
-  static FencedException takenOver() {
-    return new FencedException(
-        "another process has opened this database, so this process can no longer"
-            + " write to it; stop this process");
   }
 
   @Nullable String timeline() {

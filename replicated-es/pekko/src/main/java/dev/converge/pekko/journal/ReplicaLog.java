@@ -36,6 +36,16 @@ public interface ReplicaLog {
   }
 
   /**
+   * Returns whether this process may serve reads, send and run hooks from what it knows of the log.
+   * It may not once another process has opened the database. On a server it also may not after a
+   * pause of this process, until the next check of the owner, which follows at once. A database
+   * outage alone does not change the answer. From memory.
+   */
+  default boolean isConfirmed() {
+    return true;
+  }
+
+  /**
    * Returns the committed end of each log, including the local one: {origin → LSN}. From memory;
    * never goes back, unless the database does.
    */

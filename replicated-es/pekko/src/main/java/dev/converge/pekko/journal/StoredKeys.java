@@ -1,11 +1,12 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.journal.database.Upkeep;
 import dev.converge.pekko.memory.MemoryBudget;
-import dev.converge.pekko.threads.Daemon;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,15 +20,19 @@ final class StoredKeys implements AutoCloseable {
 
   private final KeyFilter filter = new KeyFilter(0);
   private final KeyFilter withSnapshot = new KeyFilter(0);
+  private final int partitions;
+  private volatile @Nullable Upkeep loading;
   private volatile boolean isComplete;
   private volatile boolean isClosed;
 
-  StoredKeys() {
+  /** Creates the filter of one of so many partitions, which divide the budget equally. */
+  StoredKeys(int partitions) {
+    this.partitions = partitions;
     useBudget(MemoryBudget.ofHeap());
   }
 
   void useBudget(MemoryBudget budget) {
-    long bytes = budget.bytes(MemoryBudget.Share.CACHES) / 4;
+    long bytes = budget.bytes(MemoryBudget.Share.CACHES) / 4 / partitions;
     filter.limit(bytes - bytes / 10);
     withSnapshot.limit(bytes / 10);
   }
@@ -54,9 +59,10 @@ final class StoredKeys implements AutoCloseable {
   }
 
   /** Reads the keys of the database: of a small one at once, otherwise in the background. */
-  void read(DataSource source) {
+  void read(DataSource source, Upkeep background) {
     if (!read(source, 1)) {
-      Daemon.thread("converge-keys", () -> read(source, Integer.MAX_VALUE)).start();
+      loading = background;
+      background.schedule(() -> read(source, Integer.MAX_VALUE), 0);
     }
   }
 
@@ -100,5 +106,9 @@ final class StoredKeys implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
+    Upkeep background = loading;
+    if (background != null) {
+      boolean unused = background.stop();
+    }
   }
 }

@@ -7,7 +7,9 @@ import dev.converge.pekko.journal.database.FileScrubber;
 import dev.converge.pekko.journal.database.Rollback;
 import dev.converge.pekko.journal.database.SpaceReturn;
 import dev.converge.pekko.journal.database.Standby;
+import dev.converge.pekko.journal.database.UpkeepThreads;
 import dev.converge.pekko.journal.database.WriteAccess;
+import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.sql.ColumnTypes;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +41,7 @@ public final class Tables implements AutoCloseable {
    */
   public static final String BY_KEY = " /* by key */";
 
+  private final @Nullable JournalGroup ownGroup;
   private final HikariDataSource pool;
   private final WriteAccess writing;
   private final TablesOwner owner = new TablesOwner();
@@ -50,11 +54,16 @@ public final class Tables implements AutoCloseable {
     T run(Connection connection) throws SQLException;
   }
 
-  private Tables(HikariDataSource pool, WriteAccess writing) {
+  private Tables(
+      HikariDataSource pool,
+      WriteAccess writing,
+      UpkeepThreads threads,
+      @Nullable JournalGroup ownGroup) {
+    this.ownGroup = ownGroup;
     this.pool = pool;
     this.writing = writing;
-    this.space = SpaceReturn.start(writing);
-    this.scrubber = new FileScrubber(writing, new CompletableFuture<>());
+    this.space = SpaceReturn.start(writing, threads.space(new CompletableFuture<>()));
+    this.scrubber = new FileScrubber(writing, threads.scrubbing(new CompletableFuture<>()));
   }
 
   /**
@@ -77,16 +86,39 @@ public final class Tables implements AutoCloseable {
     return openWith(address, ddl.apply(address.backend().types()));
   }
 
+  /**
+   * Opens a database of one partition, which shares the threads and the memory of the node's
+   * journals. Internal.
+   *
+   * @throws JournalException if the database cannot be opened
+   */
+  public static Tables open(
+      DatabaseAddress address, Function<ColumnTypes, List<String>> ddl, JournalGroup group) {
+    return openWith(address, ddl.apply(address.backend().types()), group, false);
+  }
+
   private static Tables openWith(DatabaseAddress address, List<String> ddl) {
+    JournalGroup own = new JournalGroup(PartitionLayout.SINGLE);
+    try {
+      return openWith(address, ddl, own, true);
+    } catch (RuntimeException e) {
+      own.close();
+      throw e;
+    }
+  }
+
+  private static Tables openWith(
+      DatabaseAddress address, List<String> ddl, JournalGroup group, boolean ownsGroup) {
     Backend backend = address.backend();
     address.prepare(connection -> create(connection, ddl));
     HikariDataSource pool;
     try {
-      pool = new HikariDataSource(address.writers());
+      pool = address.start(address.writers(), group.partitions(), group.threads().timers());
     } catch (RuntimeException e) {
       throw new JournalException("cannot open " + address + ": " + e.getMessage(), e);
     }
-    Tables tables = new Tables(pool, new WriteAccess(backend.newLock(address.flushed()), pool));
+    WriteAccess writing = new WriteAccess(backend.newLock(address.flushed()), pool);
+    Tables tables = new Tables(pool, writing, group.threads(), ownsGroup ? group : null);
     try {
       tables.writing.transaction(
           connection -> {
@@ -223,5 +255,8 @@ public final class Tables implements AutoCloseable {
     }
     pool.close();
     scrubber.close();
+    if (ownGroup != null) {
+      ownGroup.close();
+    }
   }
 }

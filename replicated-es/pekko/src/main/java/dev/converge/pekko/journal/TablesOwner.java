@@ -71,7 +71,7 @@ final class TablesOwner {
 
   private synchronized void found(long foundOwner, long foundCommits) {
     if (foundOwner > owner) {
-      throw LogTransaction.takenOver();
+      throw Ownership.takenOver();
     }
     if (foundOwner < owner || foundCommits < commits) {
       hasLost = true;

@@ -46,6 +46,9 @@ public final class UnfinishedRestore {
       return false; // what is there waits to be carried over
     }
     try (Connection connection = address.connect()) {
+      if (address.schema() != null && connection.getSchema() == null) {
+        return true; // the schema does not exist yet
+      }
       if (!hasTable(connection, "converge_state")) {
         return !hasTable(connection, "store_part");
       }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The index in memory against a model: what is neither in a run nor here is lost. */
 class EntityIndexTest {
-  private final EntityIndex index = new EntityIndex();
+  private final EntityIndex index = new EntityIndex(1);
 
   /** What would be in the table. */
   private final Map<String, TreeSet<Long>> runs = new TreeMap<>();

@@ -48,6 +48,12 @@ public interface Backend {
   /** Adds the further settings of the pool for writing. */
   void configureWriters(HikariConfig pool);
 
+  /** Adapts a configured pool to a node with more than one partition. */
+  default void configurePartitions(HikariConfig pool, int partitions) {}
+
+  /** Adapts a configured pool for writing to committers that serve several partitions. */
+  default void configureSharedCommits(HikariConfig pool) {}
+
   /** Returns the URL with a cache of {@code kib} KiB, if the URL can set that. */
   default String caching(String url, int kib) {
     return url;
@@ -69,6 +75,16 @@ public interface Backend {
   /** Makes a query lock the rows that it finds until its transaction ends. */
   default String locking(String select) {
     return select + " FOR UPDATE";
+  }
+
+  /** Like {@link #locking}, but the lock need only exclude that of {@link #claiming}. */
+  default String guarding(String select) {
+    return locking(select);
+  }
+
+  /** Like {@link #locking}, and the lock also excludes that of {@link #guarding}. */
+  default String claiming(String select) {
+    return locking(select);
   }
 
   /** Returns the condition that a column is one of the numbers in an {@link #array} parameter. */

@@ -1,6 +1,5 @@
 package dev.converge.pekko.journal.database;
 
-import dev.converge.pekko.threads.Worker;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.sql.Connection;
@@ -32,7 +31,7 @@ public final class FileScrubber implements AutoCloseable {
   private static final long RETRY_MILLIS = 1_000;
 
   private final WriteAccess writing;
-  private final Worker worker;
+  private final Upkeep worker;
   private final CountDownLatch stopping = new CountDownLatch(1);
 
   /** The pass that has been requested and has not begun. Guarded by this. */
@@ -41,16 +40,10 @@ public final class FileScrubber implements AutoCloseable {
   /** Stays open until {@link #close}: closing it releases the process's POSIX locks on the file. */
   private volatile @Nullable RandomAccessFile file;
 
-  /**
-   * Creates a scrubber, which has a thread only while it works.
-   *
-   * @param ended gets an error that ends the thread
-   */
-  public FileScrubber(WriteAccess writing, CompletableFuture<Throwable> ended) {
+  /** Creates a scrubber. The files that share a thread are scrubbed one after the other. */
+  public FileScrubber(WriteAccess writing, Upkeep worker) {
     this.writing = writing;
-    this.worker = new Worker("converge-scrubber", 1, ended);
-    worker.setKeepAliveTime(10, TimeUnit.SECONDS);
-    worker.allowCoreThreadTimeOut(true);
+    this.worker = worker;
   }
 
   /**
@@ -68,27 +61,28 @@ public final class FileScrubber implements AutoCloseable {
     }
     CompletableFuture<Void> done = new CompletableFuture<>();
     requested = done;
-    if (!worker.isShutdown()) {
-      worker.execute(() -> pass(done));
-    }
+    worker.schedule(() -> begin(done), 0);
     return done;
   }
 
-  private void pass(CompletableFuture<Void> done) {
+  private void begin(CompletableFuture<Void> done) {
     synchronized (this) {
       requested = null;
     }
-    boolean hasWarned = false;
-    while (!done.isDone() && !isStopping(hasWarned ? RETRY_MILLIS : 0)) {
-      try {
+    pass(done, false);
+  }
+
+  private void pass(CompletableFuture<Void> done, boolean isRetry) {
+    try {
+      if (!done.isDone() && !isStopping(0)) {
         run(done);
-      } catch (SQLException | IOException | RuntimeException e) {
-        if (!hasWarned) {
-          LOG.warn(
-              "Deleted data cannot be removed from the database file; retrying: {}", e.toString());
-        }
-        hasWarned = true;
       }
+    } catch (SQLException | IOException | RuntimeException e) {
+      if (!isRetry) {
+        LOG.warn(
+            "Deleted data cannot be removed from the database file; retrying: {}", e.toString());
+      }
+      worker.schedule(() -> pass(done, true), RETRY_MILLIS);
     }
   }
 
@@ -139,14 +133,7 @@ public final class FileScrubber implements AutoCloseable {
   /** Ends after the current chunk. Call it before closing the connections. */
   public void stop() {
     stopping.countDown();
-    synchronized (this) {
-      worker.shutdown();
-    }
-    try {
-      boolean unused = worker.awaitTermination(10, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    boolean unused = worker.stop();
   }
 
   /** Closes the file. Call it after closing the connections. */

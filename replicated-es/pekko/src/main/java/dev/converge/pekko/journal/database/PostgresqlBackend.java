@@ -28,6 +28,11 @@ public final class PostgresqlBackend implements Backend {
         + primary;
   }
 
+  /** Returns the time after which the server ends an idle transaction, and so frees its locks. */
+  public static Duration idleLimit(Duration lockTimeout) {
+    return Duration.ofMillis(lockTimeout.toMillis() * 4 / 5);
+  }
+
   @Override
   public ColumnTypes types() {
     return TYPES;
@@ -50,7 +55,7 @@ public final class PostgresqlBackend implements Backend {
         "SET lock_timeout = "
             + millis
             + "; SET idle_in_transaction_session_timeout = "
-            + millis * 4 / 5);
+            + idleLimit(lockTimeout).toMillis());
     // Detects a silent server. It is in seconds, and must exceed the lock timeout.
     pool.addDataSourceProperty("socketTimeout", Long.toString(millis * 3 / 2 / 1_000 + 1));
   }
@@ -58,6 +63,36 @@ public final class PostgresqlBackend implements Backend {
   @Override
   public void configureWriters(HikariConfig pool) {
     pool.setMaximumPoolSize(3);
+  }
+
+  @Override
+  public void configurePartitions(HikariConfig pool, int partitions) {
+    // Each schema has statements of its own.
+    pool.addDataSourceProperty(
+        "preparedStatementCacheQueries", Integer.toString(Math.max(256, 8 * partitions)));
+  }
+
+  @Override
+  public void configureSharedCommits(HikariConfig pool) {
+    // Each combination of partitions has a long statement, whose plan takes memory on the server.
+    pool.addDataSourceProperty("preparedStatementCacheSizeMiB", "1");
+  }
+
+  // Commits and upkeep do not wait for each other; a claim waits for both.
+
+  @Override
+  public String locking(String select) {
+    return select + " FOR NO KEY UPDATE";
+  }
+
+  @Override
+  public String guarding(String select) {
+    return select + " FOR KEY SHARE";
+  }
+
+  @Override
+  public String claiming(String select) {
+    return select + " FOR UPDATE";
   }
 
   @Override

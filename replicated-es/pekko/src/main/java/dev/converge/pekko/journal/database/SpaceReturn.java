@@ -1,11 +1,9 @@
 package dev.converge.pekko.journal.database;
 
-import dev.converge.pekko.threads.Daemon;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,51 +32,57 @@ public final class SpaceReturn implements AutoCloseable {
   private static final int PATIENCE_MILLIS = 100;
 
   private final WriteAccess writing;
-  private final CountDownLatch closing = new CountDownLatch(1);
-  private final Thread thread = Daemon.thread("converge-space", this::run);
+  private final Upkeep upkeep;
 
-  private SpaceReturn(WriteAccess writing) {
+  /** The number of write transactions at the last look. Like the next field, for one thread. */
+  private long written = -1;
+
+  private boolean isDone;
+
+  private SpaceReturn(WriteAccess writing, Upkeep upkeep) {
     this.writing = writing;
-    if (writing.turns() instanceof SqliteLock) {
-      thread.start();
-    }
+    this.upkeep = upkeep;
   }
 
   /** Starts returning free space; close the result before the connections. */
-  public static SpaceReturn start(WriteAccess writing) {
-    return new SpaceReturn(writing);
+  public static SpaceReturn start(WriteAccess writing, Upkeep upkeep) {
+    SpaceReturn space = new SpaceReturn(writing, upkeep);
+    if (writing.turns() instanceof SqliteLock) {
+      space.lookLater();
+    }
+    return space;
   }
 
-  private void run() {
-    SqliteLock turns = (SqliteLock) writing.turns();
-    long written = -1;
-    boolean isDone = false;
-    while (!isClosing(LOOK_MILLIS)) {
-      long now = turns.begun();
-      boolean isQuiet = now == written;
-      written = now;
-      if (isQuiet && isDone) {
-        continue;
-      }
-      try {
-        boolean isMore = true;
-        while (isMore && !isClosing(0)) {
-          isMore = inTurn(SpaceReturn::free);
-        }
-        // The file only gets shorter when the log is brought in.
-        isDone = isQuiet && !isMore && inTurn(statement -> endLog(statement, PATIENCE_MILLIS));
-      } catch (SQLException e) {
-        LOG.debug("cannot reclaim unused database space; will retry", e);
-      }
+  /** All files are looked at in the same instant, so the thread wakes once for all of them. */
+  private void lookLater() {
+    long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    upkeep.schedule(this::look, LOOK_MILLIS - Math.floorMod(now, LOOK_MILLIS));
+  }
+
+  private void look() {
+    long now = ((SqliteLock) writing.turns()).begun();
+    boolean isQuiet = now == written;
+    written = now;
+    if (isQuiet && isDone) {
+      lookLater();
+    } else {
+      freePiece(isQuiet);
     }
   }
 
-  private boolean isClosing(long millis) {
+  /** Each piece is a task of its own, so that other files get the thread in between. */
+  private void freePiece(boolean isQuiet) {
     try {
-      return closing.await(millis, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      return true;
+      if (inTurn(SpaceReturn::free)) {
+        upkeep.schedule(() -> freePiece(isQuiet), 0);
+        return;
+      }
+      // The file only gets shorter when the log is brought in.
+      isDone = isQuiet && inTurn(statement -> endLog(statement, PATIENCE_MILLIS));
+    } catch (SQLException e) {
+      LOG.debug("cannot reclaim unused database space; will retry", e);
     }
+    lookLater();
   }
 
   private interface Work {
@@ -150,11 +154,6 @@ public final class SpaceReturn implements AutoCloseable {
   /** Ends after the piece under way. */
   @Override
   public void close() {
-    closing.countDown();
-    try {
-      thread.join(10_000);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    boolean unused = upkeep.stop();
   }
 }

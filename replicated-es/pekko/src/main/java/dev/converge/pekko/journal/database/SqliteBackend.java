@@ -22,6 +22,12 @@ public final class SqliteBackend implements FileBackend {
   public static final int LOG_BYTES = 32 << 20;
 
   private static final int PAGE_BYTES = 4_096;
+
+  /** SQLite's default page cache for a connection, and the least for one of a partition. */
+  private static final int CACHE_KIB = 2_000;
+
+  private static final int LEAST_CACHE_KIB = 256;
+  private static final int PARTITION_CONNECTIONS = 4;
   private static final String SCHEME = "jdbc:sqlite:";
 
   // Only an INTEGER key is an alias of the rowid, and SQLite does not enforce a VARCHAR's length.
@@ -137,6 +143,19 @@ public final class SqliteBackend implements FileBackend {
     // Locks at the start, because a transaction that has already read cannot wait for the lock.
     pool.addDataSourceProperty("transaction_mode", "IMMEDIATE");
     pool.setConnectionInitSql("PRAGMA wal_autocheckpoint = " + LOG_BYTES / 2 / PAGE_BYTES);
+  }
+
+  @Override
+  public void configurePartitions(HikariConfig pool, int partitions) {
+    pool.setMaximumPoolSize(Math.min(pool.getMaximumPoolSize(), PARTITION_CONNECTIONS));
+    // A negative size is in KiB.
+    pool.addDataSourceProperty(
+        "cache_size", Integer.toString(-Math.max(LEAST_CACHE_KIB, CACHE_KIB / partitions)));
+  }
+
+  @Override
+  public void configureSharedCommits(HikariConfig pool) {
+    pool.addDataSourceProperty("busy_timeout", Integer.toString(WriteLock.BRIEF_MILLIS));
   }
 
   @Override

@@ -4,11 +4,13 @@ import java.io.File;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.sqlite.SQLiteErrorCode;
 
 /** The write lock of an SQLite file, which also bounds the size of the write-ahead log. */
 final class SqliteLock implements WriteLock {
@@ -38,7 +40,7 @@ final class SqliteLock implements WriteLock {
           begun.incrementAndGet();
           boundLog(connection);
           setSynchronous(connection, forced || flushed ? "FULL" : "NORMAL");
-          connection.setAutoCommit(false);
+          beginImmediate(connection);
         }
 
         @Override
@@ -65,6 +67,33 @@ final class SqliteLock implements WriteLock {
   public Turn take() {
     lock.lock();
     return turn;
+  }
+
+  @Override
+  public Turn takeBriefly() throws SQLException {
+    try {
+      if (lock.tryLock(BRIEF_MILLIS, TimeUnit.MILLISECONDS)) {
+        return turn;
+      }
+    } catch (InterruptedException e) {
+      LOG.debug("interrupted while waiting for the database file", e);
+    }
+    throw new SQLException("the database file is locked by an upkeep task", LOCKED);
+  }
+
+  private static void beginImmediate(Connection connection) throws SQLException {
+    try {
+      connection.setAutoCommit(false);
+    } catch (SQLException e) {
+      try {
+        // Otherwise the driver believes in a transaction, and would not begin the next one.
+        connection.setAutoCommit(true);
+      } catch (SQLException noTransaction) {
+        e.addSuppressed(noTransaction);
+      }
+      boolean isBusy = (e.getErrorCode() & 0xFF) == SQLiteErrorCode.SQLITE_BUSY.code;
+      throw isBusy ? new SQLException(e.getMessage(), LOCKED, e) : e;
+    }
   }
 
   /** Returns the number of write transactions begun on an SQLite file. */

@@ -10,8 +10,20 @@ import javax.sql.DataSource;
  *
  * @param turns the one of this database
  * @param source connections, without the settings of a transaction
+ * @param guard the first step of each {@link #transaction}
  */
-public record WriteAccess(WriteLock turns, DataSource source) {
+public record WriteAccess(WriteLock turns, DataSource source, Guard guard) {
+  /** A check that this process may write. It holds until the transaction ends. */
+  public interface Guard {
+    /** Throws if the transaction must not take place. */
+    void check(Connection connection) throws SQLException;
+  }
+
+  /** Creates an access whose transactions do their own checks. */
+  public WriteAccess(WriteLock turns, DataSource source) {
+    this(turns, source, connection -> {});
+  }
+
   /** The body of a transaction. */
   public interface Work<T> {
     T run(Connection connection) throws SQLException;
@@ -31,6 +43,7 @@ public record WriteAccess(WriteLock turns, DataSource source) {
         Connection connection = source.getConnection()) {
       turn.begin(connection, false);
       try {
+        guard.check(connection);
         T result = work.run(connection);
         turn.commit(connection);
         return result;

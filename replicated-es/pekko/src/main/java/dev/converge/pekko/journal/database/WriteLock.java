@@ -23,6 +23,12 @@ import java.sql.SQLException;
  * another inside it.
  */
 public interface WriteLock {
+  /** The SQLSTATE of a lock timeout. The transaction has written nothing and may be repeated. */
+  String LOCKED = "55P03";
+
+  /** The longest that a committer of several partitions waits for a lock of one. */
+  int BRIEF_MILLIS = 50;
+
   /** The right to write. */
   interface Turn extends AutoCloseable {
     /**
@@ -63,6 +69,15 @@ public interface WriteLock {
 
   /** Waits for the turn. */
   Turn take();
+
+  /**
+   * Waits for the turn; where upkeep can hold it for long, only for {@link #BRIEF_MILLIS}.
+   *
+   * @throws SQLException with the state {@link #LOCKED} after that time
+   */
+  default Turn takeBriefly() throws SQLException {
+    return take();
+  }
 
   /** Prepares for closing. Call it after the last write and before closing the last connection. */
   default void closing(Connection connection) throws SQLException {}

@@ -1,0 +1,64 @@
+package dev.converge.pekko.journal;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The owner numbers with which a group last claimed its journals. They outlive a closed journal, so
+ * a process that reopens one can tell that another process has had it in between. Thread-safe.
+ */
+final class Claims {
+  /** The owner number of a journal that was never claimed. */
+  private static final long NONE = 0;
+
+  /** An additional condition for owning a journal. */
+  interface Lease {
+    /**
+     * Checks the lease in the transaction of a claim, while the journal's head row is locked.
+     *
+     * @throws FencedException if this process does not hold it; the owner then stays unchanged
+     */
+    void require(DatabaseAddress journal, Connection connection) throws SQLException;
+  }
+
+  private final Lease lease;
+  private final Map<String, Long> ownerByUrl = new ConcurrentHashMap<>();
+
+  Claims(Lease lease) {
+    this.lease = lease;
+  }
+
+  Lease lease() {
+    return lease;
+  }
+
+  /**
+   * Returns whether another process has claimed a journal after this group. A lower number means
+   * new tables, or a database that lost this group's claim.
+   */
+  boolean isSuperseded(DatabaseAddress journal, long found) {
+    Long last = ownerByUrl.get(journal.url());
+    return last != null && found > last;
+  }
+
+  /** Returns whether {@code found} is this group's last claim. */
+  boolean holds(DatabaseAddress journal, long found) {
+    Long last = ownerByUrl.get(journal.url());
+    return last != null && found == last;
+  }
+
+  /** Records a claim. Call it before the commit, whose outcome may remain unknown. */
+  void claimed(DatabaseAddress journal, long owner) {
+    ownerByUrl.put(journal.url(), owner);
+  }
+
+  /**
+   * Gives a journal up for good, unless the later claim is this group's own. The other process may
+   * go on to create new tables, whose owner numbers are not comparable with the old ones.
+   */
+  void lost(DatabaseAddress journal, long owner) {
+    ownerByUrl.replace(journal.url(), owner, NONE);
+  }
+}

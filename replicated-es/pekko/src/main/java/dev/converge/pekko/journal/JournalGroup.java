@@ -1,0 +1,110 @@
+package dev.converge.pekko.journal;
+
+import dev.converge.pekko.journal.database.UpkeepThreads;
+import dev.converge.pekko.partition.PartitionLayout;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/**
+ * The resources that the journals of one node share: committers, background threads, and one pair
+ * of connection pools for each database server. A journal owns no thread, and no connection to a
+ * server. Its caches get the share of one partition.
+ *
+ * <p>A group also stands for its process in fencing: it never takes back a journal that another
+ * group has opened since.
+ *
+ * <p>Thread-safe. Threads and connections are created on demand. Close it after its journals.
+ */
+public final class JournalGroup implements AutoCloseable {
+  private final int partitions;
+  private final Claims claims;
+  private final LongSupplier nanos;
+  private final UpkeepThreads threads = new UpkeepThreads();
+  private final Committers ofFiles = new Committers(null);
+
+  /** Guarded by this. */
+  private final List<JournalPools> servers = new ArrayList<>();
+
+  private volatile boolean isClosed;
+
+  /** Creates a group for the journals of a node with this layout. */
+  public JournalGroup(PartitionLayout layout) {
+    this(layout, (journal, connection) -> {}, System::nanoTime);
+  }
+
+  /**
+   * Creates a group whose claims depend on a lease.
+   *
+   * @param nanos the monotonic clock by which pauses of the process are detected
+   */
+  JournalGroup(PartitionLayout layout, Claims.Lease lease, LongSupplier nanos) {
+    this.partitions = layout.count();
+    this.claims = new Claims(lease);
+    this.nanos = nanos;
+  }
+
+  int partitions() {
+    return partitions;
+  }
+
+  Claims claims() {
+    return claims;
+  }
+
+  UpkeepThreads threads() {
+    return threads;
+  }
+
+  /**
+   * Returns the address under which a journal is opened. Among partitions, a journal in the node's
+   * own schema names that schema too, so that it can share their connections.
+   */
+  DatabaseAddress resolve(DatabaseAddress address) {
+    String schema =
+        partitions == 1 || address.dialect().isFile() ? null : SchemaUrl.named(address.url());
+    return schema == null ? address : address.inSchema(schema);
+  }
+
+  /** Opens pools for a file, which the caller must close. */
+  JournalPools openFile(DatabaseAddress address) {
+    requireOpen();
+    return JournalPools.ofFile(address, partitions, threads.timers(), ofFiles);
+  }
+
+  /** Returns the pools of a journal's server, which stay open as long as the group. */
+  synchronized JournalPools server(DatabaseAddress address) {
+    requireOpen();
+    for (JournalPools server : servers) {
+      if (server.serves(address)) {
+        return server;
+      }
+    }
+    JournalPools server = JournalPools.ofServer(address, partitions, threads.timers(), nanos);
+    servers.add(server);
+    return server;
+  }
+
+  private void requireOpen() {
+    if (isClosed) {
+      throw new JournalException("the node's journals are closed", null);
+    }
+  }
+
+  /** Stops the threads and closes the connections to servers. */
+  @Override
+  public void close() {
+    List<JournalPools> open;
+    synchronized (this) {
+      isClosed = true;
+      open = List.copyOf(servers);
+      servers.clear();
+    }
+    ofFiles.close();
+    for (JournalPools server : open) {
+      server.committers().close();
+      server.close();
+    }
+    threads.close();
+  }
+}

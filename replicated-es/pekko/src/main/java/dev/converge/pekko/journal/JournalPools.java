@@ -1,0 +1,79 @@
+package dev.converge.pekko.journal;
+
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connection pools of one file or one server, and the committers that write through them.
+ * Thread-safe.
+ *
+ * @param address the address that the pools connect to
+ * @param writers separate from {@code readers}, so that reads cannot delay commits
+ * @param pauses null for a file, which no other process takes over while this one has it open
+ */
+record JournalPools(
+    DatabaseAddress address,
+    HikariDataSource readers,
+    HikariDataSource writers,
+    Committers committers,
+    @Nullable PauseWatch pauses)
+    implements AutoCloseable {
+
+  static JournalPools ofFile(
+      DatabaseAddress address,
+      int partitions,
+      ScheduledExecutorService timers,
+      Committers committers) {
+    HikariDataSource readers = address.start(address.readers(), partitions, timers);
+    return new JournalPools(
+        address, readers, writers(address, partitions, timers, readers), committers, null);
+  }
+
+  static JournalPools ofServer(
+      DatabaseAddress first, int partitions, ScheduledExecutorService timers, LongSupplier nanos) {
+    DatabaseAddress address = first.schema() == null ? first : first.withoutSchema();
+    HikariDataSource readers = address.start(address.readers(), partitions, timers);
+    HikariDataSource writers = writers(address, partitions, timers, readers);
+    return new JournalPools(
+        address,
+        readers,
+        writers,
+        new Committers(partitions > 1 ? new SharedTransaction(writers) : null),
+        PauseWatch.start(address.idleLimit(), nanos, timers));
+  }
+
+  /** Starts the pool for writing, and closes {@code readers} if that fails. */
+  private static HikariDataSource writers(
+      DatabaseAddress address,
+      int partitions,
+      ScheduledExecutorService timers,
+      HikariDataSource readers) {
+    try {
+      HikariConfig config = address.writers();
+      if (partitions > 1) {
+        address.backend().configureSharedCommits(config);
+      }
+      return address.start(config, partitions, timers);
+    } catch (RuntimeException e) {
+      readers.close();
+      throw e;
+    }
+  }
+
+  /** Returns whether these connections reach the tables of a journal on a server. */
+  boolean serves(DatabaseAddress journal) {
+    return journal.schema() == null
+        ? address.equals(journal)
+        : address.withoutSchema().equals(journal.withoutSchema());
+  }
+
+  /** Closes the connections. */
+  @Override
+  public void close() {
+    writers.close();
+    readers.close();
+  }
+}
