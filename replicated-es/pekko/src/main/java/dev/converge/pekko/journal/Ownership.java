@@ -110,8 +110,11 @@ final class Ownership {
   private boolean isLostTo(long found) {
     if (found > owner) {
       isLost = true;
-      claims.lost(address, claimed);
-      ended.complete(takenOver());
+      // A late transaction of a closed journal may find its reopening, which is no takeover.
+      if (!claims.holds(address, found)) {
+        claims.lost(address, claimed);
+        ended.complete(takenOver());
+      }
     }
     return isLost;
   }
