@@ -1,24 +1,19 @@
 package dev.converge.pekko;
 
 import dev.converge.crdt.clock.Dot;
-import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.FeedPageBuilder.Failed;
 import dev.converge.pekko.FeedPageBuilder.Gone;
-import dev.converge.pekko.FeedPageBuilder.Known;
 import dev.converge.pekko.FeedPageBuilder.Lookup;
 import dev.converge.pekko.FeedPageBuilder.NotHosted;
 import dev.converge.pekko.FeedPageBuilder.Wanted;
 import dev.converge.pekko.TypesStatus.Difference;
 import dev.converge.pekko.entity.EntityMaintenance;
 import dev.converge.pekko.entity.EntityRuntime;
-import dev.converge.pekko.entity.Outcomes;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FinalRows;
 import dev.converge.pekko.feed.FinalRows.FinalRow;
 import dev.converge.pekko.peer.Keys;
-import dev.converge.pekko.replication.ReplicaState;
-import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
@@ -31,7 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +42,10 @@ import org.jspecify.annotations.Nullable;
  * has no storage of its own. It reads the journal, so it reaches back only as far as compaction
  * allows.
  *
+ * <p>With several partitions, the feed merges their events in the same order, up to the lowest
+ * final time. It can therefore lag a second or two behind the feed of one {@link #partition}, and
+ * reads fail with {@link EntityUnavailableException} while any partition is unavailable.
+ *
  * <p>Thread-safe and non-blocking. Reading a page reads its rows and folds the entities that are
  * not in memory. The first page after a node starts also reads the timestamps of all rows.
  */
@@ -55,16 +54,7 @@ public final class FinalFeed {
   /** Thousands of entities at once would hold up the loads of all other requests. */
   private static final int LOOKUPS_AT_ONCE = 16;
 
-  private final Map<String, EntityType<?, ?, ?>> types;
-  private final EntityRuntime hosting;
-  private final Outcomes outcomes;
-  private final EntityMaintenance care;
-  private final FinalRows rows;
-  private final ReplicaState replicas;
-  private final Executor blocking;
-
-  /** Guarded by this. */
-  private CompletableFuture<Void> moved = new CompletableFuture<>();
+  private final FeedSource source;
 
   /**
    * An event, and the cursor from which to resume after it.
@@ -136,25 +126,46 @@ public final class FinalFeed {
       Map<String, EntityType<?, ?, ?>> types,
       EntityRuntime hosting,
       EntityMaintenance care) {
-    this.care = care;
-    this.types = types;
-    this.hosting = hosting;
-    this.outcomes = new Outcomes(hosting);
-    this.rows = new FinalRows(parts.log(), parts.rows());
-    this.replicas = parts.replicas();
-    this.blocking = hosting.blocking();
-    parts.replicas().onFrontier(this::frontierMoved);
+    this(new ReplicaFeed(parts, types, hosting, care));
   }
 
-  private void frontierMoved() {
-    CompletableFuture<Void> before;
-    synchronized (this) {
-      before = moved;
-      moved = new CompletableFuture<>();
-    }
-    if (before.getNumberOfDependents() > 0) {
-      blocking.execute(() -> before.complete(null));
-    }
+  private FinalFeed(FeedSource source) {
+    this.source = source;
+  }
+
+  /** Creates the feed of all partitions. Call it once for a node. */
+  static FinalFeed across(Partitions partitions) {
+    return partitions.layout().isPartitioned()
+        ? new FinalFeed(new MergedFeed(partitions))
+        : partitions.get(0).entities().feed();
+  }
+
+  /** Returns the source of a feed that a partition's own entities have created. */
+  ReplicaFeed replica() {
+    return (ReplicaFeed) source;
+  }
+
+  /**
+   * Returns the feed of one partition, for readers that work in parallel. It has its own cursors,
+   * and does not depend on the other partitions. On a node with one partition, partition 0 is the
+   * whole feed.
+   *
+   * @throws IllegalArgumentException if the partition does not exist
+   */
+  public FinalFeed partition(int number) {
+    return new FinalFeed(source.partition(number));
+  }
+
+  /**
+   * Parses the {@linkplain FeedCursor#text string form} of one of this feed's cursors.
+   *
+   * @throws IllegalArgumentException if the string is not a valid cursor, or if it belongs to
+   *     another partition or partition count
+   */
+  public FeedCursor cursor(String text) {
+    FeedCursor cursor = FeedCursor.parse(text);
+    source.scope().require(cursor);
+    return cursor;
   }
 
   /**
@@ -167,6 +178,7 @@ public final class FinalFeed {
    *     the cursor were compacted, with {@link HistoryGivenUpException} if the cluster was restored
    *     to a point before the cursor, and like an {@link EntityRef} if the next event's entity
    *     cannot be read
+   * @throws IllegalArgumentException if the cursor belongs to another partition or partition count
    */
   public CompletionStage<Page> page(FeedCursor from, int limit) {
     return read(from, limit, entity -> true, false).thenApply(Result::page);
@@ -188,17 +200,14 @@ public final class FinalFeed {
     if (limit < 1) {
       throw new IllegalArgumentException("limit must be at least 1, but was " + limit);
     }
-    if (replicas.isGivenUp(from.rows())) {
-      return CompletableFuture.failedFuture(new HistoryGivenUpException());
-    }
-    // First what is final, then what is held: all that is final is held then.
-    Frontier frontier = hosting.frontier();
-    return CompletableFuture.supplyAsync(
-            () -> rows.page(from, frontier.finalTime(), frontier.floor(), limit), blocking)
+    source.scope().require(from);
+    return source
+        .rows(from, limit)
         .thenCompose(
-            page -> {
+            batch -> {
+              FinalRows.Page page = batch.page();
               List<Wanted> wanted = wanted(page, filter);
-              Map<EntityKey, CompletableFuture<Lookup>> lookups = lookUp(wanted);
+              Map<EntityKey, CompletableFuture<Lookup>> lookups = lookUp(wanted, batch.replicaOf());
               FeedPageBuilder builder = new FeedPageBuilder(from, page, reportsUnreadable);
               return CompletableFuture.allOf(lookups.values().toArray(CompletableFuture<?>[]::new))
                   .thenApply(
@@ -225,7 +234,8 @@ public final class FinalFeed {
   }
 
   /** Looks at each entity once. The results never fail. */
-  private Map<EntityKey, CompletableFuture<Lookup>> lookUp(List<Wanted> wanted) {
+  private static Map<EntityKey, CompletableFuture<Lookup>> lookUp(
+      List<Wanted> wanted, Function<String, ReplicaFeed> replicaOf) {
     Map<EntityKey, List<Dot>> dots = new LinkedHashMap<>();
     for (Wanted one : wanted) {
       dots.computeIfAbsent(one.entity(), entity -> new ArrayList<>()).add(one.record().dot());
@@ -237,21 +247,20 @@ public final class FinalFeed {
     dots.forEach(
         (entity, events) -> {
           String key = Keys.key(entity.type(), entity.id());
-          EntityType<?, ?, ?> type = types.get(entity.type());
+          ReplicaFeed replica = replicaOf.apply(entity.id());
           int chain = lookups.size() % LOOKUPS_AT_ONCE;
           CompletionStage<Lookup> lookup =
-              type == null
+              !replica.isHosted(entity.type())
                   ? elsewhere
-                      .computeIfAbsent(entity.type(), this::mayBeElsewhere)
+                      .computeIfAbsent(entity.type(), type -> mayBeElsewhere(replica, type))
                       .thenApply(NotHosted::new)
                   : chains
                       .get(chain)
-                      .thenCompose(
-                          turn -> outcomes.of(type, key, events).<Lookup>thenApply(Known::new));
+                      .thenCompose(turn -> replica.lookUp(entity.type(), key, events));
           CompletableFuture<Lookup> result =
               lookup
                   .exceptionally(error -> new Failed(Failures.cause(error)))
-                  .thenApply(found -> hosting.log().isErased(key) ? new Gone() : found)
+                  .thenApply(found -> replica.isErased(key) ? new Gone() : found)
                   .toCompletableFuture();
           lookups.put(entity, result);
           chains.set(chain, result);
@@ -259,45 +268,42 @@ public final class FinalFeed {
     return lookups;
   }
 
-  private CompletionStage<Boolean> mayBeElsewhere(String type) {
-    return differingTypes().thenApply(all -> all.contains(type) || all.contains(Difference.ALL));
-  }
-
-  /** Asks the members now, because one of them may have been deployed a moment ago. */
-  private CompletionStage<List<String>> differingTypes() {
-    return care.exchangeTypes()
-        .thenApply(done -> care.types().differences().stream().map(Difference::type).toList());
+  private static CompletionStage<Boolean> mayBeElsewhere(ReplicaFeed replica, String type) {
+    return replica
+        .differingTypes()
+        .thenApply(all -> all.contains(type) || all.contains(Difference.ALL));
   }
 
   /** Returns whether this node hosts an entity type. */
   public boolean isHosted(String type) {
-    return types.containsKey(type);
+    return source.isHosted(type);
   }
 
   /** Returns whether an entity type is hosted by a reachable member but not by this node. */
   public CompletionStage<Boolean> isOnlyElsewhere(String type) {
-    return differingTypes()
+    return source
+        .differingTypes()
         .thenApply(all -> !isHosted(type) && !type.equals(Difference.ALL) && all.contains(type));
   }
 
   /**
    * Returns the members that have delayed finality, and therefore the feed, for a second or more.
+   * With several partitions, each id has the name of a node and no incarnation.
    */
   public CompletionStage<List<ReplicaId>> heldBackBy() {
-    return replicas.heldBackBy();
+    return source.heldBackBy();
   }
 
   /** Returns a cursor for reading only events that become final from now on. */
   public CompletionStage<FeedCursor> end() {
-    HybridTimestamp finalTime = hosting.frontier().finalTime();
-    return CompletableFuture.supplyAsync(() -> rows.end(finalTime), blocking);
+    return source.end();
   }
 
   /**
    * Completes when more events may have become final since this call. To avoid missing a
    * notification, call it before reading a page, and wait for it afterwards.
    */
-  public synchronized CompletionStage<Void> moved() {
-    return moved.minimalCompletionStage();
+  public CompletionStage<Void> moved() {
+    return source.moved();
   }
 }

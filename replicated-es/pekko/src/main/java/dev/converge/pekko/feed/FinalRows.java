@@ -165,11 +165,15 @@ public final class FinalRows {
       long after = passed.get(hole.getKey());
       long last = hole.getValue();
       if (last > after && holes.count(hole.getKey(), after, last + 1) < last - after) {
-        throw new FeedGoneException(
-            "compaction has removed events after this cursor (converge.entities.retention); read"
-                + " from 'start' again, and load the entities' states");
+        throw compacted();
       }
     }
+  }
+
+  static FeedGoneException compacted() {
+    return new FeedGoneException(
+        "compaction has removed events after this cursor (converge.entities.retention); read"
+            + " from 'start' again, and load the entities' states");
   }
 
   private final class Source implements LogSource {

@@ -1,0 +1,42 @@
+package dev.converge.pekko;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.FeedScope;
+import dev.converge.pekko.feed.FinalRows;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** The rows behind a {@link FinalFeed}, whose methods state the contract. Nothing blocks. */
+interface FeedSource {
+  /**
+   * The rows of a page.
+   *
+   * @param replicaOf returns, for an entity id, the replica from which its rows were read. One that
+   *     has opened since may not have them
+   */
+  record Batch(FinalRows.Page page, Function<String, ReplicaFeed> replicaOf) {}
+
+  FeedScope scope();
+
+  CompletionStage<Batch> rows(FeedCursor from, int limit);
+
+  CompletionStage<FeedCursor> end();
+
+  CompletionStage<Void> moved();
+
+  CompletionStage<List<ReplicaId>> heldBackBy();
+
+  boolean isHosted(String type);
+
+  /** Returns the types in which a reachable member differs from this node. */
+  CompletionStage<List<String>> differingTypes();
+
+  /**
+   * Returns the source of one partition.
+   *
+   * @throws IllegalArgumentException if it does not exist
+   */
+  FeedSource partition(int number);
+}

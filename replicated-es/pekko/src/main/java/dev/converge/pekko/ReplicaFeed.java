@@ -1,0 +1,153 @@
+package dev.converge.pekko;
+
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.FeedPageBuilder.Known;
+import dev.converge.pekko.FeedPageBuilder.Lookup;
+import dev.converge.pekko.TypesStatus.Difference;
+import dev.converge.pekko.entity.EntityMaintenance;
+import dev.converge.pekko.entity.EntityRuntime;
+import dev.converge.pekko.entity.Outcomes;
+import dev.converge.pekko.feed.EventIndex;
+import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.FeedScope;
+import dev.converge.pekko.feed.FinalRows;
+import dev.converge.pekko.replication.ReplicaState.Frontier;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/** The feed of one replica: its final rows, and the outcomes of their events. Thread-safe. */
+@SuppressWarnings("deprecation") // the wiring is deprecated for applications only
+final class ReplicaFeed implements FeedSource {
+  private final NodeParts parts;
+  private final Map<String, EntityType<?, ?, ?>> types;
+  private final EntityRuntime hosting;
+  private final Outcomes outcomes;
+  private final EntityMaintenance care;
+  private final FinalRows rows;
+  private final Executor blocking;
+
+  /** Guarded by this. */
+  private CompletableFuture<Void> moved = new CompletableFuture<>();
+
+  ReplicaFeed(
+      NodeParts parts,
+      Map<String, EntityType<?, ?, ?>> types,
+      EntityRuntime hosting,
+      EntityMaintenance care) {
+    this.parts = parts;
+    this.care = care;
+    this.types = types;
+    this.hosting = hosting;
+    this.outcomes = new Outcomes(hosting);
+    this.rows = new FinalRows(parts.log(), parts.rows());
+    this.blocking = hosting.blocking();
+    parts.replicas().onFrontier(() -> wake(blocking));
+  }
+
+  /** Completes the stages that {@link #moved} has returned. */
+  void wake(Executor executor) {
+    CompletableFuture<Void> before;
+    synchronized (this) {
+      before = moved;
+      moved = new CompletableFuture<>();
+    }
+    if (before.getNumberOfDependents() > 0) {
+      executor.execute(() -> before.complete(null));
+    }
+  }
+
+  @Override
+  public synchronized CompletionStage<Void> moved() {
+    return moved.minimalCompletionStage();
+  }
+
+  @Override
+  public FeedScope scope() {
+    return FeedScope.SINGLE;
+  }
+
+  @Override
+  public CompletionStage<Batch> rows(FeedCursor from, int limit) {
+    if (isGivenUp(from)) {
+      return CompletableFuture.failedFuture(new HistoryGivenUpException());
+    }
+    // First what is final, then what is held: all that is final is held then.
+    Frontier frontier = frontier();
+    return CompletableFuture.supplyAsync(
+        () -> new Batch(rows.page(from, frontier.finalTime(), frontier.floor(), limit), id -> this),
+        blocking);
+  }
+
+  @Override
+  public CompletionStage<FeedCursor> end() {
+    HybridTimestamp finalTime = frontier().finalTime();
+    return CompletableFuture.supplyAsync(() -> rows.end(finalTime), blocking);
+  }
+
+  @Override
+  public CompletionStage<List<ReplicaId>> heldBackBy() {
+    return parts.replicas().heldBackBy();
+  }
+
+  @Override
+  public boolean isHosted(String type) {
+    return types.containsKey(type);
+  }
+
+  /** Asks the members now, because one of them may have been deployed a moment ago. */
+  @Override
+  public CompletionStage<List<String>> differingTypes() {
+    return care.exchangeTypes()
+        .thenApply(done -> care.types().differences().stream().map(Difference::type).toList());
+  }
+
+  @Override
+  public FeedSource partition(int number) {
+    if (number != 0) {
+      throw new IllegalArgumentException(
+          "partition " + number + " does not exist; this node has only partition 0");
+    }
+    return this;
+  }
+
+  /** Folds an entity of a hosted type, and returns the outcomes of these events. */
+  CompletionStage<Lookup> lookUp(String type, String key, List<Dot> events) {
+    EntityType<?, ?, ?> hosted = Objects.requireNonNull(types.get(type));
+    return outcomes.of(hosted, key, events).<Lookup>thenApply(Known::new);
+  }
+
+  boolean isErased(String key) {
+    return hosting.log().isErased(key);
+  }
+
+  boolean isGivenUp(FeedCursor cursor) {
+    return parts.replicas().isGivenUp(cursor.rows());
+  }
+
+  Set<String> types() {
+    return Set.copyOf(types.keySet());
+  }
+
+  Frontier frontier() {
+    return hosting.frontier();
+  }
+
+  NodeClock clock() {
+    return parts.clock();
+  }
+
+  Executor blocking() {
+    return blocking;
+  }
+
+  EventIndex newIndex() {
+    return EventIndex.of(parts.log(), parts.rows());
+  }
+}

@@ -1,0 +1,154 @@
+package dev.converge.pekko.feed;
+
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.feed.EventIndex.Log;
+import dev.converge.pekko.feed.FinalRows.FinalRow;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Pages of the final events of all partitions, in one order. Thread-safe; one page at a time;
+ * blocks on the databases. The first page after a partition opens reads the times of all its rows.
+ */
+public final class MergedRows {
+  private static final long PAGE_BYTES = 4L << 20;
+
+  /**
+   * The state of all partitions at one moment.
+   *
+   * @param indexes one for each partition
+   * @param finalTime the lowest final time
+   * @param isCurrent whether that time is recent, so that no later event can have been compacted
+   * @param hasFloor whether a partition has a floor, up to which other nodes may have compacted
+   */
+  public record View(
+      List<EventIndex> indexes, HybridTimestamp finalTime, boolean isCurrent, boolean hasFloor) {}
+
+  private final FeedScope scope;
+  private final long pageBytes;
+
+  /** Creates the reader of a feed with this scope. */
+  public MergedRows(FeedScope scope) {
+    this(scope, PAGE_BYTES);
+  }
+
+  MergedRows(FeedScope scope, long pageBytes) {
+    this.scope = scope;
+    this.pageBytes = pageBytes;
+  }
+
+  /**
+   * Returns the next events after a cursor.
+   *
+   * @throws FeedGoneException if events after the cursor have left a journal, other than those that
+   *     a cursor from the start accepts
+   */
+  public synchronized FinalRows.Page page(View view, FeedCursor from, int limit) {
+    MergedCursor cursor = MergedCursor.of(from);
+    if (isBehind(view, cursor.last())) {
+      return new FinalRows.Page(List.of(), from, true, false, VersionVector.empty());
+    }
+    List<Log> logs = logs(view);
+    MergedOrder order = new MergedOrder(logs, cursor.last(), view.finalTime(), limit, pageBytes);
+    // After the choice, so that a compaction during it is noticed.
+    boolean truncated = cursor.isAccepting() && isCompacted(logs);
+    if (cursor.isCounted()) {
+      check(view, logs, cursor);
+    } else if (from.last() == null && !truncated && !view.hasFloor()) {
+      cursor = new MergedCursor(cursor.last(), HybridTimestamp.ZERO, 0);
+    } else if (view.isCurrent() || !truncated) {
+      long count = countUpTo(logs, MergedCursor.endOf(view.finalTime()));
+      cursor = new MergedCursor(cursor.last(), view.finalTime(), count);
+    }
+    return read(order, cursor, view.finalTime(), limit, truncated);
+  }
+
+  private FinalRows.Page read(
+      MergedOrder order,
+      MergedCursor from,
+      HybridTimestamp finalTime,
+      int limit,
+      boolean isCompacted) {
+    List<FeedPlace> places = order.places();
+    List<FinalRow> rows = new ArrayList<>();
+    MergedCursor cursor = from;
+    VersionVector accepted = VersionVector.empty();
+    boolean truncated = isCompacted;
+    boolean atEnd = places.size() < limit;
+    long bytes = 0;
+    for (FeedPlace place : places) {
+      LogRow row = order.row(place);
+      if (row == null && !cursor.accepts(place)) {
+        throw FinalRows.compacted();
+      }
+      bytes += row == null ? 0 : ((LogEntry.Event) row.entry()).encoded().length;
+      if (bytes > pageBytes && !rows.isEmpty()) {
+        atEnd = false;
+        break;
+      }
+      if (cursor.accepts(place) && place.lsn() > accepted.get(place.origin())) {
+        accepted = accepted.with(place.origin(), place.lsn());
+      }
+      cursor = cursor.after(place);
+      if (row == null) {
+        truncated = true;
+      } else {
+        rows.add(new FinalRow(place, row, cursor.encode(scope)));
+      }
+    }
+    MergedCursor next = atEnd ? cursor.caughtUp(finalTime) : cursor;
+    return new FinalRows.Page(rows, next.encode(scope), atEnd, truncated, accepted);
+  }
+
+  /** Returns the cursor after all final events. */
+  public synchronized FeedCursor end(View view) {
+    FeedPlace end = MergedCursor.endOf(view.finalTime());
+    if (isBehind(view, end)) {
+      return FeedCursor.START;
+    }
+    List<Log> logs = logs(view);
+    long count = view.isCurrent() || !isCompacted(logs) ? countUpTo(logs, end) : -1;
+    return new MergedCursor(end, HybridTimestamp.ZERO, count).encode(scope);
+  }
+
+  /**
+   * Returns whether this node may lack events before a position. A partition without a final time
+   * may still be importing its journal, which must not be indexed yet.
+   */
+  private static boolean isBehind(View view, FeedPlace position) {
+    return view.finalTime().equals(HybridTimestamp.ZERO)
+        || view.finalTime().compareTo(position.time()) < 0;
+  }
+
+  private static void check(View view, List<Log> logs, MergedCursor cursor) {
+    if (isBehind(view, cursor.anchor())) {
+      return; // all that is final here is accepted
+    }
+    long count = countUpTo(logs, cursor.anchor());
+    if (count > cursor.count()) {
+      throw FinalRows.compacted();
+    }
+    if (count < cursor.count()) {
+      throw new FeedGoneException(
+          "this cursor follows events that the cluster does not have, as after a restore from a"
+              + " backup; read from 'start' again, and load the entities' states");
+    }
+  }
+
+  private static List<Log> logs(View view) {
+    List<Log> logs = new ArrayList<>();
+    view.indexes().forEach(index -> logs.addAll(index.logs()));
+    return logs;
+  }
+
+  private static boolean isCompacted(List<Log> logs) {
+    return logs.stream().anyMatch(Log::isCompacted);
+  }
+
+  private static long countUpTo(List<Log> logs, FeedPlace position) {
+    return logs.stream().mapToLong(log -> log.countUpTo(position)).sum();
+  }
+}
