@@ -113,10 +113,26 @@ public final class ConvergeClient implements AutoCloseable {
    *     events that compaction has removed. The consumer must then load the entities' states
    */
   public Subscription feed(String from, Consumer<FeedEvent> listener, Runnable truncated) {
+    return followFeed("from=" + Transport.segment(from), listener, truncated);
+  }
+
+  /**
+   * Works like {@link #feed(String, Consumer, Runnable)} for one partition, so that several
+   * consumers can work in parallel. Each partition has its own cursors.
+   *
+   * @param partition from 0; a cluster without partitions has only partition 0
+   */
+  public Subscription feed(
+      int partition, String from, Consumer<FeedEvent> listener, Runnable truncated) {
+    String query = "from=" + Transport.segment(from) + "&partition=" + partition;
+    return followFeed(query, listener, truncated);
+  }
+
+  private Subscription followFeed(String query, Consumer<FeedEvent> listener, Runnable truncated) {
     return EventReader.start(
         transport,
         "/v1/feed",
-        "from=" + Transport.segment(from),
+        query,
         (name, node) -> {
           if (name.isEmpty()) {
             listener.accept(FeedEvent.of(node));
@@ -135,8 +151,22 @@ public final class ConvergeClient implements AutoCloseable {
    * @param limit the maximum number of events
    */
   public CompletionStage<JsonNode> feedPage(String type, String from, int limit) {
+    return transport.get(feedPath(type, from, limit));
+  }
+
+  /**
+   * Works like {@link #feedPage(String, String, int)} for one partition. Each partition has its own
+   * cursors.
+   *
+   * @param partition from 0; a cluster without partitions has only partition 0
+   */
+  public CompletionStage<JsonNode> feedPage(int partition, String type, String from, int limit) {
+    return transport.get(feedPath(type, from, limit) + "&partition=" + partition);
+  }
+
+  private static String feedPath(String type, String from, int limit) {
     String filter = type.isEmpty() ? "" : "&type=" + Transport.segment(type);
-    return transport.get("/v1/feed?from=" + Transport.segment(from) + "&limit=" + limit + filter);
+    return "/v1/feed?from=" + Transport.segment(from) + "&limit=" + limit + filter;
   }
 
   /** Fetches the conflicts that await manual resolution, from {@code GET /v1/conflicts}. */

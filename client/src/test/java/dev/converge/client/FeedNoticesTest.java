@@ -38,4 +38,19 @@ class FeedNoticesTest {
       assertThat(heard.poll(30, TimeUnit.SECONDS)).isEqualTo("unreadable false");
     }
   }
+
+  @Test
+  void aFollowerAndAPageOfOnePartitionNameIt() throws Exception {
+    try (FakeNode node = new FakeNode(FakeNode.says(200, "{}"));
+        ConvergeClient client = ConvergeClient.builder().nodes(List.of(node.url())).build()) {
+      client.feedPage(2, "cart", "end", 1).toCompletableFuture().join();
+      assertThat(node.asked).contains("GET /v1/feed?from=end&limit=1&type=cart&partition=2");
+
+      node.script = FakeNode.streams(STREAM);
+      BlockingQueue<FeedEvent> heard = new LinkedBlockingQueue<>();
+      client.feed(3, "start", heard::add, () -> {});
+      assertThat(heard.poll(30, TimeUnit.SECONDS)).isNotNull();
+      assertThat(node.asked).contains("GET /v1/feed?from=start&partition=3");
+    }
+  }
 }

@@ -25,9 +25,28 @@ interface FeedHost {
 
   CompletionStage<Boolean> isOnlyElsewhere(String type);
 
+  /** See {@link FinalFeed#cursor}. */
+  FeedCursor cursor(String text);
+
+  /** See {@link FinalFeed#partition}. */
+  FeedHost partition(int number);
+
   static FeedHost of(Entities entities) {
-    FinalFeed feed = entities.feed();
+    return of(entities, entities.feed());
+  }
+
+  private static FeedHost of(Entities entities, FinalFeed feed) {
     return new FeedHost() {
+      @Override
+      public FeedCursor cursor(String text) {
+        return feed.cursor(text);
+      }
+
+      @Override
+      public FeedHost partition(int number) {
+        return FeedHost.of(entities, feed.partition(number));
+      }
+
       @Override
       public CompletionStage<FinalFeed.Result> read(
           FeedCursor from, int limit, Predicate<EntityKey> wanted) {

@@ -16,8 +16,11 @@ import dev.converge.node.security.access.Scopes;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.FinalFeed.Page;
 import dev.converge.pekko.FinalFeed.Result;
+import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.threads.Failures;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,10 +39,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code from} is a cursor: that of an event, {@code start}, or {@code end} for what is final
  * from now on. An event's id in the stream is its cursor, so {@code Last-Event-ID} resumes it.
+ * {@code partition} selects the feed of one partition, which has its own cursors.
  */
 final class FeedRoutes {
   private static final int MAX_PAGE = 5_000;
   private static final int STREAM_PAGE = 200;
+  private static final int ALL = -1;
   private static final CompletionStage<Void> READY = CompletableFuture.completedFuture(null);
 
   private final FeedHost feed;
@@ -59,7 +64,20 @@ final class FeedRoutes {
   }
 
   private CompletionStage<HttpResponse> get(Call call) {
-    call.onlyQuery("from", "limit", "type");
+    call.onlyQuery("from", "limit", "type", "partition");
+    int partition = call.number("partition", ALL, 0, PartitionLayout.MAX_COUNT - 1);
+    return (partition == ALL ? this : of(partition)).serve(call);
+  }
+
+  private FeedRoutes of(int partition) {
+    try {
+      return new FeedRoutes(feed.partition(partition), types, names);
+    } catch (IllegalArgumentException e) {
+      throw Problem.badParameter("partition", String.valueOf(e.getMessage()));
+    }
+  }
+
+  private CompletionStage<HttpResponse> serve(Call call) {
     int limit = call.number("limit", 1_000, 1, MAX_PAGE);
     Optional<String> type = Optional.ofNullable(call.query().get("type"));
     Scopes scopes = call.who().scopes();
@@ -94,14 +112,16 @@ final class FeedRoutes {
   }
 
   /**
-   * Fails the request up front if the cursor's events are gone; after an error in the stream a
-   * browser would retry for ever.
+   * Fails the request up front if the cursor's events are gone, because after an error in the
+   * stream a browser would retry for ever, or if a partition is unavailable.
    */
   private CompletionStage<?> checked(FeedCursor from) {
     return feed.read(from, 1, entity -> false)
         .handle(
             (page, error) -> {
-              if (error != null && Problem.of(error).is(ProblemType.GONE)) {
+              if (error != null
+                  && (Problem.of(error).is(ProblemType.GONE)
+                      || Failures.cause(error) instanceof PartitionUnavailableException)) {
                 throw Problem.of(error);
               }
               return from;
@@ -115,7 +135,7 @@ final class FeedRoutes {
       return feed.end();
     }
     try {
-      return CompletableFuture.completedFuture(FeedCursor.parse(from));
+      return CompletableFuture.completedFuture(feed.cursor(from));
     } catch (IllegalArgumentException e) {
       throw Problem.badParameter(
           "from", "'from' must be start, end, or a cursor from this feed: " + e.getMessage());

@@ -112,6 +112,19 @@ class FeedRoutesTest implements FeedHost {
   }
 
   @Override
+  public FeedCursor cursor(String text) {
+    return FeedCursor.parse(text);
+  }
+
+  @Override
+  public FeedHost partition(int number) {
+    if (number != 0) {
+      throw new IllegalArgumentException("partition " + number + " does not exist");
+    }
+    return this;
+  }
+
+  @Override
   public ReplicaId self() {
     return FakeEntities.R1;
   }
@@ -187,6 +200,17 @@ class FeedRoutesTest implements FeedHost {
         .hasToString("\"type\"");
     gone = true;
     assertThat(requests.call("GET", "/v1/feed", "").status()).isEqualTo(410);
+  }
+
+  @Test
+  void aPartitionThatDoesNotExistIsABadParameter() throws Exception {
+    add("counter");
+    assertThat(requests.call("GET", "/v1/feed?partition=0", "").body().get("events")).hasSize(1);
+    for (String partition : List.of("1", "64", "-1", "all")) {
+      Answer answer = requests.call("GET", "/v1/feed?partition=" + partition, "");
+      assertThat(answer.status()).as(partition).isEqualTo(400);
+      assertThat(answer.body().get("parameter")).hasToString("\"partition\"");
+    }
   }
 
   @Test
