@@ -1,7 +1,8 @@
 package dev.converge.pekko.threads;
 
-import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -23,11 +24,17 @@ public final class Daemon {
   }
 
   /** Returns an executor of at most so many threads, which end when they are idle. */
-  public static Executor pool(String name, int threads) {
+  public static ExecutorService pool(String name, int threads) {
     ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
             threads, threads, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads(name));
     pool.allowCoreThreadTimeOut(true);
     return pool;
+  }
+
+  /** Returns an executor that reuses an idle thread or starts one; the caller bounds the tasks. */
+  public static ExecutorService onDemand(String name) {
+    return new ThreadPoolExecutor(
+        0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), threads(name));
   }
 }

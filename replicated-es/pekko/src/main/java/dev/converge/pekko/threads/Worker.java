@@ -34,6 +34,23 @@ public final class Worker extends ScheduledThreadPoolExecutor {
     this.ended = ended;
   }
 
+  /**
+   * Runs a task on a shared thread, and reports its failure to its own owner.
+   *
+   * @param name names the owner in the log
+   * @param ended gets an {@link Error}
+   */
+  public static void runFor(String name, CompletableFuture<Throwable> ended, Runnable task) {
+    try {
+      task.run();
+    } catch (Throwable e) {
+      if (e instanceof Error) {
+        ended.complete(e); // first: memory may be short
+      }
+      LOG.error("unexpected error in {}", name, e);
+    }
+  }
+
   /** Runs a task again and again, with a pause after each time. */
   public void repeat(Duration first, Duration pause, Runnable task) {
     Runnable safely =
