@@ -131,7 +131,7 @@ final class Incarnation {
     if (shell.random.nextInt(4) == 0) {
       peers.greet(false);
     }
-    shell.later(shell.settings.retryInterval(), this::tick);
+    shell.aligned(shell.settings.retryInterval(), this::tick);
   }
 
   // From one phase to the next

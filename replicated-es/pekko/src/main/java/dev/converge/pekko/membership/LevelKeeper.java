@@ -85,9 +85,10 @@ final class LevelKeeper {
           stored = next;
           if (next.number() > known.number()) {
             LOG.info(
-                "all replicas support format version {}, which is written from now on;"
+                "all replicas support format version {}, which {} writes from now on;"
                     + " nodes of older releases are rejected",
-                next.number());
+                next.number(),
+                shell.self());
             take(new Level(next.number(), known.said()));
           }
         },

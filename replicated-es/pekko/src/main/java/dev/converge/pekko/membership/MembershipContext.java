@@ -1,5 +1,7 @@
 package dev.converge.pekko.membership;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.HybridClock;
@@ -34,6 +36,11 @@ final class MembershipContext {
   private final Executor blocking;
   private final List<Runnable> endings = new ArrayList<>();
   private boolean ended;
+
+  /** The requests from other threads that are not answered yet. */
+  private final Set<CompletableFuture<?>> requests = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean isLoopClosed;
 
   MembershipContext(
       Loop loop,
@@ -78,7 +85,14 @@ final class MembershipContext {
   }
 
   /** Works like {@link #run}, but fails {@code answer} if the context has ended. */
+  @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
   void runOrFail(CompletableFuture<?> answer, Runnable task) {
+    requests.add(answer);
+    answer.whenComplete((value, error) -> requests.remove(answer));
+    if (isLoopClosed) {
+      failRequests();
+      return;
+    }
     loop.execute(
         () -> {
           if (ended) {
@@ -89,6 +103,15 @@ final class MembershipContext {
         });
   }
 
+  /** Fails the pending and all later requests, which a closed loop would never answer. */
+  void failRequests() {
+    isLoopClosed = true;
+    for (CompletableFuture<?> answer : requests) {
+      answer.completeExceptionally(
+          new MembershipException("replica " + self() + " has stopped; retry, or use another node"));
+    }
+  }
+
   static MembershipException over() {
     return new MembershipException(
         "this incarnation of the replica has ended; the node will continue with a"
@@ -97,6 +120,11 @@ final class MembershipContext {
 
   void later(Duration delay, Runnable task) {
     loop.later(delay, unlessOver(task));
+  }
+
+  /** Schedules the next round of periodic work; see {@link Loop#aligned}. */
+  void aligned(Duration interval, Runnable task) {
+    loop.aligned(interval, unlessOver(task));
   }
 
   /** Schedules a task with jitter, so that nodes do not act in step. */

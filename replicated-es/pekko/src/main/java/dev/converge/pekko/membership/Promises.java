@@ -77,7 +77,11 @@ final class Promises {
         promise -> {
           planned = false;
           promised.run();
-          plan(shell.settings.promiseInterval());
+          if (!planned && isOwed()) {
+            // Under load, the watermarks of all partitions then share one flushed commit.
+            planned = true;
+            shell.aligned(shell.settings.promiseInterval(), this::promise);
+          }
         },
         error -> {
           // The journal logs the cause, once.

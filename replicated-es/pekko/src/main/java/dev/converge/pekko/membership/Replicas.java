@@ -101,6 +101,11 @@ public final class Replicas implements ReplicaState {
         });
   }
 
+  /** Fails the pending and all later requests. Call it once the loop runs no more tasks. */
+  public void failRequests() {
+    shell.failRequests();
+  }
+
   /** Returns the interface to pass to the peer link. */
   public MembershipSide side() {
     return new LinkAdapter(shell, incarnation);

@@ -134,6 +134,11 @@ final class Fetches {
     return plan;
   }
 
+  /** Returns whether the last plan left nothing to wait for. */
+  boolean isIdle() {
+    return wants.isEmpty() && pending.isEmpty() && goals.isEmpty();
+  }
+
   private boolean hasCome(Pending asked) {
     for (Map.Entry<ReplicaId, PeerMessage.Range> entry : asked.wanted().entrySet()) {
       if (receiver.end(entry.getKey()) < entry.getValue().upTo()) {

@@ -84,6 +84,9 @@ final class LinkMachine {
 
   private long gathersSince;
 
+  /** True while other partitions write so much that own rows wait for the tick that all share. */
+  private boolean isNodeBusy;
+
   /** A peer's position in the local log while it exceeds the one held here; otherwise 0. */
   private long elsewhere;
 
@@ -158,7 +161,50 @@ final class LinkMachine {
     }
   }
 
-  /** Runs the timers; call it at the configured interval. */
+  /** Has the next tick send a heartbeat to every peer, whether or not it is due. */
+  void heartbeat() {
+    peers.values().forEach(peer -> peer.tellNextTick = true);
+  }
+
+  /**
+   * Returns the time until which ticks have nothing to do but heartbeats, unless an input arrives.
+   * Call it after a tick. It is {@code now} while anything is in flight or a peer is out of sync,
+   * and at most one heartbeat interval later.
+   */
+  long quietUntil(long now) {
+    if (sendable < last
+        || receiver.earlyRows() > 0
+        || receiver.readyBytes() > 0
+        || !fetches.isIdle()
+        || !questions.isIdle()) {
+      return now;
+    }
+    long until = now + settings.timing().heartbeat();
+    for (Peer peer : peers.values()) {
+      boolean isOwedStatus = peer.tellSoon || peer.tellNextTick;
+      if (peer.peering.isUp() && (isOwedStatus || !isInSync(peer, log.held()))) {
+        return now;
+      }
+      until = Math.min(until, peer.peering.deadline());
+    }
+    return Math.max(now, until);
+  }
+
+  private boolean isInSync(Peer peer, VersionVector held) {
+    return peer.sender.acked() >= held.get(self) && held.covers(peer.peering.held());
+  }
+
+  /** Sets the bytes for recent rows, for those of them that no peer lacks, and for early rows. */
+  void limitMemory(long recentBytes, long keptBytes, long earlyBytes) {
+    recent.resize(recentBytes, keptBytes);
+    receiver.limitEarlyBytes(earlyBytes);
+  }
+
+  void setNodeBusy(boolean isBusy) {
+    isNodeBusy = isBusy;
+  }
+
+  /** Runs the timers; call it at the configured interval, except until {@link #quietUntil}. */
   void tick() {
     long now = millis.getAsLong();
     sendable = last;
@@ -197,9 +243,7 @@ final class LinkMachine {
   private void converged() {
     VersionVector held = log.held();
     for (Peer peer : peers.values()) {
-      if (peer.peering.isUp()
-          && peer.sender.acked() >= held.get(self)
-          && held.covers(peer.peering.held())) {
+      if (peer.peering.isUp() && isInSync(peer, held)) {
         peer.convergedMillis = wallMillis.getAsLong();
       }
     }
@@ -360,12 +404,12 @@ final class LinkMachine {
         }
       }
     } else if (Failures.cause(error) instanceof IllegalArgumentException) {
-      LOG.error("the journal rejected rows from peers; they will be sent again", error);
+      LOG.error("the journal of {} rejected rows from peers; they will be sent again", self, error);
       receiver.refused();
       storeAt = now + settings.timing().storeAgain();
     } else {
       if (storeAt == Long.MIN_VALUE) {
-        LOG.warn("cannot store rows from peers; retrying: {}", error.toString());
+        LOG.warn("{} cannot store rows from peers; retrying: {}", self, error.toString());
       }
       receiver.failed();
       storeAt = now + settings.timing().storeAgain();
@@ -388,7 +432,7 @@ final class LinkMachine {
     receiver.changed();
     long now = millis.getAsLong();
     peers.values().forEach(peer -> peer.tellSoon = true);
-    if (own < MANY || now - gathersSince >= GATHERING) {
+    if (!isNodeBusy && (own < MANY || now - gathersSince >= GATHERING)) {
       sendGathered(now);
     }
     store(now);

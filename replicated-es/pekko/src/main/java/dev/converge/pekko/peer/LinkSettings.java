@@ -24,7 +24,7 @@ public record LinkSettings(Timing timing, Limits limits) {
   /**
    * Times, all in milliseconds.
    *
-   * @param tick how often what waits is looked at; delays below are kept to that
+   * @param tick how often pending work is checked; the delays below have this resolution
    * @param heartbeat a peer that was told nothing for so long is told
    * @param lostAfter a peer that said nothing for so long is lost
    * @param greetAfter the first pause between attempts to reach a peer; they double

@@ -46,6 +46,7 @@ final class LogReceiver {
 
   private final Map<ReplicaId, TreeMap<Long, Early>> early = new TreeMap<>();
   private long earlyBytes;
+  private long maxEarlyBytes;
   private int earlyRows;
 
   /** Held, under way or ready. */
@@ -76,6 +77,12 @@ final class LogReceiver {
     this.limits = settings.limits();
     this.reports = reports;
     this.given = log.held();
+    this.maxEarlyBytes = limits.earlyBytes();
+  }
+
+  /** Changes the room for early rows. Those that already wait are kept. */
+  void limitEarlyBytes(long bytes) {
+    maxEarlyBytes = bytes;
   }
 
   /** Accepts rows from a peer. */
@@ -101,7 +108,7 @@ final class LogReceiver {
     }
     boolean isNext = row.lsn() == given.get(row.origin()) + 1;
     long bytes = RowSize.of(row);
-    if (isNext || (earlyBytes + bytes <= limits.earlyBytes() && earlyRows < limits.earlyRows())) {
+    if (isNext || (earlyBytes + bytes <= maxEarlyBytes && earlyRows < limits.earlyRows())) {
       LogRow decoded = RowCheck.decoded(row);
       String damage = RowCheck.damage(decoded);
       if (damage != null) {
@@ -367,7 +374,7 @@ final class LogReceiver {
 
   /** Returns whether there is much room for early rows. */
   boolean hasRoom() {
-    return earlyBytes < limits.earlyBytes() / 2 && earlyRows < limits.earlyRows() / 2;
+    return earlyBytes < maxEarlyBytes / 2 && earlyRows < limits.earlyRows() / 2;
   }
 
   long earlyBytes() {

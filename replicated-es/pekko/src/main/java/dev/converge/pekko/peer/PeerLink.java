@@ -1,5 +1,7 @@
 package dev.converge.pekko.peer;
 
+import dev.converge.pekko.replication.PeerException;
+import java.util.concurrent.ConcurrentHashMap;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.ReplicaLog;
@@ -57,7 +59,8 @@ public final class PeerLink implements LinkSide, AutoCloseable {
   private final MembershipSide membership;
   private final Loop loop;
   private final Executor blocking;
-  private final LinkSettings settings;
+  private final LinkGroup.Share share;
+  private final TickSchedule ticks;
   private final long session;
   private final LinkMachine machine;
   private final Frames frames;
@@ -69,6 +72,10 @@ public final class PeerLink implements LinkSide, AutoCloseable {
 
   private boolean tells;
   private final AtomicInteger waiting = new AtomicInteger();
+
+  /** The requests to peers that have no response yet. */
+  private final Set<CompletableFuture<byte[]>> asked = ConcurrentHashMap.newKeySet();
+
   private WriteTraces traces = WriteTraces.OFF;
   private RowTraces rowTraces;
   private volatile boolean closed;
@@ -94,12 +101,41 @@ public final class PeerLink implements LinkSide, AutoCloseable {
       RandomGenerator random,
       LongSupplier monotonicMillis,
       LongSupplier wallMillis) {
+    this(
+        log,
+        transport,
+        peers,
+        membership,
+        loop,
+        blocking,
+        settings,
+        random,
+        monotonicMillis,
+        wallMillis,
+        new LinkGroup(1));
+  }
+
+  /** Creates a partition's link, which shares the limits of its settings with its group. */
+  public PeerLink(
+      ReplicaLog log,
+      PeerTransport transport,
+      Set<String> peers,
+      MembershipSide membership,
+      Loop loop,
+      Executor blocking,
+      LinkSettings nodeSettings,
+      RandomGenerator random,
+      LongSupplier monotonicMillis,
+      LongSupplier wallMillis,
+      LinkGroup group) {
+    LinkSettings settings = group.settingsOfOne(nodeSettings);
     this.log = log;
     this.transport = transport;
     this.membership = membership;
     this.loop = loop;
     this.blocking = blocking;
-    this.settings = settings;
+    this.share = group.share(settings.limits());
+    this.ticks = new TickSchedule(loop, settings.timing(), this::tick);
     this.session = random.nextLong() | 1;
     this.rowTraces = new RowTraces(log, traces);
     this.frames = new Frames(settings.limits().frameBytes(), session);
@@ -126,18 +162,32 @@ public final class PeerLink implements LinkSide, AutoCloseable {
         .log("{} is connecting to its peers: {}", log.self(), names);
     log.addRowListener(this::committed);
     transport.onReceive(this::received);
-    transport.onNewWay(peer -> loop.execute(() -> machine.newWay(peer)));
-    loop.execute(this::tick);
+    transport.onNewWay(peer -> input(() -> machine.newWay(peer)));
+    share.join();
+    loop.execute(() -> ticks.start(machine::heartbeat));
+  }
+
+  /** Runs a task on the loop that may leave work for the next tick. */
+  private void input(Runnable task) {
+    loop.execute(
+        () -> {
+          ticks.soon();
+          task.run();
+        });
   }
 
   private void tick() {
-    if (!closed) {
-      machine.tick();
-      Map<String, PeerStatus> now = new TreeMap<>();
-      machine.peers().forEach(peer -> now.put(peer.name, PeerStatus.of(peer)));
-      status = now;
-      loop.later(Duration.ofMillis(settings.timing().tick()), this::tick);
+    if (!log.isConfirmed()) {
+      ticks.soon();
+      return;
     }
+    machine.tick();
+    Map<String, PeerStatus> all = new TreeMap<>();
+    machine.peers().forEach(peer -> all.put(peer.name, PeerStatus.of(peer)));
+    status = all;
+    long now = machine.now();
+    share.rebalance(machine, now);
+    ticks.at(machine.quietUntil(now), now);
   }
 
   /**
@@ -167,8 +217,19 @@ public final class PeerLink implements LinkSide, AutoCloseable {
       tells = false;
     }
     if (!rows.isEmpty()) {
+      ticks.soon();
+      share.wrote(countOwn(rows));
       machine.committed(rows);
     }
+  }
+
+  private int countOwn(List<LogRow> rows) {
+    ReplicaId self = log.self();
+    int own = 0;
+    for (LogRow row : rows) {
+      own += row.origin().equals(self) ? 1 : 0;
+    }
+    return own;
   }
 
   /** Handles a frame, doing the work that needs no link state on the transport's thread. */
@@ -193,7 +254,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
         waiting.decrementAndGet();
         return;
       }
-      loop.execute(
+      input(
           () -> {
             waiting.decrementAndGet();
             rowTraces.heard(envelope.from().name(), envelope.message());
@@ -210,6 +271,9 @@ public final class PeerLink implements LinkSide, AutoCloseable {
 
     @Override
     public void send(String peer, PeerMessage message) {
+      if (!log.isConfirmed()) {
+        return; // another process may own the journal by now; the protocol repeats what is lost
+      }
       PeerMessage.Ask followed =
           message instanceof PeerMessage.Rows rows ? rowTraces.before(peer, rows) : null;
       if (followed != null) {
@@ -259,7 +323,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
               LOG.warn("cannot read rows of {} for a peer: {}", origin, e.toString());
             }
             List<LogRow> read = rows;
-            loop.execute(() -> then.accept(read));
+            input(() -> then.accept(read));
           },
           () -> then.accept(null));
     }
@@ -268,7 +332,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
       try {
         blocking.execute(task);
       } catch (RejectedExecutionException e) {
-        loop.execute(refused);
+        input(refused);
       }
     }
 
@@ -277,7 +341,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
       log.store(rows)
           .whenComplete(
               (nothing, error) ->
-                  loop.execute(
+                  input(
                       () -> {
                         tellCommitted();
                         then.accept(error);
@@ -310,7 +374,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
 
     @Override
     public void execute(Runnable task) {
-      loop.execute(task);
+      input(task);
     }
   }
 
@@ -337,6 +401,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
 
   @Override
   public void fetch(String peer, VersionVector upTo) {
+    ticks.soon();
     machine.fetch(peer, upTo);
   }
 
@@ -348,6 +413,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
 
   @Override
   public void changed() {
+    ticks.soon();
     machine.changed();
   }
 
@@ -359,6 +425,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
     transport.setPeer(peer, address);
     names.add(peer);
     machine.addPeer(peer);
+    ticks.soon();
   }
 
   @Override
@@ -366,13 +433,28 @@ public final class PeerLink implements LinkSide, AutoCloseable {
     names.remove(peer);
     machine.removePeer(peer);
     transport.removePeer(peer);
+    ticks.soon();
   }
 
   @Override
+  @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
   public CompletionStage<byte[]> ask(String peer, String topic, byte[] body, Duration limit) {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
-    loop.execute(() -> machine.ask(peer, topic, body, limit.toMillis(), answer));
+    asked.add(answer);
+    answer.whenComplete((response, error) -> asked.remove(answer));
+    if (closed) {
+      failRequests();
+    } else {
+      input(() -> machine.ask(peer, topic, body, limit.toMillis(), answer));
+    }
     return answer;
+  }
+
+  private void failRequests() {
+    for (CompletableFuture<byte[]> answer : asked) {
+      answer.completeExceptionally(
+          new PeerException("the peer link of " + log.self() + " has stopped"));
+    }
   }
 
   @Override
@@ -406,9 +488,12 @@ public final class PeerLink implements LinkSide, AutoCloseable {
     }
   }
 
-  /** Ends; nothing is sent or taken in any more. */
+  /** Ends; nothing is sent or taken in any more, and pending requests fail. */
   @Override
   public void close() {
     closed = true;
+    ticks.stop();
+    share.leave();
+    failRequests();
   }
 }

@@ -69,6 +69,13 @@ final class PeerSession {
     return true;
   }
 
+  /** Returns the time at which the next Hello is due, or the peer is lost if it stays silent. */
+  long deadline() {
+    return Math.min(
+        state == State.UP ? Long.MAX_VALUE : nextHello,
+        state == State.DOWN ? Long.MAX_VALUE : lastHeard + timing.lostAfter());
+  }
+
   /** Returns whether a heartbeat is due. */
   boolean heartbeatIsDue(long now) {
     return state == State.UP && now - lastTold >= timing.heartbeat();

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * row.
  */
 final class RecentRows {
-  private static final long KEPT_BYTES = 512 << 10;
+  static final long KEPT_BYTES = 512 << 10;
 
   private static final LogRow GONE =
       new LogRow(
@@ -54,7 +54,8 @@ final class RecentRows {
     }
   }
 
-  private final long capacity;
+  private long capacity;
+  private long keptBytes = KEPT_BYTES;
   private final Map<ReplicaId, Log> logs = new HashMap<>();
 
   /** The origins of the rows, in eviction order. */
@@ -89,6 +90,17 @@ final class RecentRows {
     log.rows.add(row);
     order.add(row.origin());
     bytes += RowSize.of(row);
+    trim();
+  }
+
+  /** Changes the capacity, and the bytes that {@link #release} keeps. */
+  void resize(long newCapacity, long newKeptBytes) {
+    capacity = newCapacity;
+    keptBytes = newKeptBytes;
+    trim();
+  }
+
+  private void trim() {
     while (bytes > capacity && order.size() > 1) {
       evict();
     }
@@ -140,7 +152,7 @@ final class RecentRows {
    * stay, to be compared with rows that come twice.
    */
   void release(VersionVector heldByAll) {
-    while (bytes > KEPT_BYTES) {
+    while (bytes > keptBytes) {
       ReplicaId origin = order.element();
       Log log = logs.get(origin);
       if (log == null || log.first > heldByAll.get(origin)) {

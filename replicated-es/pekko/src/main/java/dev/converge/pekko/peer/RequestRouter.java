@@ -46,6 +46,11 @@ final class RequestRouter {
     asks.tick(now);
   }
 
+  /** Returns whether no request waits for its response. */
+  boolean isIdle() {
+    return asks.size() == 0;
+  }
+
   /** Routes a peer's request to the handler of its topic. */
   void asked(Peer peer, ReplicaId from, PeerMessage.Ask ask) {
     AskHandler handler = handlers.get(ask.topic());

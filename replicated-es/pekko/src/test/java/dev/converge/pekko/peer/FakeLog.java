@@ -28,6 +28,7 @@ final class FakeLog implements ReplicaLog {
   private final List<RowListener> listeners = new ArrayList<>();
   private volatile VersionVector held = VersionVector.empty();
   private volatile boolean isAway;
+  private volatile boolean isConfirmed = true;
   private long reads;
   private Runnable duringRead = () -> {};
 
@@ -43,6 +44,16 @@ final class FakeLog implements ReplicaLog {
   @Override
   public VersionVector held() {
     return held;
+  }
+
+  @Override
+  public boolean isConfirmed() {
+    return isConfirmed;
+  }
+
+  /** Sets whether this process is known to own the journal. */
+  void confirm(boolean confirmed) {
+    isConfirmed = confirmed;
   }
 
   /** Sets whether the database is unavailable. */
