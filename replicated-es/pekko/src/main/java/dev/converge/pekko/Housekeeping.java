@@ -1,5 +1,7 @@
 package dev.converge.pekko;
 
+import java.util.Objects;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.frontier.Retention;
 import dev.converge.pekko.journal.CompactionReport;
@@ -7,7 +9,7 @@ import dev.converge.pekko.journal.JournalArchive;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.TaskGroup;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,7 +36,10 @@ import org.slf4j.LoggerFactory;
 public final class Housekeeping implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
   private static final Duration STEP = Duration.ofSeconds(5);
-  private static final Duration POLL = Duration.ofMillis(250);
+
+  /** The most steps that all idle partitions of a node take together in each {@link #STEP}. */
+  private static final int IDLE_STEPS = 4;
+
   private static final int ENTITIES_A_STEP = 50;
   private static final long ARCHIVE_FILE_BYTES = 64L * 1024 * 1024;
 
@@ -46,12 +51,19 @@ public final class Housekeeping implements AutoCloseable {
   private final LongSupplier wallMillis;
   private final @Nullable JournalArchive archive;
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
-  private final Worker timer = new Worker("converge-housekeeping", 1, ended);
+  private final TaskGroup steps;
+  private final String label;
+  private final long idlePauseMillis;
+  private volatile Runnable stopPolling = () -> {};
+  private volatile boolean isStepping;
+  private volatile long steppedMillis;
 
-  /** Only on the timer's thread. */
+  /** The log positions at the start of the last step, if that had nothing to do; otherwise null. */
+  private volatile @Nullable VersionVector idleAt;
+
+  /** Only in a step. */
   private String last = "";
 
-  private long steppedMillis;
   private CompletableFuture<Void> batch = CompletableFuture.completedFuture(null);
 
   private Housekeeping(
@@ -59,7 +71,8 @@ public final class Housekeeping implements AutoCloseable {
       Entities entities,
       Duration retention,
       Optional<Path> archive,
-      BiPredicate<String, Long> release) {
+      BiPredicate<String, Long> release,
+      SharedResources shared) {
     this.release = release;
     this.replication = replication;
     this.database = replication.home().database();
@@ -67,6 +80,9 @@ public final class Housekeeping implements AutoCloseable {
     this.retention = retention;
     this.wallMillis = entities.clock().wallMillis();
     this.steppedMillis = wallMillis.getAsLong();
+    this.steps = shared.housekeeping(database.self(), ended);
+    this.label = shared.label(database.self());
+    this.idlePauseMillis = STEP.toMillis() * Math.max(1, shared.layout().count() / IDLE_STEPS);
     this.archive =
         archive
             .map(folder -> new JournalArchive(folder, ARCHIVE_FILE_BYTES, wallMillis))
@@ -96,35 +112,53 @@ public final class Housekeeping implements AutoCloseable {
       Duration retention,
       Optional<Path> archive,
       BiPredicate<String, Long> release) {
+    return start(replication, entities, retention, archive, release, replication.shared());
+  }
+
+  /** Starts the background work of a partition, on the node's threads. */
+  public static Housekeeping start(
+      Replication replication,
+      Entities entities,
+      Duration retention,
+      Optional<Path> archive,
+      BiPredicate<String, Long> release,
+      SharedResources shared) {
     Housekeeping housekeeping =
-        new Housekeeping(replication, entities, retention, archive, release);
-    housekeeping.timer.repeat(POLL, POLL, housekeeping::stepIfDue);
+        new Housekeeping(replication, entities, retention, archive, release, shared);
+    housekeeping.stopPolling = shared.poll(housekeeping::stepIfDue);
     return housekeeping;
   }
 
   /** Paces the work by the node's clock, which also measures retention and may jump either way. */
   private void stepIfDue() {
-    if (Math.abs(wallMillis.getAsLong() - steppedMillis) >= STEP.toMillis()) {
-      try {
-        step();
-      } finally {
-        steppedMillis = wallMillis.getAsLong();
-      }
+    if (isStepping) {
+      return;
+    }
+    boolean isIdle = Objects.equals(database.held(), idleAt);
+    long pause = isIdle ? idlePauseMillis : STEP.toMillis();
+    if (Math.abs(wallMillis.getAsLong() - steppedMillis) >= pause) {
+      isStepping = true;
+      steps.execute(this::step);
     }
   }
 
   private void step() {
+    VersionVector held = database.held();
+    boolean isIdle = false;
     try {
       eraseFromArchive();
-      if (typesExchanged()) {
-        compact();
-      }
+      boolean hasCompacted = typesExchanged() && compact();
       entities.compareNext();
       if (batch.isDone()) {
         batch = entities.compareBatch().toCompletableFuture();
       }
+      isIdle = !hasCompacted && batch.isDone();
     } catch (JournalException | UncheckedIOException e) {
-      LOG.warn("housekeeping failed and will be retried: {}", e.getMessage());
+      LOG.warn("housekeeping{} failed and will be retried: {}", label, e.getMessage());
+    } finally {
+      idleAt = isIdle ? held : null;
+      steppedMillis = wallMillis.getAsLong();
+      isStepping = false;
     }
   }
 
@@ -138,7 +172,8 @@ public final class Housekeeping implements AutoCloseable {
       return false;
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn(
-          "compaction is postponed because the members' entity types are unknown: {}",
+          "compaction{} is postponed because the members' entity types are unknown: {}",
+          label,
           e.toString());
       return false;
     }
@@ -153,11 +188,12 @@ public final class Housekeeping implements AutoCloseable {
     if (archive != null && !keys.isEmpty()) {
       archive.erase(keys);
       database.archiveErased(keys);
-      LOG.info("removed {} erased entities from the archive", keys.size());
+      LOG.info("removed {} erased entities from the archive{}", keys.size(), label);
     }
   }
 
-  private void compact() {
+  /** Returns whether rows were removed. */
+  private boolean compact() {
     Frontier frontier = replication.replicas().frontier();
     long keep = Math.max(0, wallMillis.getAsLong() - retention.toMillis());
     Retention lets =
@@ -176,10 +212,12 @@ public final class Housekeeping implements AutoCloseable {
     last = report.last().orElse("");
     if (report.rows() > 0) {
       LOG.info(
-          "compaction removed {} rows of {} entities from the journal",
+          "compaction removed {} rows of {} entities from the journal{}",
           report.rows(),
-          report.compacted());
+          report.compacted(),
+          label);
     }
+    return report.rows() > 0;
   }
 
   /** Completes if the housekeeping thread fails with an {@link Error}. */
@@ -189,13 +227,11 @@ public final class Housekeeping implements AutoCloseable {
 
   @Override
   public void close() {
-    timer.shutdownNow();
-    try {
-      if (!timer.awaitTermination(5, TimeUnit.SECONDS)) {
-        LOG.warn("timed out waiting for housekeeping to stop");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    stopPolling.run();
+    steps.close();
+    steps.interrupt();
+    if (!steps.awaitIdle(Duration.ofSeconds(5))) {
+      LOG.warn("timed out waiting for housekeeping{} to stop", label);
     }
     if (archive != null) {
       archive.close();

@@ -1,5 +1,11 @@
 package dev.converge.pekko;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.util.Optional;
+import java.time.Duration;
+import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
@@ -14,7 +20,7 @@ import dev.converge.pekko.peer.PeerLink;
 import dev.converge.pekko.peer.PeerTransport;
 import dev.converge.pekko.replication.MembershipSide;
 import dev.converge.pekko.replication.ReplicationLoop;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.TaskGroup;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.LogRow;
@@ -36,13 +42,16 @@ import org.jspecify.annotations.Nullable;
  */
 @Deprecated
 public final class Replication implements AutoCloseable {
-  private static final int BLOCKING_THREADS = 3;
+  private static final Logger LOG = LoggerFactory.getLogger(Replication.class);
+  private static final Duration STOP_READS = Duration.ofSeconds(2);
 
   private final ReplicaHome home;
   private final NodeClock clock;
-  private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
-  private final ReplicationLoop loop = new ReplicationLoop(ended);
-  private final Worker blocking = new Worker("converge-replication-io", BLOCKING_THREADS, ended);
+  private final CompletableFuture<Throwable> ended;
+  private final SharedResources shared;
+  private final boolean ownsShared;
+  private final ReplicationLoop loop;
+  private final TaskGroup blocking;
   private final PeerLink link;
   private final Replicas replicas;
   private final Late late = new Late();
@@ -97,8 +106,42 @@ public final class Replication implements AutoCloseable {
       Set<String> peers,
       NodeClock clock,
       Settings settings) {
+    this(home, transport, peers, clock, settings, Optional.empty());
+  }
+
+  /**
+   * Creates the replication layer of a partition, on the node's threads; call {@link #start} to
+   * start it.
+   *
+   * @param peers the replica names of the configured peers, which the transport must know
+   */
+  public Replication(
+      ReplicaHome home,
+      PeerTransport transport,
+      Set<String> peers,
+      NodeClock clock,
+      Settings settings,
+      SharedResources shared) {
+    this(home, transport, peers, clock, settings, Optional.of(shared));
+  }
+
+  private Replication(
+      ReplicaHome home,
+      PeerTransport transport,
+      Set<String> peers,
+      NodeClock clock,
+      Settings settings,
+      Optional<SharedResources> given) {
+    CompletableFuture<Throwable> failure = new CompletableFuture<>();
     this.home = home;
     this.clock = clock;
+    this.ended = failure;
+    this.ownsShared = given.isEmpty();
+    this.shared =
+        given.orElseGet(
+            () -> new SharedResources(PartitionLayout.SINGLE, MemoryBudget.ofHeap(), failure));
+    this.loop = shared.loop(home.database().self(), failure);
+    this.blocking = shared.io(home.database().self(), failure);
     SecureRandom seeds = new SecureRandom();
     this.link =
         new PeerLink(
@@ -111,7 +154,8 @@ public final class Replication implements AutoCloseable {
             settings.link(),
             new Random(seeds.nextLong()),
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
-            clock.wallMillis());
+            clock.wallMillis(),
+            shared.links());
     this.replicas =
         new Replicas(
             loop,
@@ -176,7 +220,11 @@ public final class Replication implements AutoCloseable {
     return ended;
   }
 
-  /** Stops replication. The databases stay open. */
+  SharedResources shared() {
+    return shared;
+  }
+
+  /** Stops replication, and fails the requests that wait for it. The databases stay open. */
   @Override
   public void close() {
     try {
@@ -186,9 +234,17 @@ public final class Replication implements AutoCloseable {
     } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
       // The next start takes longer: it asks the peers what may be lost here.
     }
-    link.close();
+    // The loop first: the callbacks of the failed requests must not run beside one of its tasks.
     loop.close();
-    blocking.shutdown();
+    link.close();
+    replicas.failRequests();
+    blocking.close();
+    if (!blocking.awaitIdle(STOP_READS)) {
+      LOG.warn("timed out waiting for the replication of {} to stop", home.database().self());
+    }
+    if (ownsShared) {
+      shared.close();
+    }
   }
 
   private final class Host implements ReplicasHost {

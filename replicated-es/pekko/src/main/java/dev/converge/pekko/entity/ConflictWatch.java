@@ -125,9 +125,12 @@ final class ConflictWatch {
       if (busy) {
         return;
       }
-      busy = true;
       ticks++;
       changed |= watches && ticks % SAVE_EACH == 0 && !saved.equals(scanned);
+      if (!changed && toLook.isEmpty() && (!watches || scanned.covers(hosting.log().held()))) {
+        return;
+      }
+      busy = true;
     }
     CompletableFuture.runAsync(this::work, hosting.blocking())
         .whenComplete(

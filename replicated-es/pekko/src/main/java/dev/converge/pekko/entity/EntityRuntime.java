@@ -17,6 +17,7 @@ import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.memory.MemoryBudget.Share;
+import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
@@ -42,7 +43,6 @@ import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
 
@@ -74,12 +74,11 @@ public final class EntityRuntime implements EntityHost {
   private final Backlog backlog = new Backlog();
   private final Map<String, EntityType<?, ?, ?>> types;
   private final EntityEnvironment.Settings settings;
-  private final Executor blocking;
-  private final Executor longFolds = Refolder.longFolds();
-  private final Executor longLoads = Refolder.longFolds();
-  private final Executor largeLoads = Refolder.largeLoads();
+  private final EntityResources.View shared;
+  private final ResidentGroup residents;
   private final Executor executor;
-  private final Registry.Directory directory = new Registry.Directory();
+  private final Registry.Directory directory;
+  private final CompletableFuture<Done> stopped;
   private final ActorRef<Registry.Msg> registry;
   private final DispatchProgress handedOut;
   private final Wakeups wakeups;
@@ -100,41 +99,74 @@ public final class EntityRuntime implements EntityHost {
       EntityEnvironment parts,
       Map<String, EntityType<?, ?, ?>> types,
       EntityEnvironment.Settings settings) {
+    this(
+        system,
+        parts,
+        types,
+        settings,
+        PartitionId.WHOLE,
+        new EntityResources(MemoryBudget.of(system.settings().config()), 1));
+  }
+
+  /**
+   * Starts the runtime of a partition. The memory limits, including the one in {@code settings},
+   * apply to all runtimes of {@code resources} together. Blocks shortly on the database.
+   */
+  public EntityRuntime(
+      ActorSystem<?> system,
+      EntityEnvironment parts,
+      Map<String, EntityType<?, ?, ?>> types,
+      EntityEnvironment.Settings settings,
+      PartitionId partition,
+      EntityResources resources) {
     this.parts = parts;
-    this.budget = MemoryBudget.of(system.settings().config());
+    this.budget = resources.budget();
     this.types = new TreeMap<>(types);
     this.settings = settings;
-    this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+    this.shared = resources.open(system, partition);
+    this.residents = resources.residents();
     this.executor = system.executionContext();
     this.wakeups =
         new Wakeups(
             CompletableFuture.delayedExecutor(QUIET.toMillis(), TimeUnit.MILLISECONDS, executor));
-    this.oldEvents =
-        new OldEventCache(this::nanoTime, FoldLimits.DEFAULT, OldEvents.SPACING, budget);
+    this.oldEvents = shared.oldEvents;
+    this.directory =
+        new Registry.Directory(
+            partition.isWhole()
+                ? "the node is stopping"
+                : partition + " is closing on this node; retry, or use another node");
+    // These read the database and may fail, so they come before anything that must be released.
+    this.conflicts = new ConflictWatch(this);
+    this.hooks = Hooks.start(this, system.settings().config());
+    this.preloader = new Preloader(this::hasCheckpoints, this::preload, executor);
     // An entity's weight includes its events.
     long bytes = budget.bytes(Share.ENTITIES) + budget.bytes(Share.EVENTS);
     Residents.Limits limits = new Residents.Limits(settings.maxLive(), bytes, settings.idleTime());
     this.registry =
         system.systemActorOf(
-            Registry.create(this::actor, this::unseen, limits, directory),
-            "entities",
+            Registry.create(this::actor, this::unseen, limits, residents, directory),
+            shared.registryName,
             Props.empty());
-    this.conflicts = new ConflictWatch(this);
-    this.preloader = new Preloader(this::hasCheckpoints, this::preload, executor);
-    this.hooks = Hooks.start(this, system.settings().config());
     // The listener first: what is committed from now on is handed out, what is held now was before.
     this.handedOut = new DispatchProgress();
     parts.log().addRowListener(this::committed);
     handedOut.begin(parts.log().held());
     parts.replicas().onFrontier(this::frontierMoved);
     frontierMoved();
-    every(system, TICK, this::tick);
+    shared.countHookCalls();
+    shared.every(TICK, this::tick);
     Duration sweep = settings.idleTime().dividedBy(2);
-    every(system, sweep.compareTo(SWEEP) < 0 ? sweep : SWEEP, this::sweep);
+    shared.every(sweep.compareTo(SWEEP) < 0 ? sweep : SWEEP, this::sweep);
+    EntityResources.View view = shared;
+    this.stopped = directory.terminated.whenComplete((done, error) -> view.close());
   }
 
-  private static void every(ActorSystem<?> system, Duration interval, Runnable task) {
-    system.scheduler().scheduleWithFixedDelay(interval, interval, task, system.executionContext());
+  /** Sends a message to the registry; returns false if that has stopped and may have missed it. */
+  private boolean tell(Registry.Msg message) {
+    if (!directory.isClosed) {
+      registry.tell(message);
+    }
+    return !directory.isClosed;
   }
 
   private void tick() {
@@ -147,13 +179,15 @@ public final class EntityRuntime implements EntityHost {
 
   private void sweep() {
     wakeups.wakeAll();
-    settleAgain();
+    if (!directory.slots.isEmpty()) {
+      settleAgain();
+    }
   }
 
   /** Signals that events may leave memory. */
   void settleAgain() {
     if (frontierTold.compareAndSet(false, true)) {
-      registry.tell(new Registry.Sweep(this::newestFrontier));
+      tell(new Registry.Sweep(this::newestFrontier));
     }
   }
 
@@ -239,7 +273,9 @@ public final class EntityRuntime implements EntityHost {
     EntityHandle slot = directory.slot(key);
     if (slot == null || slot.leaving || directory.underway.any(key) || !slot.give(work)) {
       directory.underway.sent(key);
-      registry.tell(new Registry.Deliver(key, work));
+      if (!tell(new Registry.Deliver(key, work))) {
+        directory.turnAway(work);
+      }
     }
   }
 
@@ -334,7 +370,7 @@ public final class EntityRuntime implements EntityHost {
   /** Evicts live entities, so that they are folded again from storage. */
   public void reload() {
     oldEvents.forgetAll();
-    registry.tell(new Registry.Replaced());
+    tell(new Registry.Replaced());
   }
 
   /** Returns the dots of an entity that are in the journal. */
@@ -348,7 +384,7 @@ public final class EntityRuntime implements EntityHost {
           }
           return dots;
         },
-        blocking);
+        shared.blocking);
   }
 
   /**
@@ -377,20 +413,24 @@ public final class EntityRuntime implements EntityHost {
     }
   }
 
-  /** Stops the hooks, which read entities, and then lets all entities leave memory. */
+  /**
+   * Stops the hooks, which read entities, then lets all entities leave memory, and releases the
+   * registry, the timers and this runtime's part of the shared resources.
+   */
   public CompletableFuture<Done> stop() {
-    CompletableFuture<Done> done = new CompletableFuture<>();
     CompletionStage<Void> first =
         hooks == null ? CompletableFuture.completedFuture(null) : hooks.stop();
-    first.thenRun(() -> registry.tell(new Registry.StopAll(done)));
-    return done;
+    first.thenRun(() -> tell(new Registry.StopAll()));
+    return stopped.copy();
   }
 
   /** Signals that an entity's rows have been repaired. */
   CompletableFuture<Done> repaired(String key) {
     CompletableFuture<Done> done = new CompletableFuture<>();
     oldEvents.forget(key);
-    registry.tell(new Registry.Repaired(key, done));
+    if (!tell(new Registry.Repaired(key, done))) {
+      done.complete(Done.getInstance());
+    }
     return done;
   }
 
@@ -468,11 +508,12 @@ public final class EntityRuntime implements EntityHost {
     if (bytes <= SMALL_ENTITY_BYTES) {
       return true;
     }
-    long followed = 0;
-    for (EntityHandle slot : directory.waiting) {
-      followed += slot.bytes > SMALL_ENTITY_BYTES && !slot.isIdle() ? slot.bytes : 0;
-    }
+    long followed = residents.followedBytes(SMALL_ENTITY_BYTES);
     return followed == 0 || followed + bytes <= budget.bytes(Share.ENTITIES) / 2;
+  }
+
+  EntityResources.View shared() {
+    return shared;
   }
 
   /** Returns the node's memory budget. */
@@ -482,28 +523,28 @@ public final class EntityRuntime implements EntityHost {
 
   @Override
   public long tailBytes() {
-    long each = budget.bytes(Share.EVENTS) / Math.max(1, directory.unsettled.size());
+    long each = budget.bytes(Share.EVENTS) / Math.max(1, residents.unsettled());
     return Math.max(MIN_TAIL_BYTES, Math.min(MAX_TAIL_BYTES, each));
   }
 
   @Override
   public Executor blocking() {
-    return blocking;
+    return shared.blocking;
   }
 
   @Override
   public Executor longFolds() {
-    return longFolds;
+    return shared.longFolds;
   }
 
   @Override
   public Executor largeLoads() {
-    return largeLoads;
+    return shared.largeLoads;
   }
 
   @Override
   public Executor longLoads() {
-    return longLoads;
+    return shared.longLoads;
   }
 
   @Override

@@ -30,10 +30,11 @@ final class EvictionOrder {
   /**
    * Creates an empty order.
    *
-   * @param capacity about how many entities fit in memory
+   * @param evicted has about as many elements as entities fit in memory. Partitions share it
+   *     without a lock, because a lost update costs at most a reload
    */
-  EvictionOrder(int capacity) {
-    this.evicted = new int[Math.max(1, capacity)];
+  EvictionOrder(int[] evicted) {
+    this.evicted = evicted;
   }
 
   /** Returns the number of entities. */

@@ -9,15 +9,12 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.FinalEvent;
 import dev.converge.pekko.FinalHook;
 import dev.converge.pekko.peer.Keys;
-import dev.converge.pekko.threads.Daemon;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
@@ -31,32 +28,36 @@ final class HookCalls {
   static final String TIMEOUT_SETTING = "converge.entities.hook-timeout";
 
   private static final Logger LOG = LoggerFactory.getLogger(HookCalls.class);
-  private static final int THREADS = OriginHooks.MAX_CALLS + OriginHooks.MAX_RETRIES;
+
+  /** The calls in flight that the partitions of a node divide among them. */
+  static final int THREADS = OriginHooks.MAX_CALLS + OriginHooks.MAX_RETRIES;
 
   private final EntityRuntime hosting;
   private final Duration timeout;
-  private final ThreadPoolExecutor threads =
-      new ThreadPoolExecutor(
-          THREADS,
-          THREADS,
-          10,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          Daemon.threads("converge-hooks"));
+  private final EntityResources.View shared;
 
   HookCalls(EntityRuntime hosting, Duration timeout) {
     this.hosting = hosting;
     this.timeout = timeout;
-    threads.allowCoreThreadTimeOut(true);
+    this.shared = hosting.shared();
+  }
+
+  /** Returns this partition's present share of a limit on calls, at least 1. */
+  int shareOf(int limit) {
+    return Math.max(1, limit * shared.hookAllowance() / THREADS);
   }
 
   /** Completes when the event needs no further call. */
   CompletionStage<?> call(HookQueue.Entry entry) {
     EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(entry.key()));
-    return type == null
-        ? failedFuture(
-            new EntityUnavailableException("this node does not host the entity's type", null))
-        : call(type, entry);
+    if (type == null) {
+      return failedFuture(
+          new EntityUnavailableException("this node does not host the entity's type", null));
+    }
+    CompletionStage<?> called = call(type, entry);
+    shared.hookCalls.incrementAndGet();
+    called.whenComplete((done, error) -> shared.hookCalls.decrementAndGet());
+    return called;
   }
 
   private <E> CompletionStage<?> call(EntityType<?, E, ?> type, HookQueue.Entry entry) {
@@ -91,7 +92,8 @@ final class HookCalls {
   private <E> CompletionStage<?> withTimeout(FinalHook<E> hook, FinalEvent<E> event) {
     // A separate future, because the timeout must not complete one that belongs to the hook.
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
-    Future<?> task = threads.submit(() -> run(hook, event, ended));
+    FutureTask<Boolean> task = new FutureTask<>(() -> run(hook, event, ended), true);
+    shared.hookThreads.execute(task);
     return ended
         .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
         .thenCompose(
@@ -100,7 +102,7 @@ final class HookCalls {
                 return completedFuture(event);
               }
               task.cancel(true);
-              threads.purge();
+              shared.hookThreads.remove(task);
               return failedFuture(
                   new TimeoutException(
                       "the hook did not complete within %d ms (%s)"

@@ -181,7 +181,10 @@ final class Hooks {
         .thenCompose(saved -> exchange(STOP_EXCHANGE))
         .exceptionally(
             error -> {
-              LOG.warn("cannot store the progress of hooks; some will be called again", error);
+              LOG.warn(
+                  "{} cannot store the progress of hooks; some will be called again",
+                  hosting.self(),
+                  error);
               return null;
             });
   }

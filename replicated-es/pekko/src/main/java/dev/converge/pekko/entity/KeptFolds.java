@@ -90,10 +90,10 @@ final class KeptFolds<F> {
     }
   }
 
-  /** Clears the cache after the journal's contents were replaced. */
-  void forgetAll() {
+  /** Evicts the folds whose keys start with {@code prefix}. */
+  void forgetAll(String prefix) {
     synchronized (kept) {
-      kept.clear();
+      kept.keySet().removeIf(key -> key.startsWith(prefix));
     }
   }
 

@@ -30,6 +30,10 @@ final class LookQueue {
   private final Set<String> underWay = new HashSet<>();
   private final Map<String, Failed> failed = new LinkedHashMap<>();
 
+  boolean isEmpty() {
+    return waiting.isEmpty() && underWay.isEmpty() && failed.isEmpty();
+  }
+
   /** Returns whether more can be taken in. */
   boolean hasRoom() {
     return waiting.size() < CAPACITY && failed.size() < CAPACITY;

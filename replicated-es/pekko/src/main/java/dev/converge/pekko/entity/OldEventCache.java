@@ -17,19 +17,36 @@ final class OldEventCache {
   private final FoldLimits limits;
   private final int spacing;
 
+  /** Separates the folds of this view from those of other journals. */
+  private final String prefix;
+
   /**
    * Creates the instance for a node.
    *
    * @param spacing at least so many events lie between two marks in a history
    */
   OldEventCache(LongSupplier nanoTime, FoldLimits limits, int spacing, MemoryBudget budget) {
-    this.limits = limits;
-    this.spacing = spacing;
-    this.stretches =
-        new KeptFolds<>(
+    this(
+        new KeptFolds<Stretch<?, ?>>(
             nanoTime,
             budget.bytes(MemoryBudget.Share.CACHES) / 4,
-            stretch -> EntityHandle.BASE_BYTES + stretch.fold().bytes());
+            stretch -> EntityHandle.BASE_BYTES + stretch.fold().bytes()),
+        limits,
+        spacing,
+        "");
+  }
+
+  private OldEventCache(
+      KeptFolds<Stretch<?, ?>> stretches, FoldLimits limits, int spacing, String prefix) {
+    this.stretches = stretches;
+    this.limits = limits;
+    this.spacing = spacing;
+    this.prefix = prefix;
+  }
+
+  /** Returns a cache for one journal, which competes with the other views for the same memory. */
+  OldEventCache viewFor(String owner) {
+    return new OldEventCache(stretches, limits, spacing, owner + "/");
   }
 
   /**
@@ -47,7 +64,7 @@ final class OldEventCache {
     OldEvents<S, E> old = new OldEvents<>(storage, limits, spacing);
     return Objects.requireNonNull(
         stretches.look(
-            storage.key(),
+            prefix + storage.key(),
             kept -> old.read((Stretch<S, E>) kept, wanted, gone),
             stretch -> question.apply(((Stretch<S, E>) stretch).memory().replica())));
   }
@@ -59,11 +76,11 @@ final class OldEventCache {
 
   /** Clears the cache after the journal's contents were replaced. */
   void forgetAll() {
-    stretches.forgetAll();
+    stretches.forgetAll(prefix);
   }
 
   /** Evicts an entity whose rows were repaired or removed. */
   void forget(String key) {
-    stretches.forget(key);
+    stretches.forget(prefix + key);
   }
 }

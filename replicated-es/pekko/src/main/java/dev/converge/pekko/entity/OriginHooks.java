@@ -95,7 +95,8 @@ final class OriginHooks {
     List<Entry> due;
     List<Retry> retries;
     synchronized (this) {
-      if (stopped) {
+      // After a pause, another process may own the journal and call the same hooks.
+      if (stopped || !hosting.log().isConfirmed()) {
         return;
       }
       long held = hosting.log().held().get(origin);
@@ -105,9 +106,9 @@ final class OriginHooks {
         CompletableFuture.supplyAsync(() -> rows.after(after), hosting.blocking())
             .whenComplete((page, error) -> scanned(page, held));
       }
-      due = queue.begin(hosting.frontier().finalTime(), MAX_CALLS - running);
+      due = queue.begin(hosting.frontier().finalTime(), calls.shareOf(MAX_CALLS) - running);
       running += due.size();
-      retries = queue.failing().begin(hosting.nanoTime(), MAX_RETRIES - retrying);
+      retries = queue.failing().begin(hosting.nanoTime(), calls.shareOf(MAX_RETRIES) - retrying);
       retrying += retries.size();
     }
     due.forEach(entry -> calls.call(entry).whenComplete((done, error) -> called(entry, error)));

@@ -1,6 +1,5 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.pekko.threads.Daemon;
 import dev.converge.pekko.threads.Failures;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,9 +30,6 @@ final class Refolder<S, E> {
    * a hundred times its size, so only a few are decoded at a time, and small loads do not wait.
    */
   private static final int SMALL_BYTES = 64 << 10;
-
-  /** The most long folds at a time on one executor; each has buffers of several MB. */
-  private static final int LONG_FOLDS = 3;
 
   private enum Phase {
     IDLE,
@@ -70,18 +66,6 @@ final class Refolder<S, E> {
     this.storage = storage;
     this.host = host;
     this.slot = slot;
-  }
-
-  /** Creates a node's executor for long folds. Its threads end when they are idle. */
-  static Executor longFolds() {
-    return Daemon.pool("converge-fold", LONG_FOLDS);
-  }
-
-  /** Creates a node's executor for the loads of large entities. */
-  static Executor largeLoads() {
-    long byHeap = Runtime.getRuntime().maxMemory() / (200 << 20);
-    int threads = (int) Math.min(Runtime.getRuntime().availableProcessors(), byHeap);
-    return Daemon.pool("converge-load", Math.max(1, threads));
   }
 
   /** Returns how many bytes of events the entity may keep in memory. */

@@ -47,7 +47,8 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   private final int maxLive;
   private final Directory directory;
   private final Residents residents;
-  private final List<CompletableFuture<Done>> stopping = new ArrayList<>();
+  private final ResidentGroup group;
+  private boolean isStopping;
 
   /** The repairs that wait for their entity to leave memory. */
   private final List<Repaired> repairs = new ArrayList<>();
@@ -84,12 +85,11 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
    */
   public record Repaired(String key, CompletableFuture<Done> done) implements Msg {}
 
-  /**
-   * Let all entities leave memory.
-   *
-   * @param done completed when the last is gone
-   */
-  public record StopAll(CompletableFuture<Done> done) implements Msg {}
+  /** A request to let all entities leave memory, and then to stop the registry. */
+  public record StopAll() implements Msg {}
+
+  /** The last message: all that was sent before the directory closed has been handled. */
+  private record Terminate() implements Msg {}
 
   private record Stopped(EntityHandle slot) implements Msg {}
 
@@ -113,6 +113,9 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     /** The estimated heap of all live entities. */
     final AtomicLong bytes = new AtomicLong();
 
+    /** The number of live entities that are not leaving, as of the last balance. */
+    final AtomicLong live = new AtomicLong();
+
     /** The live entities that have something to do when the frontier moves. */
     final Set<EntityHandle> unsettled = ConcurrentHashMap.newKeySet();
 
@@ -120,6 +123,28 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
     /** The entities that need immediate frontier updates. */
     final Set<EntityHandle> waiting = ConcurrentHashMap.newKeySet();
+
+    /** Completes when the registry has stopped. */
+    final CompletableFuture<Done> terminated = new CompletableFuture<>();
+
+    /** True once messages may no longer reach the registry, so that senders must answer them. */
+    volatile boolean isClosed;
+
+    private final String stopMessage;
+
+    /** Creates an empty directory; {@code stopMessage} is the error for work during a stop. */
+    Directory(String stopMessage) {
+      this.stopMessage = stopMessage;
+    }
+
+    /** Answers work that arrives during or after a stop. */
+    void turnAway(EntityMsg.Work work) {
+      if (work instanceof EntityMsg.Subscribe subscribe) {
+        subscribe.answer().complete(Done.getInstance());
+      } else {
+        refuse(work, stopMessage);
+      }
+    }
 
     /** Returns the slot of a live entity, or null. */
     @Nullable EntityHandle slot(String key) {
@@ -132,11 +157,13 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       BiFunction<String, EntityHandle, Mailbox.@Nullable Actor> entities,
       Consumer<String> unseen,
       Residents.Limits limits,
+      ResidentGroup group,
       Directory directory) {
     super(context);
     this.unseen = unseen;
     this.maxLive = limits.maxLive();
     this.directory = directory;
+    this.group = group;
     ActorRef<Msg> self = context.getSelf();
     Residents.Owner owner =
         new Residents.Owner() {
@@ -155,7 +182,8 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
             self.tell(new Balance());
           }
         };
-    this.residents = new Residents(limits, directory, context.getExecutionContext(), owner);
+    this.residents = new Residents(limits, group, directory, context.getExecutionContext(), owner);
+    group.join(residents);
   }
 
   /**
@@ -167,8 +195,10 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       BiFunction<String, EntityHandle, Mailbox.@Nullable Actor> entities,
       Consumer<String> unseen,
       Residents.Limits limits,
+      ResidentGroup group,
       Directory directory) {
-    return Behaviors.setup(context -> new Registry(context, entities, unseen, limits, directory));
+    return Behaviors.setup(
+        context -> new Registry(context, entities, unseen, limits, group, directory));
   }
 
   @Override
@@ -181,6 +211,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
         .onMessage(Balance.class, this::onBalance)
         .onMessage(Repaired.class, this::onRepaired)
         .onMessage(StopAll.class, this::onStopAll)
+        .onMessage(Terminate.class, terminate -> Behaviors.stopped())
         .onSignal(PostStop.class, signal -> onPostStop())
         .build();
   }
@@ -193,12 +224,8 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   }
 
   private void deliver(String key, EntityMsg.Work work) {
-    if (!stopping.isEmpty()) {
-      if (work instanceof EntityMsg.Subscribe subscribe) {
-        subscribe.answer().complete(Done.getInstance());
-      } else {
-        refuse(work, "the node is stopping");
-      }
+    if (isStopping) {
+      directory.turnAway(work);
       return;
     }
     EntityHandle slot = directory.slot(key);
@@ -299,9 +326,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       directory.underway.arrived(slot.key);
     }
     residents.balance();
-    if (directory.slots.isEmpty()) {
-      stopping.forEach(done -> done.complete(Done.getInstance()));
-    }
+    closeIfStopped();
     return this;
   }
 
@@ -354,17 +379,28 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   }
 
   private Behavior<Msg> onStopAll(StopAll stop) {
-    stopping.add(stop.done());
+    isStopping = true;
     directory.slots.values().forEach(residents::leave);
-    if (directory.slots.isEmpty()) {
-      stop.done().complete(Done.getInstance());
-    }
+    closeIfStopped();
     return this;
   }
 
-  /** Stops the entities with the actor system. */
+  private void closeIfStopped() {
+    if (isStopping && directory.slots.isEmpty() && !directory.isClosed) {
+      directory.isClosed = true;
+      getContext().getSelf().tell(new Terminate());
+    }
+  }
+
+  /** Also stops the entities, which are still there if the actor system terminates. */
   private Behavior<Msg> onPostStop() {
-    residents.abort();
+    directory.isClosed = true;
+    group.leave(residents);
+    try {
+      residents.abort();
+    } finally {
+      directory.terminated.complete(Done.getInstance());
+    }
     return this;
   }
 

@@ -26,7 +26,7 @@ final class Residents {
   private static final int MAX_BUSY = 100;
 
   /**
-   * The limits of live entities.
+   * The limits of the live entities of all partitions together.
    *
    * @param maxLive their number
    * @param bytes their estimated heap
@@ -47,6 +47,7 @@ final class Residents {
   }
 
   private final Limits limits;
+  private final ResidentGroup group;
   private final Registry.Directory directory;
   private final Executor executor;
   private final Owner owner;
@@ -72,14 +73,24 @@ final class Residents {
   /** The part of the directory's bytes that is about to be freed. */
   private volatile long leavingBytes;
 
-  Residents(Limits limits, Registry.Directory directory, Executor executor, Owner owner) {
+  Residents(
+      Limits limits,
+      ResidentGroup group,
+      Registry.Directory directory,
+      Executor executor,
+      Owner owner) {
     this.limits = limits;
+    this.group = group;
     this.directory = directory;
     this.executor = executor;
     this.owner = owner;
     long fit = limits.bytes() / EntityHandle.BASE_BYTES;
     this.maxArriving = (int) Math.min(MAX_ARRIVING, fit / 4);
-    this.order = new EvictionOrder((int) Math.min(limits.maxLive(), fit));
+    this.order = new EvictionOrder(group.evictedKeys((int) Math.min(limits.maxLive(), fit)));
+  }
+
+  Registry.Directory directory() {
+    return directory;
   }
 
   /**
@@ -88,8 +99,7 @@ final class Residents {
    * @return null if the limit by number is reached and all entities are busy
    */
   @Nullable EntityHandle admit(String key) {
-    if (order.size() + deferred.size() >= limits.maxLive()
-        && !evict(order.victim(Integer.MAX_VALUE))) {
+    if (size() >= allowedSize() && !evict(order.victim(Integer.MAX_VALUE))) {
       return null;
     }
     EntityHandle slot = new EntityHandle(key, directory.bytes);
@@ -103,7 +113,12 @@ final class Residents {
   void balance() {
     boolean hasEvicted = true;
     while (hasEvicted) {
-      hasEvicted = evict(order.surplus()) || (isOverLimit() && evict(order.victim(MAX_BUSY)));
+      hasEvicted = evict(order.surplus()) || (isOver(size()) && evict(order.victim(MAX_BUSY)));
+    }
+    directory.live.set(size());
+    // Only a partition within its allowance asks, or two that cannot evict would ask each other.
+    if (!isOver(size())) {
+      group.reclaim(limits);
     }
     // Before the count is read: an entity that lowers it later then asks for another call.
     hasDeferred = !deferred.isEmpty();
@@ -123,13 +138,34 @@ final class Residents {
     balance();
   }
 
+  /** Asks for a balance if other partitions need what this one uses. Called from any thread. */
+  void balanceIfOver() {
+    if (isOver(directory.live.get()) && isBalanceAsked.compareAndSet(false, true)) {
+      owner.needsBalance();
+    }
+  }
+
   /** Evicts entities that have been idle for too long. */
   void expire() {
     order.expire(limits.idleTime().toNanos(), this::leave);
   }
 
+  private int size() {
+    return order.size() + deferred.size();
+  }
+
+  /** At least one, so that no partition is shut out by a limit below the partition count. */
+  private long allowedSize() {
+    return Math.max(1, group.live.allowance(directory.live, limits.maxLive()));
+  }
+
+  private boolean isOver(long size) {
+    return size > allowedSize() || isOverLimit();
+  }
+
   private boolean isOverLimit() {
-    return directory.bytes.get() - leavingBytes > limits.bytes();
+    long allowed = group.bytes.allowance(directory.bytes, limits.bytes());
+    return directory.bytes.get() - leavingBytes > allowed;
   }
 
   private boolean mayStart() {

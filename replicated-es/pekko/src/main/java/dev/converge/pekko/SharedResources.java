@@ -1,0 +1,147 @@
+package dev.converge.pekko;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.entity.EntityResources;
+import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.peer.LinkGroup;
+import dev.converge.pekko.replication.ReplicationLoop;
+import dev.converge.pekko.threads.BlockingPool;
+import dev.converge.pekko.threads.TaskGroup;
+import dev.converge.pekko.threads.Ticker;
+import dev.converge.pekko.threads.Worker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The threads, timers and memory that the partitions of a node share. A partition gets views of
+ * them, which it closes without affecting the others. Threads start on demand. Thread-safe.
+ */
+public final class SharedResources implements AutoCloseable {
+  private static final int IO_THREADS = 4;
+  private static final int IO_THREADS_PER_PARTITION = 3;
+  private static final Duration SLOW_IO = Duration.ofMillis(100);
+  private static final int HOUSEKEEPING_THREADS = 2;
+  private static final Duration SLOW_HOUSEKEEPING = Duration.ofMillis(500);
+  private static final long POLL_MILLIS = 250;
+
+  private final PartitionLayout layout;
+  private final MemoryBudget budget;
+  private final JournalGroup journals;
+  private final EntityResources entities;
+  private final LinkGroup links;
+
+  /** Differs between nodes, so that their periodic work is not in step. */
+  private final long origin = System.nanoTime();
+
+  private final List<Worker> loops = new ArrayList<>();
+  private final AtomicInteger nextLoop = new AtomicInteger();
+  private final Worker timer;
+  private final Ticker polls;
+  private final BlockingPool io;
+  private final BlockingPool housekeeping;
+
+  /**
+   * Creates the resources of a node.
+   *
+   * @param ended gets an {@link Error} on a shared thread that belongs to no partition
+   */
+  public SharedResources(
+      PartitionLayout layout, MemoryBudget budget, CompletableFuture<Throwable> ended) {
+    this.layout = layout;
+    this.budget = budget;
+    this.journals = new JournalGroup(layout);
+    this.entities = new EntityResources(budget, layout.count());
+    this.links = new LinkGroup(layout.count());
+    int cores = Runtime.getRuntime().availableProcessors();
+    for (int i = 0; i < Math.min(cores, layout.count()); i++) {
+      loops.add(new Worker(ReplicationLoop.THREAD, 1, ended));
+    }
+    Worker timers = new Worker("converge-timer", 1, ended);
+    timers.setRemoveOnCancelPolicy(true);
+    this.timer = timers;
+    this.polls = new Ticker(task -> startPolling(timers, task));
+    this.io = new BlockingPool("converge-replication-io", IO_THREADS, SLOW_IO, timers);
+    this.housekeeping =
+        new BlockingPool("converge-housekeeping", HOUSEKEEPING_THREADS, SLOW_HOUSEKEEPING, timers);
+  }
+
+  private static Runnable startPolling(Worker timer, Runnable task) {
+    Future<?> polling =
+        timer.scheduleWithFixedDelay(task, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    return () -> polling.cancel(false);
+  }
+
+  /** Returns the node's layout. */
+  public PartitionLayout layout() {
+    return layout;
+  }
+
+  /** Returns the memory budget of the whole node. */
+  public MemoryBudget budget() {
+    return budget;
+  }
+
+  /** Returns what the journals share. It closes with this instance. */
+  public JournalGroup journals() {
+    return journals;
+  }
+
+  /** Returns what the entity runtimes share. */
+  public EntityResources entities() {
+    return entities;
+  }
+
+  LinkGroup links() {
+    return links;
+  }
+
+  /** Returns a replica's loop, on the next thread in turn. */
+  ReplicationLoop loop(ReplicaId replica, CompletableFuture<Throwable> ended) {
+    Worker thread = loops.get(Math.floorMod(nextLoop.getAndIncrement(), loops.size()));
+    return ReplicationLoop.on(ReplicationLoop.THREAD + label(replica), thread, origin, ended);
+  }
+
+  /** Returns a replica's executor for the database calls of replication. */
+  TaskGroup io(ReplicaId replica, CompletableFuture<Throwable> ended) {
+    return new TaskGroup(
+        "converge-replication-io" + label(replica), io, IO_THREADS_PER_PARTITION, ended);
+  }
+
+  /** Returns a replica's executor for housekeeping, which runs one task at a time. */
+  TaskGroup housekeeping(ReplicaId replica, CompletableFuture<Throwable> ended) {
+    return new TaskGroup("converge-housekeeping" + label(replica), housekeeping, 1, ended);
+  }
+
+  /** Runs a task, which must not block, four times a second; returns the action that ends this. */
+  Runnable poll(Runnable task) {
+    return polls.add(task);
+  }
+
+  /** Returns the suffix that tells partitions apart in the log; empty if there is only one. */
+  String label(ReplicaId replica) {
+    return layout.isPartitioned() ? " (replica " + replica.name() + ")" : "";
+  }
+
+  /** Returns the number of tasks and timers that wait for a loop or the timer thread. */
+  int scheduled() {
+    return timer.getQueue().size() + loops.stream().mapToInt(loop -> loop.getQueue().size()).sum();
+  }
+
+  /** Stops all threads. Close every partition first. */
+  @Override
+  public void close() {
+    loops.forEach(Worker::shutdownNow);
+    io.close();
+    housekeeping.close();
+    timer.shutdownNow();
+    entities.close();
+    journals.close();
+  }
+}

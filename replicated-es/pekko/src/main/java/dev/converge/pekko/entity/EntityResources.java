@@ -1,0 +1,160 @@
+package dev.converge.pekko.entity;
+
+import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.pekko.memory.SharedAccount;
+import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.threads.Daemon;
+import dev.converge.pekko.threads.TaskGroup;
+import dev.converge.pekko.threads.Ticker;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+
+/**
+ * The threads, timers, caches and limits that the entity runtimes of one actor system share. Threads
+ * start on demand, and end when they are idle. Thread-safe.
+ */
+public final class EntityResources implements AutoCloseable {
+  /** The most long folds of a partition on one executor; each has buffers of several MB. */
+  private static final int LONG_FOLDS = 3;
+
+  /** The most threads of the blocking dispatcher, which has 16, for one of several partitions. */
+  private static final int BLOCKING_CALLS = 8;
+
+  private static final long HEAP_PER_LARGE_LOAD = 200 << 20;
+
+  private final MemoryBudget budget;
+  private final int largeLoadLimit;
+  private final ExecutorService foldPool;
+  private final ExecutorService longLoadPool;
+  private final ExecutorService largeLoadPool;
+  private final ExecutorService hookPool = Daemon.onDemand("converge-hooks");
+  private final SharedAccount hookAccount = new SharedAccount();
+  private final OldEventCache allOldEvents;
+  private final ResidentGroup residents = new ResidentGroup();
+  private final Map<Duration, Ticker> tickers = new ConcurrentHashMap<>();
+  private final AtomicLong openings = new AtomicLong();
+
+  /** Creates the resources of a node with so many partitions. */
+  public EntityResources(MemoryBudget budget, int partitions) {
+    this.budget = budget;
+    Runtime jvm = Runtime.getRuntime();
+    long byHeap = jvm.maxMemory() / HEAP_PER_LARGE_LOAD;
+    this.largeLoadLimit = (int) Math.max(1, Math.min(jvm.availableProcessors(), byHeap));
+    // One thread more than a partition may use, so that one with a stalled database leaves it free.
+    int spare = partitions > 1 ? 1 : 0;
+    this.foldPool = Daemon.pool("converge-fold", LONG_FOLDS + spare);
+    this.longLoadPool = Daemon.pool("converge-fold", LONG_FOLDS + spare);
+    this.largeLoadPool = Daemon.pool("converge-load", largeLoadLimit + spare);
+    this.allOldEvents =
+        new OldEventCache(System::nanoTime, FoldLimits.DEFAULT, OldEvents.SPACING, budget);
+  }
+
+  MemoryBudget budget() {
+    return budget;
+  }
+
+  ResidentGroup residents() {
+    return residents;
+  }
+
+  /** Returns the number of periodic tasks of all runtimes. */
+  public int timers() {
+    return tickers.values().stream().mapToInt(Ticker::size).sum();
+  }
+
+  /** Returns the view for one opening of a partition. It holds nothing until it is used. */
+  View open(ActorSystem<?> system, PartitionId partition) {
+    return new View(system, partition, openings.incrementAndGet());
+  }
+
+  /** Lets the threads end. Stop every runtime first. */
+  @Override
+  public void close() {
+    List.of(foldPool, longLoadPool, largeLoadPool, hookPool).forEach(ExecutorService::shutdown);
+  }
+
+  /** One runtime's part of the resources. */
+  final class View {
+    /** Unique in the actor system, where the previous registry may still be stopping. */
+    final String registryName;
+
+    final Executor blocking;
+    final TaskGroup longFolds;
+    final TaskGroup longLoads;
+    final TaskGroup largeLoads;
+    final TaskGroup hookThreads;
+    final OldEventCache oldEvents;
+
+    /** The number of hook calls in flight. */
+    final AtomicLong hookCalls = new AtomicLong();
+
+    private final ActorSystem<?> system;
+    private final List<Runnable> cancellations = new CopyOnWriteArrayList<>();
+
+    private View(ActorSystem<?> system, PartitionId partition, long opening) {
+      this.system = system;
+      String name =
+          partition.isWhole() && opening == 1
+              ? "entities"
+              : "entities-" + partition.number() + "-" + opening;
+      this.registryName = name;
+      Executor dispatcher = system.dispatchers().lookup(DispatcherSelector.blocking());
+      this.blocking = partition.isWhole() ? dispatcher : group(name, dispatcher, BLOCKING_CALLS);
+      this.longFolds = group(name, foldPool, LONG_FOLDS);
+      this.longLoads = group(name, longLoadPool, LONG_FOLDS);
+      this.largeLoads = group(name, largeLoadPool, largeLoadLimit);
+      this.hookThreads = group(name, hookPool, HookCalls.THREADS);
+      this.oldEvents = allOldEvents.viewFor(name);
+    }
+
+    /** Runs a task periodically until {@link #close}; it must not block. */
+    void every(Duration interval, Runnable task) {
+      Ticker ticker = tickers.computeIfAbsent(interval, pause -> ticker(system, pause));
+      cancellations.add(ticker.add(task));
+    }
+
+    /** Counts this runtime's hook calls against the node's limit until {@link #close}. */
+    void countHookCalls() {
+      hookAccount.join(hookCalls);
+    }
+
+    /** Returns how many of the node's {@link HookCalls#THREADS} calls this runtime may make now. */
+    int hookAllowance() {
+      return (int) hookAccount.allowance(hookCalls, HookCalls.THREADS);
+    }
+
+    /** Releases everything. Blocking calls still run, so that their callers get a response. */
+    void close() {
+      cancellations.forEach(Runnable::run);
+      List.of(longFolds, longLoads, largeLoads, hookThreads).forEach(TaskGroup::close);
+      hookAccount.leave(hookCalls);
+      oldEvents.forgetAll();
+    }
+  }
+
+  /** Creates a group for tasks that report their failures through futures of their own. */
+  private static TaskGroup group(String name, Executor pool, int limit) {
+    return new TaskGroup(name, pool, limit, new CompletableFuture<>());
+  }
+
+  private static Ticker ticker(ActorSystem<?> system, Duration interval) {
+    return new Ticker(
+        task -> {
+          Cancellable timer =
+              system
+                  .scheduler()
+                  .scheduleWithFixedDelay(interval, interval, task, system.executionContext());
+          return timer::cancel;
+        });
+  }
+}
