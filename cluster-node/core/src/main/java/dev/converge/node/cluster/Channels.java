@@ -1,8 +1,12 @@
 package dev.converge.node.cluster;
 
+import dev.converge.pekko.connection.PartitionTransport;
+import dev.converge.pekko.connection.PeerConnections;
+import dev.converge.pekko.partition.PartitionId;
+
 /** The channel numbers of the peer connections. They are part of the wire format. */
 public final class Channels {
-  /** Entity logs, membership and requests between nodes. */
+  /** Entity logs, membership and requests between nodes, with one partition. */
   public static final int ENTITIES = 0;
 
   /** The key-value store. */
@@ -12,4 +16,9 @@ public final class Channels {
   static final int INTRODUCTIONS = 2;
 
   private Channels() {}
+
+  /** Returns the transport for one opening of a partition. Close it when the partition closes. */
+  public static PartitionTransport entities(PeerConnections connections, PartitionId partition) {
+    return connections.channel(partition, ENTITIES);
+  }
 }

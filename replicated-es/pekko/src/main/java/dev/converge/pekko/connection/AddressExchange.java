@@ -1,6 +1,6 @@
 package dev.converge.pekko.connection;
 
-import dev.converge.pekko.peer.PeerLink;
+import dev.converge.pekko.replication.PeerRequests;
 import dev.converge.pekko.threads.Worker;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +31,8 @@ public final class AddressExchange implements AutoCloseable {
   /** The number of pauses after which the request is repeated. */
   private static final int PATIENCE = 10;
 
-  private final PeerLink link;
+  private final PeerRequests requests;
+  private final Supplier<Set<String>> known;
   private final PeerConnections connections;
   private final Worker timer;
 
@@ -38,8 +40,12 @@ public final class AddressExchange implements AutoCloseable {
   private final Map<String, Integer> missing = new ConcurrentHashMap<>();
 
   private AddressExchange(
-      PeerLink link, PeerConnections connections, CompletableFuture<Throwable> ended) {
-    this.link = link;
+      PeerRequests requests,
+      Supplier<Set<String>> known,
+      PeerConnections connections,
+      CompletableFuture<Throwable> ended) {
+    this.requests = requests;
+    this.known = known;
     this.connections = connections;
     this.timer = new Worker("converge-addresses", 1, ended);
   }
@@ -47,18 +53,23 @@ public final class AddressExchange implements AutoCloseable {
   /**
    * Begins.
    *
+   * @param requests addressed by node name
+   * @param known the names of all peer nodes, connected or not
    * @param ended gets the error that ends the thread
    */
   public static AddressExchange start(
-      PeerLink link, PeerConnections connections, CompletableFuture<Throwable> ended) {
-    AddressExchange exchange = new AddressExchange(link, connections, ended);
-    link.onAsk(TOPIC, (from, question) -> CompletableFuture.completedFuture(exchange.answer()));
+      PeerRequests requests,
+      Supplier<Set<String>> known,
+      PeerConnections connections,
+      CompletableFuture<Throwable> ended) {
+    AddressExchange exchange = new AddressExchange(requests, known, connections, ended);
+    requests.handle(TOPIC, question -> CompletableFuture.completedFuture(exchange.answer()));
     exchange.timer.repeat(Duration.ZERO, PAUSE, exchange::look);
     return exchange;
   }
 
   private void look() {
-    Set<String> peers = link.peers();
+    Set<String> peers = known.get();
     missing.keySet().retainAll(peers);
     boolean isDue = false;
     for (String name : peers) {
@@ -75,13 +86,14 @@ public final class AddressExchange implements AutoCloseable {
 
   private byte[] answer() {
     return connections.addresses().entrySet().stream()
-        .map(known -> known.getKey() + " " + known.getValue())
+        .map(entry -> entry.getKey() + " " + entry.getValue())
         .collect(Collectors.joining("\n"))
         .getBytes(StandardCharsets.UTF_8);
   }
 
   private void ask(String peer) {
-    link.ask(peer, TOPIC, new byte[0], PAUSE.multipliedBy(PATIENCE))
+    requests
+        .ask(peer, TOPIC, new byte[0], PAUSE.multipliedBy(PATIENCE))
         .thenAccept(
             answer -> new String(answer, StandardCharsets.UTF_8).lines().forEach(this::take))
         .whenComplete(

@@ -93,6 +93,11 @@ final class Connection {
     return handshake.address();
   }
 
+  /** See {@link Handshake#mismatch}. */
+  @Nullable LayoutMismatch mismatch() {
+    return handshake.mismatch();
+  }
+
   /** Returns whether the handshake is complete and the connection has not ended. */
   boolean isUp() {
     return handshake.isDone() && end == null;
@@ -132,6 +137,7 @@ final class Connection {
     }
     if (frame.kind() == Kind.REFUSED) {
       String why = new String(frame.payload(), StandardCharsets.UTF_8);
+      handshake.refused(why);
       end = peer() + " reports: " + why.replaceAll("\\p{Cntrl}", " ");
     } else if (!handshake.isDone()) {
       Frame answer = handshake.take(frame);

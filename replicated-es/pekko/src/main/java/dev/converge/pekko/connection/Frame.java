@@ -17,6 +17,9 @@ record Frame(Kind kind, int channel, byte[] payload) {
    */
   static final int MAX_PAYLOAD = (64 << 10) - HEADER;
 
+  /** The channel of partition 0 of several; the others follow. Part of the wire format. */
+  static final int FIRST_PARTITION_CHANNEL = 64;
+
   /** Kinds of frames; their order is part of the wire format. */
   enum Kind {
     /** Says only that the sender lives. */

@@ -6,6 +6,7 @@ import dev.converge.crdt.binary.DecodingException;
 import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.connection.Frame.Kind;
+import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.wire.WireException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A proof is about all that was said and about who gives it, so that none can be used again, nor
  * be sent back. The caller gives the first one: it knows whom it calls, while anybody can call.
  *
+ * <p>A node with several partitions sends version 2, with its layout before the number; version 1
+ * means one partition. The listener compares the layouts after the caller's proof, so that a node
+ * without the secret cannot raise an alarm. Release 2 refuses version 2 at once.
+ *
  * <p>A listener on a port that the system chose appends its process id to the challenge. After a
  * restart that port may belong to another cluster's node of the same name, and the caller notices
  * by the id. Older versions sign a challenge of any length. Single-threaded; the number is an
@@ -38,6 +43,7 @@ final class Handshake {
   static final String DIFFERENT_SECRETS = "have different secrets";
 
   private static final int VERSION = 1;
+  private static final int PARTITIONED_VERSION = 2;
   private static final int NUMBER_BYTES = 32;
   private static final byte[] NOTHING = new byte[0];
 
@@ -54,6 +60,12 @@ final class Handshake {
   /** The caller's listening address. */
   private String address;
 
+  private PartitionLayout layout = PartitionLayout.SINGLE;
+
+  /** The layout in the caller's HELLO, which is not authenticated before its proof. */
+  private PartitionLayout callerLayout = PartitionLayout.SINGLE;
+
+  private @Nullable LayoutMismatch mismatch;
   private @Nullable String peer;
   private byte[] hello = NOTHING;
   private byte @Nullable [] said;
@@ -100,10 +112,35 @@ final class Handshake {
     return process;
   }
 
+  /** Sets this node's layout. With one partition, the key does not decide where data is stored. */
+  Handshake withLayout(PartitionLayout own) {
+    layout = own.isPartitioned() ? own : PartitionLayout.SINGLE;
+    return this;
+  }
+
+  /** Returns the layouts if the handshake was refused because they differ, and null otherwise. */
+  @Nullable LayoutMismatch mismatch() {
+    return mismatch;
+  }
+
+  /** Takes the other end's reason for closing the connection. */
+  void refused(String why) {
+    if (isCaller && !isDone) {
+      PartitionLayout other = LayoutMismatch.layoutIn(why, peer());
+      if (other != null && !other.equals(layout)) {
+        mismatch = new LayoutMismatch(self, layout, peer(), other);
+      }
+    }
+  }
+
   /** Returns the caller's first frame. */
   Frame hello() {
-    BinaryWriter out = new BinaryWriter().writeByte(VERSION).writeString(self);
+    BinaryWriter out = new BinaryWriter();
+    out.writeByte(layout.isPartitioned() ? PARTITIONED_VERSION : VERSION).writeString(self);
     out.writeString(peer()).writeString(address);
+    if (layout.isPartitioned()) {
+      out.writeVarint(layout.count()).writeVarint(layout.keySegments());
+    }
     hello = out.writeRaw(number, 0, number.length).toByteArray();
     return new Frame(Kind.HELLO, 0, hello);
   }
@@ -145,6 +182,11 @@ final class Handshake {
       throw new WireException("unexpected " + frame.kind() + " frame", null);
     }
     secret = provedBy(frame.payload(), about(all, !isCaller));
+    if (!isCaller && !callerLayout.equals(layout)) {
+      LayoutMismatch found = new LayoutMismatch(self, layout, peer(), callerLayout);
+      mismatch = found;
+      throw new WireException(found.message(), null);
+    }
     isDone = true;
     return isCaller ? null : proof(all, false);
   }
@@ -173,18 +215,22 @@ final class Handshake {
     try {
       BinaryReader in = new BinaryReader(theirHello, DecodingLimits.DEFAULT);
       int version = in.readByte();
-      if (version != VERSION) {
+      if (version != VERSION && version != PARTITIONED_VERSION) {
         throw new WireException(
             "unsupported connection protocol version "
                 + version
                 + "; "
                 + self
-                + " supports version 1",
+                + " supports versions 1 and 2",
             null);
       }
       String caller = in.readString();
       String called = in.readString();
       String from = in.readString();
+      if (version == PARTITIONED_VERSION) {
+        int count = in.readInt(PartitionLayout.MAX_COUNT);
+        callerLayout = new PartitionLayout(count, in.readInt(Integer.MAX_VALUE));
+      }
       if (!ReplicaId.isValidName(caller) || in.remaining() != NUMBER_BYTES) {
         throw new WireException("invalid handshake", null);
       }

@@ -52,6 +52,10 @@ final class Line {
     return connection.address();
   }
 
+  synchronized @Nullable LayoutMismatch mismatch() {
+    return connection.mismatch();
+  }
+
   void send(int channel, byte[] message) {
     Runnable toWake;
     synchronized (this) {

@@ -1,6 +1,8 @@
 package dev.converge.pekko.connection;
 
 import dev.converge.pekko.connection.Connection.Message;
+import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.peer.PeerTransport;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -9,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +33,6 @@ public final class PeerConnections implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
   private static final Duration TICK = Duration.ofMillis(50);
   private static final Duration UNBIND_LIMIT = Duration.ofSeconds(2);
-  private static final int MAX_CHANNELS = 8;
   private static final int NUMBER_BYTES = 32;
   private static final byte[] ANY_PROCESS = new byte[0];
 
@@ -40,6 +42,9 @@ public final class PeerConnections implements AutoCloseable {
   private final Sockets sockets;
   private final String self;
   private final ConnectionSettings settings;
+  private final PartitionLayout layout;
+  private final RecentMismatches mismatches = new RecentMismatches();
+  private final PartitionPeers partitionPeers = new PartitionPeers(this::expect, this::remove);
   private final SecureRandom random = new SecureRandom();
 
   /** The id of this process in handshakes; empty on a configured port, which no other takes. */
@@ -50,7 +55,7 @@ public final class PeerConnections implements AutoCloseable {
   /** The listening addresses of the nodes connected to this one, whether peers or not. */
   private final Map<String, String> guests = new ConcurrentHashMap<>();
 
-  private final List<Consumer<byte[]>> receivers = new CopyOnWriteArrayList<>();
+  private final Map<Integer, Consumer<byte[]>> receivers = new ConcurrentHashMap<>();
   private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
   private final AtomicInteger strangers = new AtomicInteger();
   private final List<Tcp.ServerBinding> bindings = new CopyOnWriteArrayList<>();
@@ -62,6 +67,7 @@ public final class PeerConnections implements AutoCloseable {
   private final class Peer implements SocketStage.Owner {
     final String name;
     final Caller caller = new Caller(random);
+    final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
     volatile @Nullable Line line;
     volatile String trouble = "no connection attempt has been made yet";
 
@@ -96,6 +102,7 @@ public final class PeerConnections implements AutoCloseable {
         Secret secret = secrets.get(Math.floorMod(failures, secrets.size()));
         Handshake mine =
             Handshake.caller(self, address(), name, secret, number())
+                .withLayout(layout)
                 .withProcess(address.equals(caller.address()) ? knownProcess : ANY_PROCESS);
         handshake = mine;
         dialed = address;
@@ -117,6 +124,8 @@ public final class PeerConnections implements AutoCloseable {
         }
       }
       line = proved;
+      mismatches.remove(name);
+      firstAttempt.complete(null);
       LOG.info("{} is connected to {}", self, name);
       listeners.forEach(listener -> listener.accept(name));
     }
@@ -136,6 +145,8 @@ public final class PeerConnections implements AutoCloseable {
         }
       }
       trouble = why;
+      recordMismatch(ended);
+      firstAttempt.complete(null);
       if (ended.equals(line)) {
         line = null;
         LOG.info("{} lost its connection to {}: {}", self, name, why);
@@ -152,14 +163,16 @@ public final class PeerConnections implements AutoCloseable {
     public void proved(Line line) {
       isProved = true;
       strangers.decrementAndGet();
+      mismatches.remove(line.peer());
       guests.put(line.peer(), line.address());
       callBack(line.peer());
     }
 
     @Override
     public void received(Message message) {
-      if (message.channel() < receivers.size()) {
-        receivers.get(message.channel()).accept(message.bytes());
+      Consumer<byte[]> receiver = receivers.get(message.channel());
+      if (receiver != null) {
+        receiver.accept(message.bytes());
       }
     }
 
@@ -169,19 +182,26 @@ public final class PeerConnections implements AutoCloseable {
         guests.remove(line.peer(), line.address());
       } else {
         strangers.decrementAndGet();
+        recordMismatch(line);
         LOG.debug("rejected a connection from {}: {}", line.peer(), why);
       }
     }
   }
 
-  private PeerConnections(ActorSystem system, String self, ConnectionSettings settings) {
+  private void recordMismatch(Line ended) {
+    LayoutMismatch mismatch = ended.mismatch();
+    if (mismatch != null && mismatches.add(mismatch, Line.now())) {
+      LOG.error("{} cannot replicate with {}: {}", self, mismatch.peer(), mismatch.message());
+    }
+  }
+
+  private PeerConnections(
+      ActorSystem system, String self, ConnectionSettings settings, PartitionLayout layout) {
     this.sockets = new Sockets(system, settings.clientHost(), settings.tls());
     this.self = self;
     this.settings = settings;
+    this.layout = layout;
     this.process = settings.bindPorts().contains(0) ? Arrays.copyOf(number(), 16) : ANY_PROCESS;
-    for (int i = 0; i < MAX_CHANNELS; i++) {
-      receivers.add(message -> {});
-    }
     this.ticks =
         system
             .scheduler()
@@ -201,7 +221,7 @@ public final class PeerConnections implements AutoCloseable {
    */
   public static PeerConnections start(
       ActorSystem system, String self, ConnectionSettings settings) {
-    PeerConnections connections = create(system, self, settings);
+    PeerConnections connections = create(system, self, settings, PartitionLayout.SINGLE);
     try {
       connections.listen();
     } catch (IllegalStateException e) {
@@ -211,10 +231,14 @@ public final class PeerConnections implements AutoCloseable {
     return connections;
   }
 
-  /** Works like {@link #start}, but opens no port before {@link #listen} is called. */
+  /**
+   * Works like {@link #start}, but opens no port before {@link #listen} is called.
+   *
+   * @param layout this node's partitions; a node with another layout is refused
+   */
   public static PeerConnections create(
-      ActorSystem system, String self, ConnectionSettings settings) {
-    return new PeerConnections(system, self, settings);
+      ActorSystem system, String self, ConnectionSettings settings, PartitionLayout layout) {
+    return new PeerConnections(system, self, settings, layout);
   }
 
   /**
@@ -239,7 +263,9 @@ public final class PeerConnections implements AutoCloseable {
       return null;
     }
     Handshake handshake =
-        Handshake.listener(self, settings.secret(), number()).withProcess(process);
+        Handshake.listener(self, settings.secret(), number())
+            .withLayout(layout)
+            .withProcess(process);
     return new SocketStage(lineOf(Connection.listener(handshake, Line.now())), new Guest());
   }
 
@@ -347,6 +373,17 @@ public final class PeerConnections implements AutoCloseable {
     }
   }
 
+  /** Returns the nodes that were refused for their layout in the last five minutes, by name. */
+  public List<LayoutMismatch> layoutMismatches() {
+    return mismatches.list(Line.now());
+  }
+
+  /** Completes when the first connection attempt to a peer has succeeded or failed. */
+  public CompletableFuture<Void> firstAttempt(String peer) {
+    Peer known = peers.get(peer);
+    return known == null ? CompletableFuture.completedFuture(null) : known.firstAttempt.copy();
+  }
+
   /** Returns the reason why the last connection attempt to the peer failed. */
   public String trouble(String peer) {
     Peer known = peers.get(peer);
@@ -363,6 +400,17 @@ public final class PeerConnections implements AutoCloseable {
     return new Channel(this, channel);
   }
 
+  /**
+   * Returns the transport for one opening of a partition, which must be closed with it.
+   *
+   * @param channelIfWhole the channel to use if this is the only partition
+   */
+  public PartitionTransport channel(PartitionId partition, int channelIfWhole) {
+    int channel =
+        partition.isWhole() ? channelIfWhole : Frame.FIRST_PARTITION_CHANNEL + partition.number();
+    return new PartitionTransport(this, partitionPeers, partition, channel);
+  }
+
   void send(String peer, int channel, byte[] message) {
     Peer known = peers.get(peer);
     Line line = known == null ? null : known.line;
@@ -372,7 +420,16 @@ public final class PeerConnections implements AutoCloseable {
   }
 
   void onReceive(int channel, Consumer<byte[]> receiver) {
-    receivers.set(channel, receiver);
+    receivers.put(channel, receiver);
+  }
+
+  /** Removes a receiver, unless another has replaced it. */
+  void removeReceiver(int channel, Consumer<byte[]> receiver) {
+    receivers.remove(channel, receiver);
+  }
+
+  void removeListener(Consumer<String> listener) {
+    listeners.remove(listener);
   }
 
   /** Adds a listener for the names of peers that have connected or disconnected. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.entry;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
+import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.peer.PeerTransport;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,9 +50,20 @@ class PeerConnectionsTest {
     }
 
     Node(String name, Secret secret, List<Integer> ports) {
-      connections =
+      this(
           PeerConnections.start(
-              system, name, ConnectionSettings.at("127.0.0.1", secret).withBindPorts(ports));
+              system, name, ConnectionSettings.at("127.0.0.1", secret).withBindPorts(ports)));
+    }
+
+    Node(String name, PartitionLayout layout) {
+      this(
+          PeerConnections.create(
+              system, name, ConnectionSettings.at("127.0.0.1", Secret.NONE), layout));
+      connections.listen();
+    }
+
+    Node(PeerConnections started) {
+      connections = started;
       transport = connections.channel(1);
       transport.onReceive(received::add);
       transport.onNewWay(newWays::add);
@@ -197,6 +209,85 @@ class PeerConnectionsTest {
       a.connections.call("b", restarted.connections.address());
       await().atMost(LIMIT).until(() -> a.connections.isUp("b"));
     }
+  }
+
+  @Test
+  void partitions_share_a_connection_and_one_that_closes_or_leaves_does_not_affect_another() {
+    PartitionLayout layout = new PartitionLayout(2, 1);
+    Node a = new Node("a", layout);
+    Node b = new Node("b", layout);
+    PartitionTransport a0 = a.connections.channel(layout.id(0), 0);
+    PartitionTransport a1 = a.connections.channel(layout.id(1), 0);
+    List<String> events = new CopyOnWriteArrayList<>();
+    List<String> received = new CopyOnWriteArrayList<>();
+    PartitionTransport b0 = b.connections.channel(layout.id(0), 0);
+    b0.onReceive(frame -> received.add("0:" + frame[0]));
+    b.connections.channel(layout.id(1), 0).onReceive(frame -> received.add("1:" + frame[0]));
+    a1.onNewWay(events::add);
+    a0.setPeer("b.0", b.connections.address());
+    await().atMost(LIMIT).until(() -> a.newWays.contains("b") && events.contains("b.1"));
+    a0.send("b.0", new byte[] {1});
+    await().atMost(LIMIT).until(() -> received.contains("0:1"));
+
+    b0.close();
+    a0.send("b.0", new byte[] {2});
+    a1.send("b.1", new byte[] {3});
+    await().atMost(LIMIT).until(() -> received.contains("1:3"));
+    b.connections.channel(layout.id(0), 0).onReceive(frame -> received.add("again:" + frame[0]));
+    b0.close();
+    a0.send("b.0", new byte[] {4});
+    await().atMost(LIMIT).until(() -> received.contains("again:4"));
+
+    a0.removePeer("b.0");
+    a1.send("b.1", new byte[] {5});
+    await().atMost(LIMIT).until(() -> received.contains("1:5"));
+    assertThat(received).containsExactly("0:1", "1:3", "again:4", "1:5");
+    assertThat(b.received).isEmpty();
+
+    a1.removePeer("b.1");
+    assertThat(a1.isUp("b.1")).isFalse();
+  }
+
+  @Test
+  void the_only_partition_uses_the_given_channel_and_node_names() {
+    Node a = new Node("a", Secret.NONE, 0);
+    Node b = new Node("b", Secret.NONE, 0);
+    PartitionTransport whole = a.connections.channel(PartitionLayout.SINGLE.id(0), 1);
+    whole.setPeer("b", b.connections.address());
+    await().atMost(LIMIT).until(() -> whole.isUp("b"));
+    whole.send("b", new byte[] {7});
+    await().atMost(LIMIT).until(() -> b.received.size() == 1);
+
+    List<String> events = new CopyOnWriteArrayList<>();
+    whole.onNewWay(events::add);
+    whole.close();
+    List<String> later = new CopyOnWriteArrayList<>();
+    a.connections.onNewWay(later::add);
+    events.clear();
+    later.clear();
+    a.connections.disconnect("b", "a test");
+    await().atMost(LIMIT).until(() -> later.size() >= 2);
+    assertThat(events).as("its listener was released").isEmpty();
+  }
+
+  @Test
+  void both_ends_report_another_layout_until_they_connect() {
+    PartitionLayout four = new PartitionLayout(4, 1);
+    Node a = new Node("a", four);
+    Node b = new Node("b", Secret.NONE, 0);
+    a.connections.call("b", b.connections.address());
+    a.connections.firstAttempt("b").orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join();
+    await().atMost(LIMIT).until(() -> !a.connections.layoutMismatches().isEmpty());
+    await().atMost(LIMIT).until(() -> !b.connections.layoutMismatches().isEmpty());
+    assertThat(a.connections.layoutMismatches())
+        .containsExactly(new LayoutMismatch("a", four, "b", PartitionLayout.SINGLE));
+    assertThat(b.connections.layoutMismatches())
+        .containsExactly(new LayoutMismatch("b", PartitionLayout.SINGLE, "a", four));
+    assertThat(a.connections.isUp("b")).isFalse();
+
+    a.connections.call("b", new Node("b", four).connections.address());
+    await().atMost(LIMIT).until(() -> a.connections.isUp("b"));
+    await().atMost(LIMIT).until(() -> a.connections.layoutMismatches().isEmpty());
   }
 
   private static int port(Node node) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.pekko.connection.Frame.Kind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,65 @@ class SendQueueTest {
       kinds.add(f.kind());
     }
     return kinds;
+  }
+
+  /** Empties the queue, and returns the channel of each message in the order of completion. */
+  private List<Integer> drainChannels() {
+    List<Integer> channels = new ArrayList<>();
+    FrameReader reader = new FrameReader();
+    for (byte[] next = queue.next(); next != null; next = queue.next()) {
+      ByteBuffer bytes = ByteBuffer.wrap(next);
+      for (Frame f = reader.next(bytes, 1 << 16); f != null; f = reader.next(bytes, 1 << 16)) {
+        if (f.kind() != Kind.PART) {
+          channels.add(f.channel());
+        }
+      }
+    }
+    assertThat(queue.bytes()).isZero();
+    return channels;
+  }
+
+  @Test
+  void the_channels_of_a_node_with_one_partition_keep_their_order() {
+    for (int channel : new int[] {0, 0, 1, 0, 2}) {
+      queue.offer(channel, new byte[10]);
+    }
+    assertThat(drainChannels()).containsExactly(0, 0, 1, 0, 2);
+  }
+
+  @Test
+  void partitions_and_the_node_take_turns_with_small_and_with_large_messages() {
+    for (int size : new int[] {10, 100_000}) {
+      for (int channel : new int[] {64, 64, 64, 127, 127, 1}) {
+        assertThat(queue.offer(channel, new byte[size])).isTrue();
+      }
+      assertThat(drainChannels()).containsExactly(64, 127, 1, 64, 127, 64);
+    }
+  }
+
+  @Test
+  void all_partitions_share_one_bound_and_each_keeps_its_share() {
+    for (int channel = 64; channel < 128; channel++) {
+      for (int i = 0; i < 300; i++) {
+        queue.offer(channel, new byte[4_096 - Frame.HEADER]);
+        assertThat(queue.bytes()).isLessThanOrEqualTo(1 << 20);
+      }
+    }
+    List<Integer> sent = drainChannels();
+    assertThat(sent).hasSize(256);
+    for (int channel = 64; channel < 128; channel++) {
+      assertThat(Collections.frequency(sent, channel)).isBetween(3, 5);
+    }
+  }
+
+  @Test
+  void a_message_that_is_partly_written_is_never_dropped_for_another_partition() {
+    assertThat(queue.offer(64, new byte[900_000])).isTrue();
+    assertThat(queue.offer(64, new byte[148_000])).isTrue();
+    assertThat(nextKinds()).containsExactly(Kind.PART);
+    assertThat(queue.offer(65, new byte[100_000])).as("displaces the waiting one").isTrue();
+    assertThat(queue.offer(66, new byte[100_000])).isFalse();
+    assertThat(drainChannels()).containsExactly(64, 65);
   }
 
   @Test

@@ -1,0 +1,98 @@
+package dev.converge.pekko;
+
+import dev.converge.pekko.peer.PeerStatus;
+import dev.converge.pekko.replication.PeerException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Requests between nodes, addressed by node name. Each travels over the link of any partition that
+ * reaches the peer, so that none depends on a particular partition being open. Thread-safe.
+ */
+public final class NodeQuestions implements PeerQuestions {
+  /** The link's own timeout has the better message, but it ends when its partition closes. */
+  private static final Duration GRACE = Duration.ofSeconds(1);
+
+  private final Partitions partitions;
+
+  /**
+   * Selects the partition that is tried first. It advances after a failure, because a link still
+   * counts as up for some seconds after the peer has closed that partition.
+   */
+  private final AtomicInteger preferred = new AtomicInteger();
+
+  /** Creates requests over the links of {@code partitions}. */
+  public NodeQuestions(Partitions partitions) {
+    this.partitions = partitions;
+  }
+
+  @Override
+  public Set<String> peers() {
+    Set<String> up = new TreeSet<>();
+    for (Partition partition : partitions.open()) {
+      for (PeerStatus peer : partition.link().status().values()) {
+        if (peer.isUp()) {
+          up.add(partition.id().nodeName(peer.name()));
+        }
+      }
+    }
+    return up;
+  }
+
+  /** Returns the names of the peers of all open partitions, whether they are reachable or not. */
+  public Set<String> known() {
+    Set<String> names = new TreeSet<>();
+    for (Partition partition : partitions.open()) {
+      partition.link().peers().forEach(peer -> names.add(partition.id().nodeName(peer)));
+    }
+    return names;
+  }
+
+  @Override
+  public CompletionStage<byte[]> ask(String peer, String topic, byte[] question, Duration limit) {
+    List<Partition> open = partitions.open();
+    if (open.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new PeerException(peer + " is unreachable: no partition is open on this node"));
+    }
+    int first = preferred.get();
+    int offset = firstThatReaches(peer, open, first);
+    Partition via = open.get(Math.floorMod(first + offset, open.size()));
+    CompletableFuture<byte[]> answer =
+        via.link()
+            .ask(via.id().replicaName(peer), topic, question, limit)
+            .toCompletableFuture()
+            .orTimeout(limit.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS);
+    answer.whenComplete(
+        (body, error) -> {
+          if (error != null) {
+            preferred.compareAndSet(first, first + offset + 1);
+          }
+        });
+    return answer;
+  }
+
+  /** Returns the offset from {@code first}; 0 if no link is up, so that a link reports why. */
+  private static int firstThatReaches(String peer, List<Partition> open, int first) {
+    for (int offset = 0; offset < open.size(); offset++) {
+      Partition partition = open.get(Math.floorMod(first + offset, open.size()));
+      PeerStatus status = partition.link().status().get(partition.id().replicaName(peer));
+      if (status != null && status.isUp()) {
+        return offset;
+      }
+    }
+    return 0;
+  }
+
+  @Override
+  public void answer(String topic, Answerer answerer) {
+    partitions.onOpen(
+        partition -> partition.link().onAsk(topic, (from, question) -> answerer.answer(question)));
+  }
+}
