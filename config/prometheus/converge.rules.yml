@@ -17,6 +17,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is not ready"
           runbook: docs/monitoring.md#health
+      - alert: ConvergePartitionUnavailable
+        expr: converge_partition_accepts_writes == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Partition {{ $labels.partition }} on {{ $labels.instance }} is closed or rejects writes; run converge status for the cause"
+          runbook: docs/monitoring.md#health
       - alert: ConvergeDiskLow
         expr: converge_disk_low == 1 or predict_linear(converge_disk_free_bytes[1h], 4 * 3600) < 0
         for: 5m

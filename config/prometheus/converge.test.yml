@@ -21,6 +21,15 @@ tests:
         exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
   - interval: 1m
     input_series:
+      - { series: 'converge_partition_accepts_writes{partition="0",instance="bad"}', values: '1x30' }
+      - { series: 'converge_partition_accepts_writes{partition="1",instance="bad"}', values: '0x30' }
+      - { series: 'converge_partition_accepts_writes{partition="1",instance="good"}', values: '0x5 1x25' }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ConvergePartitionUnavailable",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
       - { series: 'converge_http_request_duration_seconds_count{status="200",instance="bad"}', values: '0+90x30' }
       - { series: 'converge_http_request_duration_seconds_count{status="503",instance="bad"}', values: '0+10x30' }
       - { series: 'converge_http_request_duration_seconds_count{status="200",instance="good"}', values: '0+990x30' }

@@ -1,46 +1,41 @@
 package dev.converge.node.cluster;
 
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.node.cluster.ClusterView.MemberView;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Peer;
-import dev.converge.pekko.LinkQuestions;
+import dev.converge.node.lifecycle.StartupException;
+import dev.converge.pekko.NodeQuestions;
+import dev.converge.pekko.Partitions;
+import dev.converge.pekko.connection.LayoutMismatch;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.connection.Secret;
-import dev.converge.pekko.membership.Replicas;
-import dev.converge.pekko.peer.PeerLink;
+import dev.converge.pekko.membership.ReplicasStatus;
 import dev.converge.pekko.threads.Worker;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Finds a node's peers, and describes its cluster. It keeps no membership of its own: members are
- * those of the replica set, and the link tells which are reachable. Thread-safe.
+ * those of the partitions' replica sets, and their links tell which are reachable. Thread-safe.
  */
 public final class ClusterRuntime implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterRuntime.class);
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration CONNECT_LIMIT = Duration.ofMillis(800);
+  private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(2);
 
   private final NodeConfig config;
-  private final Replicas replicas;
-  private final PeerLink link;
-  private final LinkQuestions questions;
+  private final Partitions partitions;
+  private final NodeQuestions questions;
   private final PeerConnections connections;
   private final Faults faults;
   private final PeerSearch search;
@@ -52,6 +47,9 @@ public final class ClusterRuntime implements AutoCloseable {
   /** Confined to the timer. */
   private boolean hasFailedToListen;
 
+  /** Confined to the thread that starts the node. */
+  private boolean hasAwaitedPeers;
+
   /**
    * Creates a runtime that does nothing until it is started.
    *
@@ -62,20 +60,18 @@ public final class ClusterRuntime implements AutoCloseable {
       NodeConfig config,
       boolean hasHttp,
       Secret secret,
-      Replicas replicas,
-      PeerLink link,
+      Partitions partitions,
       PeerConnections connections,
       CompletableFuture<Throwable> ended) {
     this.config = config;
-    this.replicas = replicas;
-    this.link = link;
-    this.questions = new LinkQuestions(link);
+    this.partitions = partitions;
+    this.questions = new NodeQuestions(partitions);
     this.connections = connections;
-    this.faults = new Faults(config, link::peers);
+    this.faults = new Faults(config, questions::known);
     Supplier<PeerHttp> http = PeerHttp.lazy(config, CONNECT_LIMIT);
     this.search = new PeerSearch(config, connections, http, faults);
     this.directory = new PeerDirectory(config, hasHttp, questions);
-    this.introduction = new Introduction(config, replicas, secret, connections, http);
+    this.introduction = new Introduction(config, partitions, secret, connections, http);
     this.timer = new Worker("converge-discovery", 1, ended);
   }
 
@@ -89,7 +85,7 @@ public final class ClusterRuntime implements AutoCloseable {
   }
 
   private void look() {
-    Set<String> peers = link.peers();
+    Set<String> peers = questions.known();
     if (!peers.isEmpty()) {
       listen();
     }
@@ -112,49 +108,92 @@ public final class ClusterRuntime implements AutoCloseable {
 
   /** Returns the cluster as this node sees it. */
   public ClusterView view() {
-    Map<String, Long> incarnations = incarnations();
+    NodeMembership membership = membership();
     Set<String> reachable = new TreeSet<>(questions.peers());
     reachable.add(config.name());
     Set<String> names = new TreeSet<>(reachable);
-    names.addAll(incarnations.keySet());
+    names.addAll(membership.members());
     List<MemberView> members = new ArrayList<>();
     for (String name : names) {
-      String outside = name.equals(config.name()) ? ClusterView.OUT : "Joining";
       members.add(
           new MemberView(
               name,
               addressOf(name),
-              incarnations.containsKey(name) ? "Up" : outside,
+              membership.status(name),
               reachable.contains(name),
-              incarnations.getOrDefault(name, 0L)));
+              membership.incarnation(name)));
     }
     List<String> absent =
         config.peers().stream()
             .map(Peer::name)
-            .filter(name -> !names.contains(name) && !replicas.isRetired(name))
+            .filter(name -> !names.contains(name) && !membership.isRetired(name))
             .sorted()
             .toList();
-    return new ClusterView(config.name(), clusterId(), members, absent);
+    return new ClusterView(config.name(), membership.clusterId(), members, absent);
   }
 
-  /** Returns the latest incarnation of each member of the replica set, by name. */
-  private Map<String, Long> incarnations() {
-    ReplicaSet set = replicas.set();
-    Map<String, Long> incarnations = new TreeMap<>();
-    if (set != null) {
-      set.voters().forEach(member -> incarnations.put(member.name(), member.incarnation()));
-    }
-    return incarnations;
+  private NodeMembership membership() {
+    return new NodeMembership(config.name(), partitions.open());
   }
 
-  private @Nullable UUID clusterId() {
-    ReplicaSet first = replicas.firstSet();
-    if (first == null) {
-      return null;
+  /** Returns the names of this node and of its peers in any open partition. */
+  public Set<String> nodes() {
+    Set<String> names = new TreeSet<>(questions.known());
+    names.add(config.name());
+    return names;
+  }
+
+  /** Returns whether any open partition has retired a node that has not joined it again. */
+  public boolean isRetired(String name) {
+    return membership().isRetired(name);
+  }
+
+  /** Returns the replica sets of several partitions as one set of nodes. */
+  public ReplicasStatus summarize(List<PartitionStatus> statuses) {
+    return ReplicaSummary.of(config.name(), questions.known(), statuses);
+  }
+
+  /**
+   * Registers a node that is not configured, so that it can join or be reached at a new address.
+   * Closed partitions learn of it when they open.
+   *
+   * @param address {@code host:port}
+   */
+  public void introduce(String name, String address) {
+    introduction.accept(name, address);
+  }
+
+  /** Returns the nodes that were recently refused because their partition layout differs. */
+  public List<LayoutMismatch> layoutMismatches() {
+    return connections.layoutMismatches();
+  }
+
+  /**
+   * Refuses the startup of a new node if a configured peer has another partition layout. A node
+   * that already forms a cluster with others starts anyway, so that one misconfigured peer cannot
+   * keep it down. The first call waits briefly for the first connection attempts. Call it from the
+   * starting thread.
+   *
+   * @throws StartupException with both layouts and the remedy
+   */
+  public void requireSameLayout() throws StartupException {
+    if (!hasAwaitedPeers && !membership().isEstablished()) {
+      hasAwaitedPeers = true;
+      CompletableFuture<?>[] attempts =
+          config.peers().stream()
+              .map(peer -> connections.firstAttempt(peer.name()))
+              .toArray(CompletableFuture<?>[]::new);
+      CompletableFuture.allOf(attempts)
+          .thenApply(done -> true)
+          .completeOnTimeout(false, ATTEMPT_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
     }
-    String founders =
-        first.members().stream().map(ReplicaId::toString).collect(Collectors.joining(" "));
-    return UUID.nameUUIDFromBytes(founders.getBytes(StandardCharsets.UTF_8));
+    for (LayoutMismatch mismatch : connections.layoutMismatches()) {
+      if (config.peers().stream().anyMatch(peer -> peer.name().equals(mismatch.peer()))
+          && !membership().isEstablished()) {
+        throw new StartupException(config.name() + " cannot start: " + mismatch.message());
+      }
+    }
   }
 
   private String addressOf(String name) {
@@ -188,7 +227,7 @@ public final class ClusterRuntime implements AutoCloseable {
         config.name(), connections::address, faults::isCut, search::isOutdated);
   }
 
-  /** Returns the simulated partitions between this node and its peers. */
+  /** Returns the simulated network partitions between this node and its peers. */
   public Faults faults() {
     return faults;
   }

@@ -28,7 +28,8 @@ public record ClusterView(
    * @param name its configured name
    * @param address its remote address, {@code host:port}
    * @param status {@code Up} for a member of the replica set. A connected node that is not a member
-   *     is {@code Joining}, and the local node is then {@link #OUT}
+   *     is {@code Joining}, and the local node is then {@link #OUT}. A member of only some
+   *     partitions is {@code Joining} or {@code Leaving}
    * @param reachable whether the local node can communicate with it
    * @param uid the incarnation of its replica; 0 if it is not a member
    */

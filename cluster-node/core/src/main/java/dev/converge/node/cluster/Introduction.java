@@ -3,16 +3,20 @@ package dev.converge.node.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.json.Json;
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.Partitions;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.connection.Secret;
-import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.peer.PeerTransport;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,21 +33,25 @@ final class Introduction {
       Pattern.compile("([A-Za-z0-9._-]{1,64}) ([^\\s/]{1,255}:[0-9]{1,5})");
 
   private final NodeConfig config;
-  private final Replicas replicas;
+  private final Partitions partitions;
   private final Secret secret;
   private final PeerConnections connections;
   private final PeerTransport channel;
   private final Supplier<PeerHttp> http;
+
+  /** The addresses, by node, that each partition has not been given yet because it is closed. */
+  private final Map<Integer, Map<String, String>> undelivered = new HashMap<>();
+
   private int rounds;
 
   Introduction(
       NodeConfig config,
-      Replicas replicas,
+      Partitions partitions,
       Secret secret,
       PeerConnections connections,
       Supplier<PeerHttp> http) {
     this.config = config;
-    this.replicas = replicas;
+    this.partitions = partitions;
     this.secret = secret;
     this.connections = connections;
     this.channel = connections.channel(Channels.INTRODUCTIONS);
@@ -60,23 +68,63 @@ final class Introduction {
   private void received(byte[] message) {
     Matcher parts = ANNOUNCEMENT.matcher(new String(message, UTF_8));
     if (parts.matches()) {
-      replicas.introduce(parts.group(1), parts.group(2));
+      accept(parts.group(1), parts.group(2));
     }
+  }
+
+  /** Makes a node known to every partition: now, or soon after the partition opens. */
+  synchronized void accept(String node, String address) {
+    int count = partitions.layout().count();
+    // Peers could not decode a handshake that lists an invalid name.
+    if (!ReplicaId.isValidName(partitions.layout().id(count - 1).replicaName(node))) {
+      LOG.warn("ignoring node '{}': its name is invalid, or too long for a replica name", node);
+      return;
+    }
+    for (int number = 0; number < count; number++) {
+      undelivered.computeIfAbsent(number, first -> new HashMap<>()).put(node, address);
+    }
+    deliver();
+  }
+
+  private synchronized void deliver() {
+    for (Partition partition : partitions.open()) {
+      Map<String, String> addresses = undelivered.remove(partition.id().number());
+      if (addresses != null) {
+        addresses.forEach(
+            (node, address) ->
+                partition.replicas().introduce(partition.id().replicaName(node), address));
+      }
+    }
+  }
+
+  private boolean needsIntroduction() {
+    return partitions.open().stream().anyMatch(partition -> partition.replicas().set() == null);
   }
 
   /** Repeats the announcement. Call it about once a second, from one thread. */
   void repeat() {
-    if (replicas.set() != null) {
+    deliver();
+    if (!needsIntroduction()) {
       return;
     }
     rounds++;
     for (NodeConfig.Peer peer : config.peers()) {
       overLink(peer.name());
-      // Only release 2 needs HTTP. A peer with another secret would audit each attempt.
-      if (rounds % 2 == 0 && PeerHttp.isServedBy(peer) && !connections.refusesSecret(peer.name())) {
+      if (rounds % 2 == 0 && mayNeedHttp(peer)) {
         overHttp(peer);
       }
     }
+  }
+
+  /**
+   * Returns whether the peer may run release 2, which has one partition. A peer with another secret
+   * would audit each attempt, and one with another layout would remember a node that cannot join.
+   */
+  private boolean mayNeedHttp(NodeConfig.Peer peer) {
+    return !partitions.layout().isPartitioned()
+        && PeerHttp.isServedBy(peer)
+        && !connections.refusesSecret(peer.name())
+        && connections.layoutMismatches().stream().noneMatch(it -> it.peer().equals(peer.name()));
   }
 
   private String announcement() {
@@ -84,7 +132,7 @@ final class Introduction {
   }
 
   private void overLink(String peer) {
-    if (replicas.set() == null) {
+    if (needsIntroduction()) {
       channel.send(peer, announcement().getBytes(UTF_8));
     }
   }

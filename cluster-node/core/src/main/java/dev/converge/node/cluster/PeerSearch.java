@@ -119,7 +119,7 @@ final class PeerSearch {
       } else {
         outdated.remove(name);
         connections.call(name, address.asText());
-        if (responses.merge(name, 1, Integer::sum) == GRACE && !connections.refusesSecret(name)) {
+        if (responses.merge(name, 1, Integer::sum) == GRACE && !isRefused(name)) {
           report(
               name,
               ("the peer responds over HTTP, but not at " + address.asText())
@@ -130,6 +130,12 @@ final class PeerSearch {
     } catch (JsonProcessingException | IllegalArgumentException e) {
       report(name, "the response from " + peer.http() + " is invalid; check converge.peers");
     }
+  }
+
+  /** Returns whether the handshake fails, for a cause that has been logged already. */
+  private boolean isRefused(String peer) {
+    return connections.refusesSecret(peer)
+        || connections.layoutMismatches().stream().anyMatch(it -> it.peer().equals(peer));
   }
 
   private void report(String peer, String cause) {

@@ -1,5 +1,6 @@
 package dev.converge.node.metrics;
 
+import dev.converge.node.cluster.PartitionStatus;
 import dev.converge.node.health.Cause;
 import dev.converge.node.health.Health;
 import dev.converge.node.security.NodeTls;
@@ -39,6 +40,44 @@ final class NodeFamilies {
     families.peers(state);
     state.replicas().ifPresent(status -> families.replicas(status, state));
     state.tls().ifPresent(families::tls);
+    if (!state.partitions().isEmpty()) {
+      families.partitions(state);
+    }
+  }
+
+  private void partitions(NodeState state) {
+    Map<String, Double> open = new LinkedHashMap<>();
+    Map<String, Double> writable = new LinkedHashMap<>();
+    Map<String, Double> rows = new LinkedHashMap<>();
+    Map<String, Double> lag = new LinkedHashMap<>();
+    for (PartitionStatus partition : state.partitions()) {
+      int number = partition.id().number();
+      String label = Integer.toString(number);
+      boolean isUnavailable = state.health().unavailablePartitions().containsKey(number);
+      open.put(label, bit(partition.isOpen()));
+      writable.put(label, bit(partition.isOpen() && !isUnavailable));
+      if (partition.isOpen()) {
+        rows.put(label, (double) partition.rows());
+      }
+      partition.replicas().ifPresent(set -> lag.put(label, set.finalityLagMillis() / MILLIS));
+    }
+    gauges(
+        "converge_partition_open", "1 if the partition is open on this node.", "partition", open);
+    gauges(
+        "converge_partition_accepts_writes",
+        "1 if the partition is open and can commit.",
+        "partition",
+        writable);
+    gauges(
+        "converge_partition_rows",
+        "Rows of all the partition's logs on this node, including compacted ones.",
+        "partition",
+        rows);
+    gauges(
+        "converge_partition_finality_lag_seconds",
+        "Age of the partition's oldest data that is not final; 0 if everything is final.",
+        "partition",
+        lag);
   }
 
   private void tls(NodeTls.State tls) {

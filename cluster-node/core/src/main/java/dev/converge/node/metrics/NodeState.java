@@ -3,10 +3,12 @@ package dev.converge.node.metrics;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.cluster.ClusterView;
+import dev.converge.node.cluster.PartitionStatus;
 import dev.converge.node.health.Health;
 import dev.converge.node.security.NodeTls;
 import dev.converge.pekko.EntitiesStatus;
 import dev.converge.pekko.TypesStatus;
+import dev.converge.pekko.connection.LayoutMismatch;
 import dev.converge.pekko.membership.ReplicasStatus;
 import dev.converge.pekko.peer.LinkReport;
 import dev.converge.pekko.peer.PeerStatus;
@@ -15,7 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A node at one moment, from which a scrape is told.
+ * A node at one moment, from which a scrape is told. With several partitions, the values are their
+ * totals, and a replica id is only a node's name.
  *
  * @param self this replica
  * @param health whether it can commit, and why not
@@ -29,6 +32,8 @@ import java.util.Optional;
  * @param replicas the set of replicas; empty if it could not be told in time
  * @param tls the node's certificate; empty if it has none
  * @param types how the entity types fit the peers' and the stored data
+ * @param partitions each partition; empty if there is only one
+ * @param layoutMismatches the nodes that were refused for their partition layout
  */
 public record NodeState(
     ReplicaId self,
@@ -42,10 +47,33 @@ public record NodeState(
     List<LinkReport> reports,
     Optional<ReplicasStatus> replicas,
     Optional<NodeTls.State> tls,
-    TypesStatus types) {
+    TypesStatus types,
+    List<PartitionStatus> partitions,
+    List<LayoutMismatch> layoutMismatches) {
   public NodeState {
     peers = Map.copyOf(peers);
     reports = List.copyOf(reports);
+    partitions = List.copyOf(partitions);
+    layoutMismatches = List.copyOf(layoutMismatches);
+  }
+
+  /** Creates the state of a node with one partition that has refused no peer. */
+  public NodeState(
+      ReplicaId self,
+      Health health,
+      ClusterView cluster,
+      VersionVector held,
+      EntitiesStatus entities,
+      int conflicts,
+      int storeKeys,
+      Map<String, PeerStatus> peers,
+      List<LinkReport> reports,
+      Optional<ReplicasStatus> replicas,
+      Optional<NodeTls.State> tls,
+      TypesStatus types) {
+    this(
+        self, health, cluster, held, entities, conflicts, storeKeys, peers, reports, replicas, tls,
+        types, List.of(), List.of());
   }
 
   /** Creates the state of a node of whose health only the readiness is known. */

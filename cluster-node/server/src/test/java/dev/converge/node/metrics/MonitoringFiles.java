@@ -14,6 +14,7 @@ public final class MonitoringFiles {
   static final Path CASES = Path.of("../../config/prometheus/converge.test.yml");
   static final Path DASHBOARD = Path.of("../../config/grafana/converge.json");
   static final String WITH_BROKER = "converge_sync_mqtt_connected";
+  static final String WITH_PARTITIONS = "converge_partition_accepts_writes";
 
   private MonitoringFiles() {}
 
@@ -32,6 +33,7 @@ public final class MonitoringFiles {
     Set<String> all = found(RULES, name);
     all.addAll(found(DASHBOARD, name));
     all.remove(WITH_BROKER);
+    all.remove(WITH_PARTITIONS);
     return all;
   }
 }

@@ -8,15 +8,15 @@ import dev.converge.node.http.RouteContext;
 import dev.converge.node.http.RouteGroup;
 import dev.converge.node.http.Router;
 import dev.converge.node.metrics.NodeMetrics;
+import dev.converge.pekko.Partitions;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.connection.Secret;
-import dev.converge.pekko.membership.Replicas;
 import java.util.function.Supplier;
 
 /** The routes for operators. Comes after the groups whose routes it relays to other nodes. */
 public final class AdminApi implements RouteGroup {
   private final ClusterRuntime cluster;
-  private final Replicas replicas;
+  private final Partitions partitions;
   private final ReplicaNames names;
   private final NodeBackup backup;
   private final NodeMetrics metrics;
@@ -31,14 +31,14 @@ public final class AdminApi implements RouteGroup {
    */
   public AdminApi(
       ClusterRuntime cluster,
-      Replicas replicas,
+      Partitions partitions,
       ReplicaNames names,
       NodeBackup backup,
       NodeMetrics metrics,
       Supplier<Health> health,
       Runnable drain) {
     this.cluster = cluster;
-    this.replicas = replicas;
+    this.partitions = partitions;
     this.names = names;
     this.backup = backup;
     this.metrics = metrics;
@@ -48,7 +48,10 @@ public final class AdminApi implements RouteGroup {
 
   @Override
   public void addTo(Router router, RouteContext context) {
-    ReplicaHost host = ReplicaHost.of(replicas);
+    ReplicaHost host =
+        partitions.layout().isPartitioned()
+            ? new PartitionedReplicas(partitions, cluster)
+            : ReplicaHost.of(partitions.get(0).replicas());
     AccessGuard access = context.access();
     new ReplicaRoutes(host, names, Secret.of(context.system().settings().config())).addTo(router);
     new BackupRoutes(backup, host).addTo(router);

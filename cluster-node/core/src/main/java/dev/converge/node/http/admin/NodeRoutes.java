@@ -120,11 +120,17 @@ final class NodeRoutes {
   }
 
   private CompletionStage<HttpResponse> ready() {
-    Cause cause = health.get().cause().orElse(null);
+    Health now = health.get();
+    Cause cause = now.cause().orElse(null);
     if (cause != null) {
       throw Problem.starting(cause.summary()).with("cause", Json.text(cause.code()));
     }
-    return status("ready");
+    ObjectNode ready = Json.object().put("status", "ready");
+    if (!now.unavailablePartitions().isEmpty()) {
+      List<Integer> numbers = List.copyOf(now.unavailablePartitions().keySet());
+      ready.set("unavailablePartitions", Json.tree(numbers));
+    }
+    return done(Answers.json(ready));
   }
 
   /** Answers at once; the health check says no from now on, and the node ends by itself. */

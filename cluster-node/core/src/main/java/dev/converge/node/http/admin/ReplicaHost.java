@@ -1,18 +1,35 @@
 package dev.converge.node.http.admin;
 
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.node.cluster.PartitionStatus;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.membership.ReplicasStatus;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The routes' view of a node's part in the set of replicas: in a node, {@link Replicas}. */
+/**
+ * The routes' view of a node's part in the set of replicas: {@link Replicas}, or {@link
+ * PartitionedReplicas} with several partitions.
+ */
 interface ReplicaHost {
+  /** The node's status, and that of each partition if there are several. */
+  record Report(ReplicasStatus status, List<PartitionStatus> partitions) {}
+
   CompletionStage<ReplicasStatus> status();
 
+  default CompletionStage<Report> report() {
+    return status().thenApply(status -> new Report(status, List.of()));
+  }
+
+  /** Returns whether a node that {@link #status} does not list may still be named for retirement. */
+  default boolean mayResumeRetirement(String node) {
+    return false;
+  }
+
   /** See {@link Replicas#retire}. */
-  CompletionStage<ReplicaSet> retire(Collection<String> replicas, boolean force, Duration limit);
+  CompletionStage<?> retire(Collection<String> replicas, boolean force, Duration limit);
 
   /** See {@link Replicas#restored}. */
   CompletionStage<Void> restored();

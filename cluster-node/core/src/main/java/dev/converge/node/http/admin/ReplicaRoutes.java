@@ -55,7 +55,12 @@ final class ReplicaRoutes {
   }
 
   private CompletionStage<HttpResponse> view() {
-    return replicas.status().thenApply(status -> Answers.json(shown(status, names)));
+    return replicas
+        .report()
+        .thenApply(
+            report ->
+                Answers.json(
+                    PartitionJson.addTo(shown(report.status(), names), report.partitions())));
   }
 
   /** Registers the address of a node that is not configured here, so that it can join. */
@@ -92,8 +97,11 @@ final class ReplicaRoutes {
     }
     return replicas
         .status()
-        .thenCompose(status -> replicas.retire(members(status, wanted), force, limit))
-        .thenCompose(set -> view());
+        .thenCompose(
+            status ->
+                replicas
+                    .retire(members(status, wanted), force, limit)
+                    .thenCompose(retired -> view()));
   }
 
   /** Returns the ids of members, which were named as they are shown, or as they are configured. */
@@ -122,6 +130,9 @@ final class ReplicaRoutes {
     }
     if (byConfiguredName.size() == 1) {
       return byConfiguredName.get(0);
+    }
+    if (ReplicaId.isValidName(name) && replicas.mayResumeRetirement(name)) {
+      return ReplicaId.of(name);
     }
     throw Problem.notFound(
         "replica '"

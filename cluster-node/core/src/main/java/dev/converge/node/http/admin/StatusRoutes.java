@@ -13,6 +13,7 @@ import dev.converge.pekko.EntitiesStatus;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.TypesStatus;
+import dev.converge.pekko.connection.LayoutMismatch;
 import dev.converge.pekko.membership.ReplicasStatus;
 import dev.converge.pekko.peer.LinkReport;
 import dev.converge.pekko.peer.PeerStatus;
@@ -91,6 +92,7 @@ final class StatusRoutes {
           .put("clockOff", peer.clockIsOff());
     }
     state.replicas().ifPresent(set -> node.set("replicas", ReplicaRoutes.shown(set, names)));
+    PartitionJson.addTo(node, state.partitions());
     state.tls().ifPresent(tls -> node.put("certificateExpires", tls.expires().toString()));
     ArrayNode differences = node.putArray("typeDifferences");
     if (scopes.isAll()) { // They name every type.
@@ -110,6 +112,9 @@ final class StatusRoutes {
   private ArrayNode alarms(NodeState state, Scopes scopes) {
     ArrayNode alarms = Json.array();
     addHealth(alarms, state.health(), scopes);
+    for (LayoutMismatch mismatch : state.layoutMismatches()) {
+      add(alarms, "layout-mismatch", mismatch.message()).put("peer", mismatch.peer());
+    }
     EntitiesStatus entities = state.entities();
     addEntities(alarms, "damaged", entities.damaged(), scopes);
     addEntities(alarms, "incompatible", state.types().incompatible(), scopes);
@@ -142,6 +147,14 @@ final class StatusRoutes {
                 // A database's error may name its host or any key.
                 add(alarms, cause.code(), scopes.isAll() ? detail : cause.summary());
               }
+            });
+    health
+        .unavailablePartitions()
+        .forEach(
+            (number, cause) -> {
+              String detail = "partition " + number + " is unavailable";
+              add(alarms, "partition-unavailable", scopes.isAll() ? detail + ": " + cause : detail)
+                  .put("partition", number);
             });
     if (health.isDiskLow()) {
       add(

@@ -1,0 +1,61 @@
+package dev.converge.node.http.admin;
+
+import dev.converge.node.cluster.PartitionRemarks;
+import dev.converge.node.http.Problem;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.membership.MembershipException;
+import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.threads.Failures;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The outcome of an operator's action that runs in each partition. Thread-safe. */
+final class PartitionProgress {
+  private final String action;
+  private final int count;
+  private final Set<String> nodes;
+  private final Map<Integer, Throwable> failures = new TreeMap<>();
+
+  /**
+   * Begins without failures.
+   *
+   * @param action the subject of the error message, such as {@code the retirement}
+   * @param nodes the node names that may occur in failures
+   */
+  PartitionProgress(String action, int count, Set<String> nodes) {
+    this.action = action;
+    this.count = count;
+    this.nodes = nodes;
+  }
+
+  synchronized void failed(int partition, Throwable error) {
+    failures.put(partition, Failures.cause(error));
+  }
+
+  /**
+   * Returns the response for an incomplete action: 409 if every remaining partition refused it, and
+   * 503 if repeating it unchanged may help.
+   */
+  synchronized Optional<Problem> problem() {
+    if (failures.isEmpty()) {
+      return Optional.empty();
+    }
+    PartitionRemarks causes = new PartitionRemarks(count, nodes);
+    failures.forEach(
+        (number, error) ->
+            causes.add(
+                new PartitionId(number, count),
+                Objects.requireNonNullElse(error.getMessage(), "there was no response in time")));
+    String detail =
+        (action + " succeeded in " + (count - failures.size()) + " of " + count + " partitions; ")
+            + String.join("; ", causes.lines())
+            + ". Remove the cause and repeat the request to resume";
+    boolean isRefused = failures.values().stream().allMatch(MembershipException.class::isInstance);
+    Problem problem = isRefused ? Problem.conflict(detail) : Problem.unavailable(detail);
+    return Optional.of(problem.with("pendingPartitions", Json.tree(List.copyOf(failures.keySet()))));
+  }
+}

@@ -1,0 +1,81 @@
+package dev.converge.node.metrics;
+
+import dev.converge.node.cluster.ClusterRuntime;
+import dev.converge.node.cluster.PartitionStatus;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.health.Health;
+import dev.converge.node.security.NodeTls;
+import dev.converge.pekko.Partitions;
+import dev.converge.pekko.membership.ReplicasStatus;
+import dev.converge.pekko.partition.PartitionId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/** Collects a node's state from its partitions, for metrics and status. Thread-safe. */
+public final class NodeStates {
+  private final NodeConfig config;
+  private final Partitions partitions;
+  private final ClusterRuntime cluster;
+  private final Supplier<Health> health;
+  private final IntSupplier storeKeys;
+  private final NodeTotals totals;
+
+  /** Creates the collector. Keep one for each node, because it remembers counters. */
+  public NodeStates(
+      NodeConfig config,
+      Partitions partitions,
+      ClusterRuntime cluster,
+      Supplier<Health> health,
+      IntSupplier storeKeys) {
+    this.config = config;
+    this.partitions = partitions;
+    this.cluster = cluster;
+    this.health = health;
+    this.storeKeys = storeKeys;
+    this.totals = new NodeTotals(config.name());
+  }
+
+  /** Collects the state, omitting replica sets that do not respond quickly. */
+  public CompletionStage<NodeState> collect() {
+    return PartitionStatus.collect(partitions).thenApply(this::state);
+  }
+
+  private NodeState state(List<PartitionStatus> statuses) {
+    // A single partition is shown as it is, with its incarnations.
+    boolean isSingle = statuses.size() == 1;
+    ReplicaSample sample = isSingle ? ReplicaSample.of(partitions.get(0)) : total();
+    return new NodeState(
+        sample.self(),
+        health.get(),
+        cluster.view(),
+        sample.held(),
+        sample.entities(),
+        sample.conflicts(),
+        storeKeys.getAsInt(),
+        sample.peers(),
+        sample.reports(),
+        isSingle ? statuses.get(0).replicas() : summary(statuses),
+        config.tls().map(files -> NodeTls.of(files).state()),
+        sample.types(),
+        isSingle ? List.of() : statuses,
+        cluster.layoutMismatches());
+  }
+
+  /** Samples under the lock, because the totals would take an older sample for a restart. */
+  private synchronized ReplicaSample total() {
+    Map<PartitionId, ReplicaSample> samples = new LinkedHashMap<>();
+    partitions.open().forEach(it -> samples.put(it.id(), ReplicaSample.of(it)));
+    return totals.update(samples);
+  }
+
+  private Optional<ReplicasStatus> summary(List<PartitionStatus> statuses) {
+    return statuses.stream().anyMatch(status -> status.replicas().isPresent())
+        ? Optional.of(cluster.summarize(statuses))
+        : Optional.empty();
+  }
+}

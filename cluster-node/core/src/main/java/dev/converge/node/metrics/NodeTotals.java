@@ -1,0 +1,118 @@
+package dev.converge.node.metrics;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.EntitiesStatus;
+import dev.converge.pekko.TypesStatus;
+import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.peer.LinkReport;
+import dev.converge.pekko.peer.PeerStatus;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Adds up the samples of several partitions by node name, as if the node had one log. It remembers
+ * what closed partitions contributed, because Prometheus takes any decrease of a counter for a
+ * restart and then counts its whole value again. No I/O; not thread-safe.
+ */
+final class NodeTotals {
+  private final ReplicaId self;
+
+  /** The latest positions of each partition that has been open. */
+  private final Map<PartitionId, VersionVector> held = new HashMap<>();
+
+  private final Map<String, PeerTotals> peers = new TreeMap<>();
+
+  NodeTotals(String node) {
+    this.self = ReplicaId.of(node);
+  }
+
+  /** Returns the totals, given the current samples of the open partitions. */
+  ReplicaSample update(Map<PartitionId, ReplicaSample> open) {
+    open.forEach((id, sample) -> held.put(id, sample.held()));
+    Map<ReplicaId, Long> rows = new TreeMap<>();
+    held.forEach(
+        (id, logs) ->
+            logs.entries()
+                .forEach(
+                    (log, lsn) ->
+                        rows.merge(ReplicaId.of(id.nodeName(log.name())), lsn, Long::sum)));
+    VersionVector total = VersionVector.of(rows);
+    Collection<ReplicaSample> samples = open.values();
+    return new ReplicaSample(
+        self,
+        total,
+        entities(samples.stream().map(ReplicaSample::entities).toList()),
+        samples.stream().mapToInt(ReplicaSample::conflicts).sum(),
+        peerStatus(open, total),
+        reports(open),
+        types(samples.stream().map(ReplicaSample::types).toList()));
+  }
+
+  private Map<String, PeerStatus> peerStatus(
+      Map<PartitionId, ReplicaSample> open, VersionVector total) {
+    Map<String, List<PeerTotals.Link>> links = new TreeMap<>();
+    open.forEach(
+        (id, sample) -> {
+          for (PeerStatus peer : sample.peers().values()) {
+            links
+                .computeIfAbsent(id.nodeName(peer.name()), node -> new ArrayList<>())
+                .add(new PeerTotals.Link(id, sample.self(), sample.held(), peer));
+          }
+        });
+    Map<String, PeerStatus> status = new TreeMap<>();
+    links.forEach(
+        (node, all) ->
+            status.put(
+                node, peers.computeIfAbsent(node, PeerTotals::new).update(all, self, total)));
+    return status;
+  }
+
+  private static List<LinkReport> reports(Map<PartitionId, ReplicaSample> open) {
+    List<LinkReport> reports = new ArrayList<>();
+    open.forEach(
+        (id, sample) -> {
+          for (LinkReport it : sample.reports()) {
+            reports.add(
+                new LinkReport(
+                    it.kind(),
+                    id.nodeName(it.peer()),
+                    it.origin(),
+                    it.lsn(),
+                    id + ": " + it.detail()));
+          }
+        });
+    return reports;
+  }
+
+  private static EntitiesStatus entities(List<EntitiesStatus> all) {
+    return new EntitiesStatus(
+        all.stream().mapToInt(EntitiesStatus::live).sum(),
+        // Each partition reports the limit that they all share.
+        all.stream().mapToInt(EntitiesStatus::maxLive).max().orElse(0),
+        all.stream().mapToInt(EntitiesStatus::notSettled).sum(),
+        union(all, EntitiesStatus::damaged),
+        union(all, EntitiesStatus::parked),
+        union(all, EntitiesStatus::differing),
+        union(all, EntitiesStatus::cameTooLate),
+        all.stream().mapToLong(EntitiesStatus::hooksWaiting).sum(),
+        union(all, EntitiesStatus::hookFailures));
+  }
+
+  private static TypesStatus types(List<TypesStatus> all) {
+    return new TypesStatus(
+        all.stream().flatMap(types -> types.differences().stream()).distinct().toList(),
+        union(all, TypesStatus::incompatible));
+  }
+
+  private static <T, V> Map<String, V> union(List<T> all, Function<T, Map<String, V>> part) {
+    Map<String, V> union = new HashMap<>();
+    all.forEach(each -> union.putAll(part.apply(each)));
+    return union;
+  }
+}

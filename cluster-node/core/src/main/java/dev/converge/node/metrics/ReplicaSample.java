@@ -1,0 +1,32 @@
+package dev.converge.node.metrics;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.EntitiesStatus;
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.TypesStatus;
+import dev.converge.pekko.peer.LinkReport;
+import dev.converge.pekko.peer.PeerStatus;
+import java.util.List;
+import java.util.Map;
+
+/** The part of a {@link NodeState} that belongs to one partition, or the total of several. */
+record ReplicaSample(
+    ReplicaId self,
+    VersionVector held,
+    EntitiesStatus entities,
+    int conflicts,
+    Map<String, PeerStatus> peers,
+    List<LinkReport> reports,
+    TypesStatus types) {
+  static ReplicaSample of(Partition partition) {
+    return new ReplicaSample(
+        partition.database().self(),
+        partition.database().held(),
+        partition.entities().status(),
+        partition.entities().conflicted().size(),
+        partition.link().status(),
+        partition.link().reports(),
+        partition.entities().types());
+  }
+}
