@@ -10,6 +10,7 @@ import {
 } from '../../main/resources/dev/converge/node/http/web/console/causality.js';
 import { findingsOf } from '../../main/resources/dev/converge/node/http/web/console/findings.js';
 import { alignFields, outliers } from '../../main/resources/dev/converge/node/http/web/console/json.js';
+import { partitionsOf } from '../../main/resources/dev/converge/node/http/web/console/partitions.js';
 import { linksOf, rowsBehind } from '../../main/resources/dev/converge/node/http/web/console/topology.js';
 
 /** @type {(replica: string, seq: number, dependencies: Record<string, number>) => Causal} */
@@ -137,4 +138,26 @@ test('a node that cannot commit shows its cause once, and shared warnings appear
       'warn: Check the configuration of a and b: converge.security.jwt.require-scopes is off.',
     ],
   );
+});
+
+test('a partition is summarized by its newest epoch and worst lag, with the nodes on which it is closed', () => {
+  const members = [{ node: 'a', id: 'a.0~1', reachable: true, rowsBehind: 0 }];
+  const active = { partition: 0, open: true, phase: 'active', epoch: 1, rows: 5, members: [], finalityLagMillis: 0 };
+  const nodes = [
+    node('a', { partitions: [{ ...active, epoch: 2, members }] }),
+    node('b', { partitions: [{ ...active, rows: 7, finalityLagMillis: 900, heldBackBy: ['c'] }] }),
+    node('c', { partitions: [{ partition: 0, open: false, reason: 'it is restarting' }] }),
+  ];
+  assert.deepEqual(partitionsOf(nodes), [
+    {
+      partition: 0,
+      troubles: [{ node: 'c', tone: 'bad', state: 'closed', reason: 'it is restarting' }],
+      epoch: 2,
+      members: ['a'],
+      finalityLagMillis: 900,
+      heldBackBy: ['c'],
+      rows: 7,
+    },
+  ]);
+  assert.deepEqual(partitionsOf([node('a', {})]), []);
 });

@@ -49,7 +49,7 @@ final class ReplicasTable {
         members.isEmpty() ? "-" : members);
   }
 
-  private static String shown(Replica replica) {
+  static String shown(Replica replica) {
     List<String> remarks = new ArrayList<>();
     if (!replica.reachable()) {
       remarks.add("unreachable");
@@ -60,7 +60,7 @@ final class ReplicasTable {
     return replica.name() + (remarks.isEmpty() ? "" : " (" + String.join(", ", remarks) + ")");
   }
 
-  private static String lag(long millis) {
+  static String lag(long millis) {
     return millis == 0 ? "-" : String.format(Locale.ROOT, "%.1f s", millis / 1_000.0);
   }
 

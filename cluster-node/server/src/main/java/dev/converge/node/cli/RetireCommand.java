@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
       "Finality stops waiting for retired nodes. List all lost nodes in one command. The"
           + " remaining replicas must all respond and form a majority. A retired node that is"
           + " still running rejoins automatically as a new incarnation, with the writes that"
-          + " only it acknowledged."
+          + " only it acknowledged.",
+      "With several partitions, repeat the command if it succeeds only in some of them."
     },
     mixinStandardHelpOptions = true)
 final class RetireCommand implements Callable<Integer> {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
       "Show cluster membership and replication status.",
       "Shows each node's readiness, its view of the other members, replication and"
           + " finality lag, and differences between the nodes' entity types. Exits with code 1"
-          + " if a node is unreachable or not ready."
+          + " if a node is unreachable or not ready, or has a closed partition."
     },
     mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {
@@ -41,14 +41,19 @@ final class StatusCommand implements Callable<Integer> {
     List<JsonNode> reports = statuses.stream().map(CompletableFuture::join).toList();
     for (List<String> section :
         List.of(
-            ReplicasTable.lines(views), TypesTable.lines(reports), StatusTable.remarks(reports))) {
+            ReplicasTable.lines(views),
+            PartitionsTable.lines(reports),
+            TypesTable.lines(reports),
+            StatusTable.remarks(reports))) {
       if (!section.isEmpty()) {
         out.println();
         section.forEach(out::println);
       }
     }
     out.flush();
-    return views.stream().allMatch(NodeView::isWell) ? 0 : 1;
+    boolean isWell =
+        views.stream().allMatch(NodeView::isWell) && PartitionsTable.areAllOpen(reports);
+    return isWell ? 0 : 1;
   }
 
   /** A node that does not respond is already shown in the first table. */

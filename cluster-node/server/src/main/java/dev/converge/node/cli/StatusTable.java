@@ -12,9 +12,15 @@ import java.util.stream.Collectors;
 
 /** Renders views of nodes, a row each. Pure. */
 final class StatusTable {
-  /** The alarms about resources; the table of replicas explains the other causes. */
+  /** The alarms about resources and partitions; the other tables explain the other causes. */
   private static final Set<String> SHOWN_ALARMS =
-      Set.of("disk-low", "disk-full", "database-unavailable", "memory-exhausted");
+      Set.of(
+          "disk-low",
+          "disk-full",
+          "database-unavailable",
+          "memory-exhausted",
+          "partition-unavailable",
+          "layout-mismatch");
 
   private StatusTable() {}
 

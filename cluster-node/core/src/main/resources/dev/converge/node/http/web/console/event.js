@@ -37,7 +37,11 @@ export function summaryOf({ event: payload }) {
  */
 export const readable = ({ nodes }, reason) =>
   nodes
-    .flatMap(({ status }) => status?.replicas?.members ?? [])
+    .flatMap(({ status }) =>
+      status?.partitions
+        ? status.partitions.flatMap(({ members = [] }) => members.map(({ id, node }) => ({ id, replica: node })))
+        : (status?.replicas?.members ?? []),
+    )
     .reduce((text, { id, replica }) => text.replaceAll(`${id}:`, `${replica}:`), reason);
 
 /** @param {EntityEvent} event */

@@ -18,6 +18,7 @@ const ALARMS = {
   parked: ['has events with a newer schema version', 'changing-types.html#events'],
   'journal-growing': ['The journal is growing', 'troubleshooting.html#the-journal-keeps-growing'],
   hook: ['A final-event hook is failing', 'troubleshooting.html#a-hook-fails'],
+  'layout-mismatch': ['is refused for its partition layout', 'troubleshooting.html#a-node-does-not-start'],
   'link-contradiction': ['has rows that contradict the log', 'troubleshooting.html#a-link-reports-a-fault'],
   'link-damaged': ['sent a corrupt row', 'troubleshooting.html#a-link-reports-a-fault'],
   'link-compacted': ['needs rows that were compacted', 'troubleshooting.html#a-link-reports-a-fault'],
@@ -52,9 +53,11 @@ const fault = (title, detail, manual) => ({ tone: 'bad', title, detail, manual }
 const warning = (title, detail, manual) => ({ tone: 'warn', title, detail, manual });
 
 /** @type {(node: string, alarm: Alarm) => Finding} */
-function ofAlarm(node, { kind, detail, type, id, peer }) {
+function ofAlarm(node, { kind, detail, type, id, peer, partition }) {
   const cause = CAUSES[kind];
   if (cause) return fault(`${node} rejects writes: ${cause[0]}`, detail, cause[1]);
+  if (kind === 'partition-unavailable')
+    return fault(`Partition ${partition} is unavailable on ${node}`, detail, 'monitoring.html#health');
   if (kind === 'disk-low')
     return warning(`The disk of ${node} is almost full`, detail, 'troubleshooting.html#the-disk-is-full');
   const [what, manual] = ALARMS[kind] ?? [kind, 'monitoring.html#logs'];
@@ -64,13 +67,13 @@ function ofAlarm(node, { kind, detail, type, id, peer }) {
 }
 
 /** @type {(name: string, status: Status, now: number) => Generator<Finding>} */
-function* ofNode(name, { ready, notReady, replicas, alarms, peers, certificateExpires }, now) {
+function* ofNode(name, { ready, notReady, replicas, partitions, alarms, peers, certificateExpires }, now) {
   yield* alarms.map((alarm) => ofAlarm(name, alarm));
   const manual = PHASES[replicas?.phase ?? ''] ?? 'monitoring.html#status';
   if (notReady) {
     if (!(notReady in CAUSES)) yield warning(`${name} is not ready`, `It is ${notReady}.`, 'monitoring.html#health');
-  } else if (replicas?.refusesWrites) {
-    // Nodes of an older version name no cause.
+  } else if (replicas?.refusesWrites && !partitions) {
+    // Nodes of an older version name no cause. Partitions have alarms of their own.
     yield fault(`${name} rejects commands`, replicas.refusesWrites, manual);
   } else if (!ready) yield warning(`${name} is not ready`, 'It is starting or stopping.', manual);
   if (replicas?.notes.length) yield warning(`${name} reports a replica set warning`, replicas.notes.join('; '), manual);

@@ -1,10 +1,11 @@
 // For operators: what needs attention, and how far each node and link is.
 
-/** @import { ClusterNode, Finding, Link, Tone } from './types.js' */
+/** @import { ClusterNode, Finding, Link, PartitionSummary, Tone } from './types.js' */
 import { Fragment, h } from 'preact';
 import { useCluster } from './cluster.js';
 import { count, duration, list, number } from './format.js';
 import { conditionOf } from './map.js';
+import { partitionsOf } from './partitions.js';
 import { badge, empty, icon, manualLink, NodeName, pageHead, panel, subjectLink, table } from './ui.js';
 
 /** @type {Record<Link['state'], Tone>} */
@@ -63,8 +64,23 @@ const linkCells = ({ a, b, state, roundTripMillis, waiting }) => [
   list(waiting.map(({ to, rows }) => `${count(rows, 'row')} for ${to}`)) || NONE,
 ];
 
+/** @param {PartitionSummary} summary */
+const partitionCells = ({ partition, troubles, epoch, members, finalityLagMillis, heldBackBy, rows }) => [
+  h('strong', null, String(partition)),
+  troubles.length === 0
+    ? badge('good', 'active')
+    : troubles.map(({ node, tone, state, reason }) =>
+        h('div', { key: node }, badge(tone, state), ` on ${node}`, reason && h('p', { class: 'muted small' }, reason)),
+      ),
+  members.length > 0 ? `${list(members)}, epoch ${epoch}` : NONE,
+  finalityLagMillis ? duration(finalityLagMillis) : NONE,
+  list(heldBackBy) || NONE,
+  number(rows),
+];
+
 export function HealthPage() {
   const { nodes, links } = useCluster();
+  const partitions = partitionsOf(nodes);
   return h(
     Fragment,
     null,
@@ -87,6 +103,16 @@ export function HealthPage() {
         table(
           ['Link', 'State', 'Round trip', 'Backlog'],
           links.map((link) => ({ key: `${link.a} ${link.b}`, cells: linkCells(link) })),
+        ),
+      ),
+    partitions.length > 0 &&
+      panel(
+        'partitions',
+        'Partitions',
+        null,
+        table(
+          ['Partition', 'Status', 'Members', 'Finality lag', 'Waiting for', 'Log rows'],
+          partitions.map((summary) => ({ key: String(summary.partition), cells: partitionCells(summary) })),
         ),
       ),
   );

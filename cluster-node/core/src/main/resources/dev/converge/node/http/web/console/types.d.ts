@@ -74,7 +74,7 @@ export type Device = {
 };
 export type Devices = { devices: Device[]; online: number; next?: string | null };
 
-export type Alarm = { kind: string; detail: string; type?: string; id?: string; peer?: string };
+export type Alarm = { kind: string; detail: string; type?: string; id?: string; peer?: string; partition?: number };
 export type Peer = {
   node: string;
   up: boolean;
@@ -92,6 +92,18 @@ export type Replicas = {
   heldBackBy: string[];
   notes: string[];
 };
+/** One partition on one node. A closed one has only its `reason`. */
+export type Partition = {
+  partition: number;
+  open: boolean;
+  reason?: string;
+  rows?: number;
+  epoch?: number;
+  phase?: string;
+  members?: { node: string; id: string; reachable: boolean; rowsBehind: number }[];
+  finalityLagMillis?: number;
+  heldBackBy?: string[];
+};
 export type Status = {
   replica: string;
   ready: boolean;
@@ -104,6 +116,8 @@ export type Status = {
   cutOff: string[];
   peers: Peer[];
   replicas?: Replicas;
+  /** Present only if there are several. */
+  partitions?: Partition[];
   certificateExpires?: string;
   warnings?: string[];
   alarms: Alarm[];
@@ -119,6 +133,17 @@ export type Link = {
   /** Rows that one end has written and the other lacks. */
   waiting: { from: string; to: string; rows: number }[];
   roundTripMillis: number | null;
+};
+/** One partition on all nodes that respond. */
+export type PartitionSummary = {
+  partition: number;
+  /** The nodes on which it is not active. */
+  troubles: { node: string; tone: Tone; state: string; reason?: string }[];
+  epoch: number;
+  members: string[];
+  finalityLagMillis: number;
+  heldBackBy: string[];
+  rows: number;
 };
 export type Finding = { tone: 'bad' | 'warn'; title: string; detail: string; manual: string; subject?: Subject };
 export type Cluster = {
