@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -16,9 +15,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  * reaches the peer, so that none depends on a particular partition being open. Thread-safe.
  */
 public final class NodeQuestions implements PeerQuestions {
-  /** The link's own timeout has the better message, but it ends when its partition closes. */
-  private static final Duration GRACE = Duration.ofSeconds(1);
-
   private final Partitions partitions;
 
   /**
@@ -64,11 +60,8 @@ public final class NodeQuestions implements PeerQuestions {
     int first = preferred.get();
     int offset = firstThatReaches(peer, open, first);
     Partition via = open.get(Math.floorMod(first + offset, open.size()));
-    CompletableFuture<byte[]> answer =
-        via.link()
-            .ask(via.id().replicaName(peer), topic, question, limit)
-            .toCompletableFuture()
-            .orTimeout(limit.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS);
+    CompletionStage<byte[]> answer =
+        via.link().ask(via.id().replicaName(peer), topic, question, limit);
     answer.whenComplete(
         (body, error) -> {
           if (error != null) {
