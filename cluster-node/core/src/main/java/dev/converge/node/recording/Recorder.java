@@ -9,8 +9,10 @@ import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.entity.GuardedType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Json;
-import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.pekko.Partitions;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.journal.JournalDatabase;
@@ -35,6 +37,9 @@ public final class Recorder {
   static final String FORMAT = "converge-sync-recording";
   static final int VERSION = 1;
 
+  /** The version of a node with several partitions: each entity names the gateway's replica. */
+  static final int PARTITIONED_VERSION = 2;
+
   private static final int PAGE = 500;
   private static final Duration READ_LIMIT = Duration.ofSeconds(10);
 
@@ -42,15 +47,12 @@ public final class Recorder {
   private static final long HEARTBEAT = Duration.ofSeconds(5).toNanos();
 
   private final List<Tap> taps = new CopyOnWriteArrayList<>();
-  private final Entities entities;
-  private final JournalDatabase journal;
+  private final Partitions partitions;
   private final Map<String, HostedType<?, ?, ?>> types = new HashMap<>();
 
   /** Creates the recorder of a node that serves these types. */
-  public Recorder(
-      Entities entities, JournalDatabase journal, Collection<HostedType<?, ?, ?>> types) {
-    this.entities = entities;
-    this.journal = journal;
+  public Recorder(Partitions partitions, Collection<HostedType<?, ?, ?>> types) {
+    this.partitions = partitions;
     types.forEach(type -> this.types.put(type.type().name(), type));
   }
 
@@ -77,12 +79,7 @@ public final class Recorder {
     long end = System.nanoTime() + time.toNanos();
     taps.add(tap);
     try {
-      line(
-          out,
-          Json.object()
-              .put("format", FORMAT)
-              .put("version", VERSION)
-              .put("replica", entities.self().toString()));
+      line(out, header());
       for (long now = System.nanoTime(); tap.isOpen() && end - now > 0; now = System.nanoTime()) {
         out.flush();
         List<byte[]> lines = tap.take(now + Math.min(end - now, HEARTBEAT));
@@ -102,21 +99,36 @@ public final class Recorder {
     line(out, Json.object().put("end", why));
   }
 
+  private ObjectNode header() {
+    ObjectNode header = Json.object().put("format", FORMAT);
+    return partitions.layout().isPartitioned()
+        ? header.put("version", PARTITIONED_VERSION)
+        : header
+            .put("version", VERSION)
+            .put("replica", partitions.get(0).entities().self().toString());
+  }
+
   /** Writes the events of an entity that are in its present state, then that state. */
   private <S> void entity(HostedType<?, ?, S> type, String id, OutputStream out)
       throws IOException, InterruptedException {
     ObjectNode last = Json.object().put("type", type.type().name()).put("id", id);
     try {
+      Partition partition = partitions.of(id);
+      JournalDatabase journal = partition.database();
+      if (!partition.id().isWhole()) {
+        last.put("replica", journal.self().toString());
+      }
       String key = type.type().key(id);
       // Read before the state, so that it covers no event which that lacks.
       List<StoredCheckpoint> checkpoints = journal.checkpoints(key);
       EntityAnswer<S> now =
-          entities
+          partition
+              .entities()
               .get(type.type(), id)
               .get(ReadLevel.local(), READ_LIMIT)
               .toCompletableFuture()
               .get();
-      events(key, now.version(), out);
+      events(journal, key, now.version(), out);
       if (!checkpoints.isEmpty()) {
         last.put("checkpoint", checkpoints.get(checkpoints.size() - 1).bytes());
       }
@@ -125,13 +137,16 @@ public final class Recorder {
     } catch (ExecutionException
         | IllegalArgumentException
         | JournalException
+        | PartitionUnavailableException
         | UserCodeException e) {
       last.put("unreadable", String.valueOf(Failures.cause(e).getMessage()));
     }
     line(out, last);
   }
 
-  private void events(String key, VersionVector version, OutputStream out) throws IOException {
+  private static void events(
+      JournalDatabase journal, String key, VersionVector version, OutputStream out)
+      throws IOException {
     long position = 0;
     VersionVector sent = VersionVector.empty();
     while (!sent.covers(version)) {

@@ -41,6 +41,9 @@ public final class TrafficReplay {
   private final Map<String, ByteArrayOutputStream> large = new HashMap<>();
 
   private final List<LoggedEvent> rows = new ArrayList<>();
+  private boolean hasHeader;
+
+  /** The gateway's replica; null if each entity names that of its partition. */
   private @Nullable ReplicaId gateway;
 
   private TrafficReplay(Collection<HostedType<?, ?, ?>> types) {
@@ -85,22 +88,24 @@ public final class TrafficReplay {
 
   /** Takes a line, and tells whether it is the last. */
   private boolean take(JsonNode line) {
-    if (gateway == null) {
-      if (line.path("version").asInt() != Recorder.VERSION) {
+    if (!hasHeader) {
+      int version = line.path("version").asInt();
+      if (version != Recorder.VERSION && version != Recorder.PARTITIONED_VERSION) {
         throw new BadInputException(
             "the recording has format version "
                 + line.path("version")
-                + ", but this release reads only version "
-                + Recorder.VERSION);
+                + ", but this release reads only up to version "
+                + Recorder.PARTITIONED_VERSION);
       }
-      gateway = ReplicaId.parse(line.required("replica").asText());
+      gateway = version == Recorder.VERSION ? replicaOf(line) : null;
+      hasHeader = true;
     } else if (line.has("up")) {
       message(Exchanged.of(line));
     } else if (line.has("event")) {
       byte[] event = Base64.getDecoder().decode(line.get("event").asText());
       rows.add(new LoggedEvent(EventRecordCodec.decode(event), line.required("lsn").asLong()));
     } else if (line.has("type")) {
-      entity(line, gateway);
+      entity(line);
       rows.clear();
     } else if (line.has("end")) {
       if (!writes.isEmpty()) {
@@ -154,7 +159,11 @@ public final class TrafficReplay {
     }
   }
 
-  private void entity(JsonNode line, ReplicaId self) {
+  private static ReplicaId replicaOf(JsonNode line) {
+    return ReplicaId.parse(line.required("replica").asText());
+  }
+
+  private void entity(JsonNode line) {
     String name = line.get("type").asText();
     String id = line.required("id").asText();
     Collection<RecordedWrite> own =
@@ -175,6 +184,7 @@ public final class TrafficReplay {
                         "unknown entity type "
                             + Json.text(name)
                             + "; pass the node's configuration with --config FILE"));
+    ReplicaId self = gateway == null ? replicaOf(line) : gateway;
     new EntityReplay<>(type, line, rows, self, findings).run(own);
   }
 }

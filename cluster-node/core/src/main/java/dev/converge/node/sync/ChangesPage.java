@@ -230,8 +230,13 @@ final class ChangesPage {
     }
   }
 
-  /** Returns the frame. {@code upTo} is the token that holds after the last page. */
-  Frame.Changes frame(long ask, SessionToken upTo, long finalTo, long now) {
+  /**
+   * Returns the frame.
+   *
+   * @param upTo the token that holds after the last page
+   * @param question see {@link Checkpoint.Page#question}
+   */
+  Frame.Changes frame(long ask, SessionToken upTo, String question, long finalTo, long now) {
     // While nothing happens the text stays the same, so that devices need not store it.
     long time = upTo.equals(from.token()) && from.time() >= open.since() ? from.time() : now;
     String last = next < keys.size() ? keys.get(Math.max(0, next - 1)) : end;
@@ -246,7 +251,7 @@ final class ChangesPage {
       reached =
           new Checkpoint(
               from.token(),
-              new Checkpoint.Page(upTo, last, Checkpoint.question(behind.prefixes())),
+              new Checkpoint.Page(upTo, last, question),
               time,
               open.narrowedBy());
     }

@@ -3,6 +3,7 @@ package dev.converge.node.sync;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.partition.PartitionId;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -34,6 +35,9 @@ record Checkpoint(SessionToken token, @Nullable Page page, long time, int scopes
   private static final long NO_REPLICA = 1L << 62;
 
   private static final String STAMP = "_";
+
+  /** With a partition's suffix, names the entry that has {@link #timeOf} that partition. */
+  private static final String OWN_TIME = "_time";
 
   /** Covers nothing, but is no first load: entities that no filter takes are sent as gone. */
   static final Checkpoint AGAIN =
@@ -75,6 +79,37 @@ record Checkpoint(SessionToken token, @Nullable Page page, long time, int scopes
   VersionVector rows() {
     SessionToken all = page == null ? token : token.merge(page.upTo());
     return without(all, replica -> replica.incarnation() >= NO_REPLICA).positions();
+  }
+
+  /**
+   * Returns the time at which the positions in a partition existed. It is earlier than {@link
+   * #time} if the cursor has advanced while that partition was closed.
+   */
+  long timeOf(PartitionId partition) {
+    long own = token.positions().get(ownTime(partition));
+    return own == 0 ? time : own;
+  }
+
+  /** Returns a copy that keeps {@link #timeOf} a partition, as its logs cannot be compared now. */
+  Checkpoint unverifiedIn(PartitionId partition) {
+    VersionVector positions = token.positions();
+    return partition.own(positions).isEmpty()
+        ? this
+        : with(SessionToken.of(positions.with(ownTime(partition), timeOf(partition))));
+  }
+
+  /** Returns a copy in which a partition has no time of its own. */
+  Checkpoint verifiedIn(PartitionId partition) {
+    ReplicaId entry = ownTime(partition);
+    return token.positions().get(entry) == 0 ? this : with(without(token, entry::equals));
+  }
+
+  private Checkpoint with(SessionToken other) {
+    return new Checkpoint(other, page, time, scopes);
+  }
+
+  private static ReplicaId ownTime(PartitionId partition) {
+    return new ReplicaId(partition.replicaName(OWN_TIME), NO_REPLICA);
   }
 
   private static SessionToken without(SessionToken token, Predicate<ReplicaId> which) {

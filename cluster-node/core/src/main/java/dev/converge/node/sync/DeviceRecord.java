@@ -50,7 +50,12 @@ record DeviceRecord(
 
   /** Returns the entry that binds {@code who}: none for a reader, which only borrows its name. */
   DeviceRecord appliedTo(String device, Principal who) {
-    return device.equals(DeviceRegistry.READER) && who.role() == Role.READ ? UNKNOWN : this;
+    return isReader(device, who) ? UNKNOWN : this;
+  }
+
+  /** Returns whether no entry binds {@code who}. */
+  static boolean isReader(String device, Principal who) {
+    return device.equals(DeviceRegistry.READER) && who.role() == Role.READ;
   }
 
   /** Narrows a session's principal to what the device may write. */

@@ -2,23 +2,14 @@ package dev.converge.node.sync;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.converge.node.history.Author;
 import dev.converge.node.security.access.Credentials;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Token;
 import dev.converge.node.security.access.TokenLines;
-import dev.converge.pekko.Entities;
-import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
-import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.peer.Keys;
-import dev.converge.pekko.wire.LogEntry;
-import dev.converge.pekko.wire.LogRow;
+import dev.converge.pekko.journal.IdOrder;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -26,15 +17,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.stream.Stream;
 
 /**
- * The enrolled and revoked devices of the cluster, and their tokens. Thread-safe; nothing blocks.
+ * The enrolled and revoked devices of the cluster, and their tokens. An entry is in the partition of
+ * the device's name; while that is closed, requests fail as unavailable. Thread-safe; nothing
+ * blocks.
  */
 public final class DeviceRegistry implements Credentials {
   /** The type that every node hosts for the registry. */
@@ -43,79 +33,36 @@ public final class DeviceRegistry implements Credentials {
   /** The device name of all readers of live states, which only older versions enrol. */
   public static final String READER = "sse-reader";
 
-  private static final Logger LOG = LoggerFactory.getLogger(DeviceRegistry.class);
 
   /** A token names its device, so that no index by hash is needed. */
   private static final Pattern TOKEN = Pattern.compile("cvg_[\\w-]{43}\\.([A-Za-z0-9-]{1,40})");
 
-  private static final String PREFIX = Keys.key(TYPE.name(), "");
+  private final LocalNode node;
 
-  private final Entities entities;
-  private final ReplicaLog log;
-  private final Executor blocking;
-
-  private final Cache<String, CompletableFuture<DeviceRecord>> records =
-      Caffeine.newBuilder().executor(Runnable::run).maximumSize(100_000).build();
-
-  DeviceRegistry(Entities entities, ReplicaLog log, Executor blocking) {
-    this.entities = entities;
-    this.log = log;
-    this.blocking = blocking;
-  }
-
-  /** Follows commits from now on, and tells {@code changed} of each device whose entry changes. */
-  void follow(Consumer<String> changed) {
-    log.addRowListener(
-        rows -> {
-          for (LogRow row : rows) {
-            if (row.entry() instanceof LogEntry.Event event && event.key().startsWith(PREFIX)) {
-              records.invalidate(Keys.idOf(event.key()));
-              changed.accept(Keys.idOf(event.key()));
-            }
-          }
-        });
-  }
-
-  /** Drops the cache, after rows have come of which no listener was told. */
-  void reload() {
-    records.invalidateAll();
+  DeviceRegistry(LocalNode node) {
+    this.node = node;
   }
 
   CompletableFuture<DeviceRecord> find(String device) {
-    return records
-        .asMap()
-        .compute(
-            device,
-            (name, known) ->
-                known == null || known.isCompletedExceptionally() ? load(name) : known);
+    return node.in(node.layout().partitionOf(device), local -> local.records().find(device));
   }
 
-  /** Asks the journal first, so that an unknown name starts no entity. */
-  private CompletableFuture<DeviceRecord> load(String device) {
-    return names(device, "", 1)
-        .thenCompose(
-            found ->
-                found.contains(device)
-                    ? entities
-                        .get(DeviceEntity.TYPE, device)
-                        .get(ReadLevel.session(SessionToken.of(log.held())), null)
-                        .thenApply(EntityAnswer::state)
-                    : completedFuture(DeviceRecord.UNKNOWN))
-        .thenApply(
-            entry -> {
-              if (device.equals(READER) && entry.isEnrolled() && !entry.revoked()) {
-                LOG.warn(
-                    "The device name '{}' is reserved for readers of live states, so this"
-                        + " device's token cannot be renewed; enroll the device under another"
-                        + " name and revoke this one",
-                    device);
-              }
-              return entry;
-            });
-  }
-
+  /** Returns the first names of all partitions, sorted. */
   CompletableFuture<List<String>> names(String prefix, String after, int limit) {
-    return CompletableFuture.supplyAsync(() -> entities.ids(TYPE, prefix, after, limit), blocking);
+    CompletableFuture<List<String>> all = completedFuture(List.of());
+    for (int number : node.layout().partitionsOf(prefix)) {
+      CompletableFuture<List<String>> own =
+          node.in(number, local -> local.records().names(prefix, after, limit));
+      all =
+          all.thenCombine(
+              own,
+              (some, others) ->
+                  Stream.concat(some.stream(), others.stream())
+                      .sorted(IdOrder.BY_CODE_POINT)
+                      .limit(limit)
+                      .toList());
+    }
+    return all;
   }
 
   /**
@@ -158,9 +105,10 @@ public final class DeviceRegistry implements Credentials {
   }
 
   private CompletionStage<?> run(String device, DeviceEntity.Change change, Principal by) {
-    return entities
-        .get(DeviceEntity.TYPE, device)
-        .run(change, RunOptions.DEFAULT.by(Author.of(by)));
+    RunOptions options = RunOptions.DEFAULT.by(Author.of(by));
+    return node.in(
+        node.layout().partitionOf(device),
+        local -> local.entity(DeviceEntity.TYPE, device).run(change, options));
   }
 
   /** Tells the token of a device from others by its form. */

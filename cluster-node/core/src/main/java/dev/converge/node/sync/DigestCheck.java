@@ -38,30 +38,31 @@ final class DigestCheck {
 
   private final NodeSide node;
   private final DeviceTypes types;
-  private final RecentChanges recent;
   private final EncodedStates states;
   private long budget = BURST;
   private long refilledAt;
 
-  DigestCheck(NodeSide node, DeviceTypes types, RecentChanges recent, EncodedStates states) {
+  DigestCheck(NodeSide node, DeviceTypes types, EncodedStates states) {
     this.node = node;
     this.types = types;
-    this.recent = recent;
     this.states = states;
   }
 
   /** Returns true only if the device's states at a checkpoint certainly differ from those here. */
   CompletionStage<Boolean> differs(OpenSession open, Checkpoint from, Digest theirs) {
-    if (from.page() != null
-        || !recent.upTo().covers(from.token().positions())
-        || !open.history().pending().isEmpty()) {
+    if (from.page() != null || !open.history().pending().isEmpty()) {
       return completedFuture(false);
     }
-    Comparison comparison = new Comparison(open, from, theirs);
+    WantedPartitions wanted =
+        new WantedPartitions(node, open.with(GatewaySession::want), Wanted.NOTHING);
+    if (!wanted.isComplete() || !wanted.upTo().covers(from.token().positions())) {
+      return completedFuture(false);
+    }
+    Comparison comparison = new Comparison(open, wanted, from, theirs);
     return CompletableFuture.allOf()
         .thenCompose(now -> comparison.list())
         .thenCompose(keys -> comparison.sum(keys, new Digest(theirs.part(), theirs.parts(), 0)))
-        .thenApply(ours -> !ours.equals(theirs))
+        .thenApply(ours -> !ours.equals(theirs) && wanted.isCurrent())
         .completeOnTimeout(false, LIMIT_SECONDS, TimeUnit.SECONDS)
         .exceptionally(inconclusive -> false);
   }
@@ -83,32 +84,37 @@ final class DigestCheck {
   /** One comparison; its stages fail if it is inconclusive. */
   private final class Comparison {
     private final OpenSession open;
+    private final WantedPartitions wanted;
     private final Checkpoint from;
     private final Digest part;
     private final Set<String> keys = new TreeSet<>();
 
-    Comparison(OpenSession open, Checkpoint from, Digest part) {
+    Comparison(OpenSession open, WantedPartitions wanted, Checkpoint from, Digest part) {
       this.open = open;
+      this.wanted = wanted;
       this.from = from;
       this.part = part;
     }
 
     CompletionStage<List<String>> list() {
-      Wanted want = open.with(GatewaySession::want);
-      want.keys().forEach(this::offer);
+      wanted.want().keys().forEach(this::offer);
       CompletionStage<Void> all = CompletableFuture.allOf();
-      for (String prefix : want.prefixes()) {
-        HostedType<?, ?, ?> type = types.find(Keys.typeOf(prefix));
-        if (type != null) {
-          all = all.thenCompose(before -> list(type, Keys.idOf(prefix), ""));
+      for (WantedPartitions.Part each : wanted.parts()) {
+        for (String prefix : each.want().prefixes()) {
+          HostedType<?, ?, ?> type = types.find(Keys.typeOf(prefix));
+          if (type != null) {
+            all = all.thenCompose(before -> list(each.partition(), type, Keys.idOf(prefix), ""));
+          }
         }
       }
       return all.thenApply(done -> List.copyOf(keys));
     }
 
-    private CompletionStage<Void> list(HostedType<?, ?, ?> type, String prefix, String after) {
+    private CompletionStage<Void> list(
+        PartitionSide partition, HostedType<?, ?, ?> type, String prefix, String after) {
       spend(READ_COST);
-      return node.ids(type.type(), prefix, after, PAGE)
+      return partition
+          .ids(type.type(), prefix, after, PAGE)
           .thenCompose(
               ids -> {
                 spend(ids.size());
@@ -116,7 +122,7 @@ final class DigestCheck {
                 require(keys.size() <= MOST_STATES);
                 return ids.size() < PAGE
                     ? CompletableFuture.allOf()
-                    : list(type, prefix, ids.get(PAGE - 1));
+                    : list(partition, type, prefix, ids.get(PAGE - 1));
               });
     }
 
@@ -156,7 +162,10 @@ final class DigestCheck {
     private Digest with(Digest digest, String key, Encoded encoded) {
       EntityState state = encoded.state();
       if (state.erased() != null) {
-        require(recent.isUnchanged(key, from.token().positions()));
+        require(
+            node.findFor(state.id())
+                .filter(partition -> partition.recent().isUnchanged(key, from.token().positions()))
+                .isPresent());
         return digest;
       }
       require(encoded.isComplete() && from.token().covers(encoded.seen()));

@@ -32,6 +32,9 @@ final class Downstream {
   /** Below the 60 s after which proxies give up by default. */
   private static final Duration LONGEST_DELAY = Duration.ofSeconds(50);
 
+  /** A device that has waited so many milliseconds for a partition should try another gateway. */
+  static final long LONGEST_OUTAGE = 30_000;
+
   /** A list from the database costs about as much as so many bytes of state. */
   private static final int LIST_COST = 1 << 10;
 
@@ -39,7 +42,6 @@ final class Downstream {
   private final CallerTurns readTurns;
   private final NodeSide node;
   private final DeviceTypes types;
-  private final RecentChanges recent;
   private final EncodedStates states;
   private final DigestCheck digests;
   private final SyncMetrics metrics;
@@ -49,7 +51,6 @@ final class Downstream {
   Downstream(
       NodeSide node,
       DeviceTypes types,
-      RecentChanges recent,
       EncodedStates states,
       SyncMetrics metrics,
       Pace pace,
@@ -58,9 +59,8 @@ final class Downstream {
     this.readTurns = new CallerTurns(node.executor());
     this.node = node;
     this.types = types;
-    this.recent = recent;
     this.states = states;
-    this.digests = new DigestCheck(node, types, recent, states);
+    this.digests = new DigestCheck(node, types, states);
     this.metrics = metrics;
     this.pace = pace;
     this.isBusy = isBusy;
@@ -72,12 +72,21 @@ final class Downstream {
    * reason, and the device cannot be told so.
    */
   CompletionStage<Frame.Changes> changes(OpenSession open, Frame.Got got, Checkpoint from) {
-    long behind = Checkpoint.rowsBetween(from.token().positions(), recent.upTo());
+    // Ids outside the scopes stay, to be answered with their problem.
+    Wanted named =
+        new Wanted(
+            Wanted.of(got.behind()).keys(),
+            Wanted.of(Scoped.of(open.who().scopes(), got.behind()).granted()).prefixes());
+    WantedPartitions wanted = new WantedPartitions(node, open.with(GatewaySession::want), named);
+    if (!wanted.isComplete() && open.hasWaitedForPartition(LONGEST_OUTAGE, node.now())) {
+      return CompletableFuture.failedFuture(wanted.unavailable());
+    }
+    long behind = Checkpoint.rowsBetween(from.token().positions(), wanted.upTo());
     metrics.behind(behind);
     open.activity().behind(behind);
     long delay = Math.min(got.delay(), LONGEST_DELAY.toMillis());
     long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delay);
-    return poll(open, open.with(GatewaySession::want), got, from, until);
+    return poll(open, wanted, got, from, until);
   }
 
   /** Works like {@link DigestCheck#differs}; a busy gateway does not compare. */
@@ -86,12 +95,17 @@ final class Downstream {
   }
 
   private CompletionStage<Frame.Changes> poll(
-      OpenSession open, Wanted want, Frame.Got got, Checkpoint from, long until) {
+      OpenSession open, WantedPartitions wanted, Frame.Got got, Checkpoint from, long until) {
+    Wanted want = wanted.want();
     long began = System.nanoTime();
-    return pageInTurn(open, want, got, from)
+    return pageInTurn(open, wanted, got, from)
         .thenCompose(
             page -> {
               Frame.Changes changes = page.changes();
+              if (page.lacksPartition()) {
+                // The device asks again at once.
+                return afterDeferral(began).thenApply(later -> changes);
+              }
               if (page.isDeferred()) {
                 return afterDeferral(began)
                     .thenCompose(
@@ -99,7 +113,7 @@ final class Downstream {
                             until - System.nanoTime() > 0
                                     && !open.hasNews()
                                     && !open.hasReplaced(want)
-                                ? poll(open, want, got, from, until)
+                                ? poll(open, wanted, got, from, until)
                                 : completedFuture(changes));
               }
               if (!changes.more()) {
@@ -110,7 +124,7 @@ final class Downstream {
                 return completedFuture(changes);
               }
               CompletableFuture<Void> wake =
-                  recent.next(Checkpoint.parse(changes.from()).token().positions(), want);
+                  wanted.nextChange(Checkpoint.parse(changes.from()).token().positions());
               open.wakeOnNews(wake);
               if (open.hasReplaced(want)) {
                 wake.complete(null);
@@ -118,13 +132,12 @@ final class Downstream {
               return wake.completeOnTimeout(null, left, TimeUnit.NANOSECONDS)
                   .thenCompose(
                       woken -> {
-                        recent.forget(wake, want);
                         boolean isDisplaced = !open.forget(wake);
                         // Behind the last page of a list, the device has to ask with its new
                         // checkpoint.
                         return from.page() != null || isDisplaced || open.hasReplaced(want)
                             ? completedFuture(changes)
-                            : poll(open, want, got, from, until);
+                            : poll(open, wanted, got, from, until);
                       });
             });
   }
@@ -137,89 +150,115 @@ final class Downstream {
         : new CompletableFuture<Boolean>().completeOnTimeout(true, left, TimeUnit.NANOSECONDS);
   }
 
-  private record Page(Frame.Changes changes, boolean isDeferred, long cost) {}
+  /**
+   * An answer.
+   *
+   * @param lacksPartition whether nothing more can be sent until a partition opens
+   */
+  private record Page(
+      Frame.Changes changes, boolean isDeferred, boolean lacksPartition, long cost) {}
 
   /** Makes a page in the caller's turn; defers it if the caller's other pages take too long. */
   private CompletionStage<Page> pageInTurn(
-      OpenSession open, Wanted want, Frame.Got got, Checkpoint from) {
-    long lists =
-        (long) LIST_COST * (want.prefixes().size() + want.keys().size() / 8 + got.behind().size());
+      OpenSession open, WantedPartitions wanted, Frame.Got got, Checkpoint from) {
+    long lists = 0;
+    for (WantedPartitions.Part part : wanted.parts()) {
+      lists += part.want().prefixes().size() + part.want().keys().size() / 8 + got.behind().size();
+    }
     return turns
         .run(
             open.who().name(),
-            lists,
+            LIST_COST * lists,
             pace.deferral(),
-            () -> page(open, want, got, from),
+            () -> page(open, wanted, got, from),
             Page::cost)
         .exceptionallyCompose(
             error ->
                 Failures.cause(error) instanceof CallerTurns.NoTurnException
-                    ? completedFuture(deferred(got, from))
+                    ? completedFuture(new Page(unchanged(got, from, wanted.finalTo()), true, false, 0))
                     : CompletableFuture.failedFuture(error));
   }
 
-  private Page deferred(Frame.Got got, Checkpoint from) {
-    return new Page(
-        new Frame.Changes(got.ask(), List.of(), from.text(), node.finalTo(), true), true, 0);
+  private static Frame.Changes unchanged(Frame.Got got, Checkpoint from, long finalTo) {
+    return new Frame.Changes(got.ask(), List.of(), from.text(), finalTo, true);
   }
 
+  /** Discards a page during which a partition closed: it would pass over the failed reads. */
   private CompletionStage<Page> page(
-      OpenSession open, Wanted want, Frame.Got got, Checkpoint from) {
-    // Ids outside the scopes stay, to be answered with their problem.
-    Wanted behind =
-        new Wanted(
-            Wanted.of(got.behind()).keys(),
-            Wanted.of(Scoped.of(open.who().scopes(), got.behind()).granted()).prefixes());
-    Checkpoint.Page page = from.page();
-    // With another question the list begins again: what is lacking now may have been passed over.
-    String after =
-        page != null && page.question().equals(Checkpoint.question(behind.prefixes()))
-            ? page.last()
-            : "";
-    // The list may have begun at a node that has entities which this one cannot list yet.
-    SessionToken upTo =
-        SessionToken.of(page == null ? recent.upTo() : recent.upTo().meet(page.upTo().positions()));
-    CompletionStage<Listing> changed = changed(from.token().positions(), want, after);
-    // A first load lists all that is wanted anyway.
-    Set<String> lacking = new TreeSet<>(behind.prefixes());
-    if (from.token().equals(SessionToken.EMPTY)) {
-      lacking.removeAll(want.prefixes());
+      OpenSession open, WantedPartitions wanted, Frame.Got got, Checkpoint from) {
+    if (!wanted.isCurrent()) {
+      return completedFuture(new Page(unchanged(got, from, 0), false, true, 0));
     }
-    long finalTo = node.finalTo();
+    CompletionStage<Page> made = fill(open, wanted, got, from);
+    return made.handle((page, error) -> wanted.isCurrent())
+        .thenCompose(isCurrent -> isCurrent ? made : page(open, wanted, got, from));
+  }
+
+  private CompletionStage<Page> fill(
+      OpenSession open, WantedPartitions wanted, Frame.Got got, Checkpoint from) {
+    Checkpoint.Page page = from.page();
+    String question = wanted.question();
+    // With another question the list begins again: what is lacking now may have been passed over.
+    String after = page != null && page.question().equals(question) ? page.last() : "";
+    SessionToken upTo = wanted.upTo(from);
+    CompletionStage<Listing> listed = completedFuture(Listing.EMPTY);
+    for (WantedPartitions.Part part : wanted.parts()) {
+      listed = listed.thenCompose(others -> list(part, from, after).thenApply(others::and));
+    }
+    long finalTo = wanted.finalTo();
+    wanted.requestFinality();
     int room = got.room() == 0 ? pace.size() : Math.min(got.room(), pace.size());
-    return changed
-        .thenCombine(all(lacking, after), Listing::and)
+    return listed
         .thenCompose(
             listing ->
-                new ChangesPage(states, open, from, behind, listing, room, pace.patience(), isBusy)
+                new ChangesPage(
+                        states, open, from, wanted.behind(), listing, room, pace.patience(), isBusy)
                     .fill())
         .thenApply(
-            filled ->
-                new Page(
-                    filled.frame(got.ask(), upTo, finalTo, node.now()),
-                    filled.isDeferred(),
-                    filled.cost()));
+            filled -> {
+              Frame.Changes changes = filled.frame(got.ask(), upTo, question, finalTo, node.now());
+              if (changes.more() || wanted.isComplete()) {
+                return new Page(changes, filled.isDeferred(), false, filled.cost());
+              }
+              return new Page(
+                  new Frame.Changes(got.ask(), changes.items(), changes.from(), finalTo, true),
+                  false,
+                  true,
+                  filled.cost());
+            });
   }
 
-  private CompletionStage<Listing> changed(VersionVector place, Wanted want, String after) {
-    Optional<Listing> inMemory = recent.since(place, want, after, pace.entities());
+  private CompletionStage<Listing> list(WantedPartitions.Part part, Checkpoint from, String after) {
+    // A first load lists all that is wanted anyway.
+    Set<String> lacking = new TreeSet<>(part.lacking());
+    if (from.token().equals(SessionToken.EMPTY)) {
+      lacking.removeAll(part.want().prefixes());
+    }
+    return changed(part.partition(), from.token().positions(), part.want(), after)
+        .thenCombine(all(part.partition(), lacking, after), Listing::and);
+  }
+
+  private CompletionStage<Listing> changed(
+      PartitionSide partition, VersionVector place, Wanted want, String after) {
+    Optional<Listing> inMemory = partition.recent().since(place, want, after, pace.entities());
     if (inMemory.isPresent()) {
       metrics.lookup("memory");
       return completedFuture(inMemory.get());
     }
-    return node.changed(place, want, after, pace.entities())
+    return partition
+        .changed(place, want, after, pace.entities())
         .thenCompose(
             indexed -> {
               metrics.lookup(indexed.isPresent() ? "index" : "scan");
               return indexed.isPresent()
                   ? completedFuture(indexed.get())
-                  : all(want.prefixes(), after)
+                  : all(partition, want.prefixes(), after)
                       .thenApply(Listing.first(want.keys(), after, pace.entities())::and);
             });
   }
 
   /** Lists the next entities of the journal, changed or not. */
-  private CompletionStage<Listing> all(Set<String> prefixes, String after) {
+  private CompletionStage<Listing> all(PartitionSide partition, Set<String> prefixes, String after) {
     CompletionStage<Listing> all = completedFuture(Listing.EMPTY);
     for (String prefix : prefixes) {
       HostedType<?, ?, ?> type = types.find(Keys.typeOf(prefix));
@@ -230,7 +269,8 @@ final class Downstream {
         all =
             all.thenCompose(
                 others ->
-                    node.ids(type.type(), Keys.idOf(prefix), afterId, pace.entities())
+                    partition
+                        .ids(type.type(), Keys.idOf(prefix), afterId, pace.entities())
                         .thenApply(ids -> ids.stream().map(type.type()::key).toList())
                         .thenApply(
                             keys ->

@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -105,8 +106,6 @@ final class EncodedStates {
 
   private final NodeSide node;
   private final DeviceTypes types;
-  private final RecentChanges recent;
-
   private final Throttle throttle;
   private final Cache<Name, Read> reads;
   private final Cache<Version, Encoded> versions;
@@ -114,12 +113,10 @@ final class EncodedStates {
   EncodedStates(
       NodeSide node,
       DeviceTypes types,
-      RecentChanges recent,
       Throttle throttle,
       GatewayMemory memory) {
     this.node = node;
     this.types = types;
-    this.recent = recent;
     this.throttle = throttle;
     // Expires soon, since a repair changes a state without a commit.
     this.reads =
@@ -154,6 +151,12 @@ final class EncodedStates {
     if (type == null) {
       return completedFuture(Encoded.failed(key, unknownType(Keys.typeOf(key))));
     }
+    int number = node.layout().partitionOf(Keys.idOf(key));
+    PartitionSide partition = node.find(number).orElse(null);
+    if (partition == null) {
+      return CompletableFuture.failedFuture(node.unavailable(number));
+    }
+    RecentChanges recent = partition.recent();
     Name name = new Name(key, code);
     Read cached = reads.getIfPresent(name);
     if (cached != null
@@ -162,9 +165,10 @@ final class EncodedStates {
       return cached.result();
     }
     VersionVector at = recent.upTo();
+    ReadLevel level = ReadLevel.session(SessionToken.of(at));
     CompletableFuture<Encoded> result =
         throttle
-            .run(1, () -> read(type, Keys.idOf(key), ReadLevel.session(SessionToken.of(at)), code))
+            .run(1, () -> read(partition, type, Keys.idOf(key), level, code))
             .thenApply(state -> state.orElseThrow(ReadDeferredException::new))
             .exceptionallyCompose(
                 error ->
@@ -202,10 +206,33 @@ final class EncodedStates {
     return Frame.Problem.of(Frame.Problem.UNKNOWN_TYPE, "unknown entity type '" + type + "'");
   }
 
+  /** Forgets the states of a partition that reopens, as it may give out positions again. */
+  void forget(int partition) {
+    Predicate<String> isThere = key -> node.layout().partitionOf(Keys.idOf(key)) == partition;
+    reads.asMap().keySet().removeIf(name -> isThere.test(name.key()));
+    versions.asMap().keySet().removeIf(version -> isThere.test(version.key()));
+  }
+
   /** Reads an entity at a level, past the cache. */
-  <C, E, S> CompletionStage<Encoded> read(
-      HostedType<C, E, S> type, String id, ReadLevel level, boolean code) {
-    return node.entity(type.type(), id)
+  CompletionStage<Encoded> read(
+      HostedType<?, ?, ?> type, String id, ReadLevel level, boolean code) {
+    int number = node.layout().partitionOf(id);
+    PartitionSide partition = node.find(number).orElse(null);
+    if (partition == null) {
+      return CompletableFuture.failedFuture(node.unavailable(number));
+    }
+    // A state's token must name no other partition, or no later state would cover it.
+    ReadLevel own =
+        level instanceof ReadLevel.Session session
+            ? ReadLevel.session(Logs.own(partition.id(), session.token()))
+            : level;
+    return read(partition, type, id, own, code);
+  }
+
+  private static <C, E, S> CompletionStage<Encoded> read(
+      PartitionSide partition, HostedType<C, E, S> type, String id, ReadLevel level, boolean code) {
+    return partition
+        .entity(type.type(), id)
         .get(level, LIMIT)
         .thenApply(answer -> encode(type, id, answer, code))
         .exceptionallyCompose(
@@ -213,7 +240,7 @@ final class EncodedStates {
               if (!(Failures.cause(error) instanceof EntityErasedException erased)) {
                 return CompletableFuture.failedFuture(error);
               }
-              SessionToken seen = SessionToken.of(recent.upTo());
+              SessionToken seen = SessionToken.of(partition.recent().upTo());
               String why = String.valueOf(erased.getMessage());
               return completedFuture(
                   new Encoded(

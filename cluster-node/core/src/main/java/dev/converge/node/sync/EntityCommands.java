@@ -35,7 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,12 +67,11 @@ final class EntityCommands {
 
   /** Reads a write's command; throws as its type does if it is none. */
   <C, E, S> Command parse(HostedType<C, E, S> type, WriteItem item) {
-    EntityRef<C, E, S> ref = node.entity(type.type(), item.id());
-    Function<RunOptions, CompletionStage<EntityAnswer<S>>> write;
+    BiFunction<EntityRef<C, E, S>, RunOptions, CompletionStage<EntityAnswer<S>>> write;
     if (Decision.is(item.command())) {
       Dot conflict = conflicts.event(Decision.conflict(item.command()));
       write =
-          options ->
+          (ref, options) ->
               ref.conflicts()
                   .thenCompose(
                       open ->
@@ -80,20 +79,34 @@ final class EntityCommands {
                               conflict, choice(type, item.command(), open, conflict), options));
     } else {
       C command = DeviceCommands.parse(type, item);
-      write = options -> ref.run(command, options);
+      write = (ref, options) -> ref.run(command, options);
     }
     return options -> {
-      long finalTo = node.finalTo();
+      PartitionSide partition = node.findFor(item.id()).orElse(null);
+      if (partition == null) {
+        return completedFuture(Optional.of(unavailable(item)));
+      }
+      EntityRef<C, E, S> entity = partition.entity(type.type(), item.id());
+      long finalTo = partition.finalTo();
       return write
-          .apply(options)
-          .thenCompose(answer -> stands(type.type(), ref, item, answer))
+          .apply(entity, options)
+          .thenCompose(answer -> stands(type.type(), entity, item, answer))
           .thenApply(Optional::of)
           .exceptionally(
               error ->
                   Failures.cause(error) instanceof EarlierRequestMissingException
                       ? Optional.empty()
-                      : Optional.of(failed(item, Failures.cause(error), finalTo)));
+                      : Optional.of(failed(partition, item, Failures.cause(error), finalTo)));
     };
+  }
+
+  /** Returns the verdict on a write whose partition is closed. An earlier attempt may be stored. */
+  private Verdict unavailable(WriteItem item) {
+    String why =
+        "partition "
+            + node.layout().partitionOf(item.id())
+            + " is unavailable on this node; the write is retried";
+    return new Verdict(item.name(), Verdict.Is.WAIT, null, Verdict.UNDECIDED, why, null, SOON);
   }
 
   /**
@@ -110,7 +123,13 @@ final class EntityCommands {
       boolean mayRead,
       String rule,
       String why) {
-    long finalTo = node.finalTo();
+    PartitionSide partition = node.findFor(item.id()).orElse(null);
+    if (partition == null) {
+      return completedFuture(
+          Optional.of(
+              item.tried() == 0 ? Verdict.refused(item.name(), rule, why) : unavailable(item)));
+    }
+    long finalTo = partition.finalTo();
     if (type == null || item.tried() == 0) {
       return completedFuture(Optional.of(Refusals.at(node, item, rule, why, finalTo)));
     }
@@ -118,7 +137,7 @@ final class EntityCommands {
         .thenCompose(
             now -> {
               // An entity looks for the name before it refuses a decision on no conflict.
-              EntityRef<C, E, S> ref = node.entity(type.type(), item.id());
+              EntityRef<C, E, S> ref = partition.entity(type.type(), item.id());
               Choice<C> none = new Choice.Side<>(NO_EVENT);
               if (mayRead) {
                 return ref.decide(NO_EVENT, none, options)
@@ -129,7 +148,7 @@ final class EntityCommands {
               return ref.decide(NO_EVENT, none, withoutHash)
                   .thenCompose(
                       answer ->
-                          isOwn(answer, options.author())
+                          isOwn(partition, answer, options.author())
                               .thenApply(
                                   isOwn ->
                                       isOwn
@@ -139,8 +158,10 @@ final class EntityCommands {
         .exceptionally(
             error -> {
               Throwable cause = Failures.cause(error);
-              return isEntityFailure(cause) || cause instanceof RequestReusedException
-                  ? failed(item, cause, finalTo)
+              return isEntityFailure(cause)
+                      || cause instanceof RequestReusedException
+                      || !node.isOpen(partition)
+                  ? failed(partition, item, cause, finalTo)
                   : Refusals.at(node, item, rule, why, finalTo);
             })
         .thenApply(Optional::of);
@@ -150,11 +171,13 @@ final class EntityCommands {
    * Returns whether a stored write is the caller's. Anybody may use the name of an unenrolled
    * device; an enrolled one has no author, and nobody else has its name.
    */
-  private CompletionStage<Boolean> isOwn(EntityAnswer<?> answer, @Nullable String author) {
+  private static CompletionStage<Boolean> isOwn(
+      PartitionSide partition, EntityAnswer<?> answer, @Nullable String author) {
     if (answer.written().isEmpty() || author == null) {
       return completedFuture(!answer.written().isEmpty());
     }
-    return node.isWrittenBy(answer.place().positions(), author)
+    return partition
+        .isWrittenBy(answer.place().positions(), author)
         .exceptionally(
             error -> {
               // The write may be stored, so it must not be refused.
@@ -230,7 +253,10 @@ final class EntityCommands {
     return new Verdict(item.name(), Verdict.Is.APPLIED, place, rule, lost, null, 0);
   }
 
-  private Verdict failed(WriteItem item, Throwable cause, long finalTo) {
+  private Verdict failed(PartitionSide partition, WriteItem item, Throwable cause, long finalTo) {
+    if (!node.isOpen(partition)) {
+      return unavailable(item); // a stopped component can throw anything
+    }
     String why = String.valueOf(cause.getMessage());
     if (cause instanceof StaleContextException) {
       return Refusals.at(node, item, Verdict.STALE_CONTEXT, why, finalTo);

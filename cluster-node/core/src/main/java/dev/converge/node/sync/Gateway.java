@@ -56,6 +56,7 @@ public final class Gateway implements AutoCloseable {
   private final Limits limits;
   private final Handshakes handshakes;
   private final SessionFrames frames;
+  private final EncodedStates states;
   private final Rooms rooms;
   private final Sessions sessions;
   private final ByteLimit queuedBytes;
@@ -67,7 +68,6 @@ public final class Gateway implements AutoCloseable {
   Gateway(
       String name,
       NodeSide node,
-      RecentChanges recent,
       Collection<HostedType<?, ?, ?>> hosted,
       Limits limits,
       Conflicts conflicts,
@@ -104,14 +104,14 @@ public final class Gateway implements AutoCloseable {
             pace.earlier(),
             new PartStore(limits.item(), Math.max(memory.parts(), limits.item()), node::now));
     Quotas quotas = new Quotas(config.writesPerMinute(), config.bytesPerDay());
+    this.states = new EncodedStates(node, types, reads, memory);
     this.frames =
         new SessionFrames(
             new Upstream(node, admission, quotas, writes, queuedBytes, metrics),
             new Downstream(
                 node,
                 types,
-                recent,
-                new EncodedStates(node, types, recent, reads, memory),
+                states,
                 metrics,
                 pace,
                 () -> reads.isBusy() || writes.isBusy()),
@@ -319,6 +319,17 @@ public final class Gateway implements AutoCloseable {
   /** Ends the sessions of those among {@code devices} that were revoked or enrolled anew. */
   void review(Predicate<String> devices) {
     sessions.all().stream().filter(open -> devices.test(open.device())).forEach(handshakes::review);
+  }
+
+  /**
+   * Ends the sessions that use a partition, just before it opens. Like a restarted node, it may
+   * have lost history; a new hello checks that, and the device confirms its unsafe writes again.
+   */
+  void opening(int partition) {
+    states.forget(partition);
+    sessions.all().stream()
+        .filter(open -> open.uses(node.layout(), partition))
+        .forEach(open -> sessions.end(open, Sessions.UNKNOWN));
   }
 
   /** Ends the sessions, room memberships and forwarded requests that have timed out. */

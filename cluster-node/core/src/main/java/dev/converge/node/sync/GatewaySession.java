@@ -1,5 +1,6 @@
 package dev.converge.node.sync;
 
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
@@ -198,6 +199,11 @@ final class GatewaySession {
   /** Returns the writes not yet known to be safe. */
   SortedMap<WriteName, SessionToken> unsafe() {
     return new TreeMap<>(unsafe);
+  }
+
+  /** Returns the places of those writes. */
+  VersionVector unsafeRows() {
+    return unsafe.values().stream().reduce(SessionToken.EMPTY, SessionToken::merge).positions();
   }
 
   /** Records that a majority has these rows. */

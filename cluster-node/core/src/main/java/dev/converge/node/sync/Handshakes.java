@@ -8,14 +8,19 @@ import dev.converge.edge.protocol.Limits;
 import dev.converge.node.config.LowestClients;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
+import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.pekko.threads.Failures;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** Answers {@code hello}: decides who gets a session, and for which entities. Thread-safe. */
 final class Handshakes {
+  private static final long SOON = 1_000;
+
   private static final Set<String> CAN =
       Set.of(
           Capabilities.CRC,
@@ -62,8 +67,7 @@ final class Handshakes {
               "this connection is restricted to the device '" + exchange.onlyDevice + "'"));
     }
     exchange.device = hello.device();
-    return node.device(hello.device())
-        .thenApply(record -> record.appliedTo(hello.device(), exchange.who))
+    return recordOf(hello.device(), exchange.who)
         .thenCompose(
             record ->
                 refusal(exchange.who, hello, record)
@@ -73,6 +77,17 @@ final class Handshakes {
                             histories
                                 .check(hello)
                                 .thenApply(history -> admit(exchange, hello, record, history))));
+  }
+
+  /** Returns the entry that binds a caller. A reader has none, and needs no registry. */
+  private CompletionStage<DeviceRecord> recordOf(String device, Principal who) {
+    return node.device(device)
+        .thenApply(record -> record.appliedTo(device, who))
+        .exceptionallyCompose(
+            error ->
+                DeviceRecord.isReader(device, who)
+                    ? completedFuture(DeviceRecord.UNKNOWN)
+                    : CompletableFuture.failedFuture(error));
   }
 
   private Optional<Frame.Problem> refusal(Principal who, Frame.Hello hello, DeviceRecord record) {
@@ -145,13 +160,20 @@ final class Handshakes {
         who.isAnybody() || who.device().isPresent() ? null : who.name());
   }
 
-  /** Ends a session whose device was revoked or enrolled anew. */
+  /**
+   * Ends a session whose device was revoked or enrolled anew, or whose entry is in a closed
+   * partition, where no revocation would arrive.
+   */
   void review(OpenSession open) {
-    node.device(open.device())
-        .thenApply(record -> record.appliedTo(open.device(), open.who()))
-        .thenAccept(
-            record -> {
-              if (!record.equals(open.record())) {
+    recordOf(open.device(), open.who())
+        .whenComplete(
+            (record, error) -> {
+              if (error != null) {
+                if (Failures.cause(error) instanceof PartitionUnavailableException closed) {
+                  String why = String.valueOf(closed.getMessage());
+                  sessions.end(open, Frame.Problem.passing(Frame.Problem.OVERLOADED, why, SOON));
+                }
+              } else if (!record.equals(open.record())) {
                 sessions.end(
                     open,
                     Objects.requireNonNullElse(

@@ -10,8 +10,10 @@ import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.partition.PartitionId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,7 +64,7 @@ final class Histories {
     }
     List<Stamp> stamps;
     try {
-      stamps = Stamp.parse(history);
+      stamps = Stamp.parse(history, node.layout());
     } catch (IllegalArgumentException e) {
       return completedFuture(HistoryCheck.EMPTY); // of a newer node, or damaged: as if it had none
     }
@@ -76,8 +78,8 @@ final class Histories {
                         .thenCompose(done -> HistoryCheck.ofEvents(node, stamps)));
   }
 
-  private CompletionStage<Boolean> decidable(Stamp pending, long deadline) {
-    if (isDecidable(pending) || System.nanoTime() - deadline >= 0) {
+  private CompletionStage<Boolean> decidable(List<Stamp> pending, long deadline) {
+    if (!decidability(pending).contains(false) || System.nanoTime() - deadline >= 0) {
       return completedFuture(true);
     }
     return new CompletableFuture<Boolean>()
@@ -85,26 +87,62 @@ final class Histories {
         .thenCompose(later -> decidable(pending, deadline));
   }
 
-  private boolean isDecidable(Stamp pending) {
-    if (node.finalTo() >= pending.time() || node.held().covers(node.reachable(pending.rows()))) {
+  /** Returns, for each pending stamp of an open partition, whether it can be judged now. */
+  private List<Boolean> decidability(List<Stamp> pending) {
+    List<Boolean> all = new ArrayList<>();
+    for (Stamp stamp : pending) {
+      inOpenPartitions(stamp.rows())
+          .forEach((partition, rows) -> all.add(isDecidable(partition, rows, stamp.time())));
+    }
+    return all;
+  }
+
+  private static boolean isDecidable(PartitionSide partition, VersionVector rows, long time) {
+    if (partition.finalTo() >= time || partition.held().covers(partition.reachable(rows))) {
       return true;
     }
-    node.requestFinality();
+    partition.requestFinality();
     return false;
   }
 
-  /** Returns the frame that tells a device what is left. */
+  /** Divides positions by partition. A closed one is left out: it proves nothing. */
+  private Map<PartitionSide, VersionVector> inOpenPartitions(VersionVector rows) {
+    Map<PartitionSide, VersionVector> parts = new LinkedHashMap<>();
+    Logs.byPartition(node.layout(), rows)
+        .forEach((number, own) -> node.find(number).ifPresent(found -> parts.put(found, own)));
+    return parts;
+  }
+
+  /**
+   * Returns the frame that tells a device what is left.
+   *
+   * @throws dev.converge.pekko.PartitionUnavailableException if any partition is closed, since the
+   *     device would take all its writes there for lost
+   */
   Frame.Reset reset(String device, HistoryCheck check) {
-    boolean isRemoved = check.isGivenUp() && node.isRolledBack();
+    List<Stamp> pending =
+        check.pending().stream().map(one -> new Stamp(check.cut(one.rows()), one.time())).toList();
+    Map<Integer, VersionVector> awaited = Logs.byPartition(node.layout(), Stamp.rowsOf(pending));
+    VersionVector kept = VersionVector.empty();
+    boolean isRemoved = false;
+    for (int number = 0; number < node.layout().count(); number++) {
+      PartitionSide partition = node.find(number).orElse(null);
+      if (partition == null) {
+        throw node.unavailable(number);
+      }
+      kept =
+          kept.merge(check.cut(partition.held()))
+              .merge(partition.reachable(awaited.getOrDefault(number, VersionVector.empty())));
+      isRemoved |= check.isGivenUp() && partition.isRolledBack();
+    }
     SyncLog.reset(
         device,
         isRemoved
             ? "it has events that were removed by restore-from --until"
             : "it holds events that the cluster has lost");
-    Stamp pending = new Stamp(check.cut(check.pending().rows()), check.pending().time());
     return new Frame.Reset(
         Stamp.text(new Stamp(check.cut(check.known()), node.now()), pending),
-        SessionToken.of(check.cut(node.held()).merge(node.reachable(pending.rows()))).text(),
+        SessionToken.of(kept).text(),
         isRemoved);
   }
 
@@ -118,7 +156,9 @@ final class Histories {
   CompletionStage<Optional<Frame>> objection(OpenSession open, Frame frame) {
     SessionHistory history = open.history();
     VersionVector named = named(frame);
-    boolean isGivenUp = node.isGivenUp(named);
+    boolean isGivenUp =
+        inOpenPartitions(named).entrySet().stream()
+            .anyMatch(part -> part.getKey().isGivenUp(part.getValue()));
     if (!open.can(Capabilities.HISTORY)) {
       return completedFuture(isGivenUp ? Optional.of(RESTORED) : Optional.empty());
     }
@@ -133,11 +173,15 @@ final class Histories {
               open.device(),
               new HistoryCheck(history.known(), history.pending(), Map.of(), isGivenUp)));
     }
-    Stamp pending = history.pending();
-    if (history.reset() != null || pending.isEmpty() || !isDecidable(pending)) {
+    List<Stamp> pending = history.pending();
+    if (history.reset() != null || pending.isEmpty() || !decidability(pending).contains(true)) {
       return completedFuture(Optional.ofNullable(history.reset()));
     }
-    return HistoryCheck.ofEvents(node, List.of(new Stamp(history.known(), node.now()), pending))
+    List<Stamp> stamps = new ArrayList<>();
+    long now = node.now();
+    inOpenPartitions(history.known()).values().forEach(rows -> stamps.add(new Stamp(rows, now)));
+    stamps.addAll(pending);
+    return HistoryCheck.ofEvents(node, stamps)
         .thenApply(
             check -> {
               if (check.isLost()) {
@@ -154,17 +198,22 @@ final class Histories {
    * had them before the session began, or this node would hold them.
    */
   boolean isLost(OpenSession open, VersionVector rows) {
-    boolean isFinal = node.finalTo() >= open.since() + CLOCK_MARGIN;
-    VersionVector held = node.held();
+    return inOpenPartitions(rows).entrySet().stream()
+        .anyMatch(part -> isLost(open, part.getKey(), part.getValue()));
+  }
+
+  private static boolean isLost(OpenSession open, PartitionSide partition, VersionVector rows) {
+    boolean isFinal = partition.finalTo() >= open.since() + CLOCK_MARGIN;
+    VersionVector held = partition.held();
     if (held.covers(rows)) {
       return false;
     }
-    for (Map.Entry<ReplicaId, Long> entry : node.reachable(rows).entries().entrySet()) {
+    for (Map.Entry<ReplicaId, Long> entry : partition.reachable(rows).entries().entrySet()) {
       if (entry.getValue() > held.get(entry.getKey())) {
-        if (isFinal || node.hasWholeLog(entry.getKey())) {
+        if (isFinal || partition.hasWholeLog(entry.getKey())) {
           return true;
         }
-        node.requestFinality();
+        partition.requestFinality();
       }
     }
     return false;
@@ -205,25 +254,40 @@ final class Histories {
   }
 
   /** Returns the checkpoint to go on from: the device's, without what the cluster has lost. */
-  CompletionStage<Checkpoint> verified(OpenSession open, Checkpoint from) {
-    if (from.time() >= open.since()) {
-      return completedFuture(from);
+  CompletionStage<Checkpoint> verified(OpenSession open, Checkpoint given) {
+    CompletionStage<HistoryCheck> all = completedFuture(HistoryCheck.EMPTY);
+    Checkpoint marked = given;
+    for (Map.Entry<Integer, VersionVector> rows :
+        Logs.byPartition(node.layout(), given.rows()).entrySet()) {
+      PartitionId id = node.layout().id(rows.getKey());
+      PartitionSide partition = node.find(id.number()).orElse(null);
+      if (partition == null) {
+        marked = marked.unverifiedIn(id);
+        continue;
+      }
+      marked = marked.verifiedIn(id);
+      long time = given.timeOf(id);
+      if (time == 0) { // of an older node
+        if (isLost(open, partition, rows.getValue())) {
+          return completedFuture(Checkpoint.AGAIN);
+        }
+      } else if (time < open.since()) {
+        Stamp stamp = new Stamp(rows.getValue(), time);
+        all = all.thenCombine(HistoryCheck.ofRows(partition, stamp), HistoryCheck::and);
+      }
     }
-    if (from.time() == 0) { // of an older node
-      return completedFuture(isLost(open, from.rows()) ? Checkpoint.AGAIN : from);
-    }
-    return HistoryCheck.ofRows(node, new Stamp(from.rows(), from.time()))
-        .thenApply(
-            check -> {
-              if (!check.isLost()) {
-                return from;
-              }
-              // A device that cannot be reset may hold lost states, which only others can replace.
-              VersionVector left = check.cut(from.token().positions());
-              return open.can(Capabilities.HISTORY) && !left.isEmpty()
-                  ? new Checkpoint(SessionToken.of(left), null)
-                  : Checkpoint.AGAIN;
-            });
+    Checkpoint from = marked;
+    return all.thenApply(
+        check -> {
+          if (!check.isLost()) {
+            return from;
+          }
+          // A device that cannot be reset may hold lost states, which only others can replace.
+          VersionVector left = check.cut(from.token().positions());
+          return open.can(Capabilities.HISTORY) && !left.isEmpty()
+              ? new Checkpoint(SessionToken.of(left), null)
+              : Checkpoint.AGAIN;
+        });
   }
 
   /** Puts a mark before an answer that gives the device positions, or answers a write. */

@@ -4,59 +4,93 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * The result of comparing what a device has seen with the history that the cluster has now.
  *
  * @param known the positions that are here, and belong to this history
- * @param pending those that this node lacks, but another may have
+ * @param pending those that this node lacks, but another may have; each stamp is of one partition
  * @param lost of each log that has lost something, the last position that is left
  * @param isGivenUp whether the loss is due to a restore from a backup
  */
 record HistoryCheck(
-    VersionVector known, Stamp pending, Map<ReplicaId, Long> lost, boolean isGivenUp) {
+    VersionVector known, List<Stamp> pending, Map<ReplicaId, Long> lost, boolean isGivenUp) {
   static final HistoryCheck EMPTY =
-      new HistoryCheck(VersionVector.empty(), Stamp.NONE, Map.of(), false);
+      new HistoryCheck(VersionVector.empty(), List.of(), Map.of(), false);
 
-  /** Checks stamps whose positions are all those of events. */
+  /**
+   * Checks stamps whose positions are all those of events. The positions in a closed partition stay
+   * pending, with the times that they have.
+   */
   static CompletionStage<HistoryCheck> ofEvents(NodeSide node, List<Stamp> stamps) {
-    CompletionStage<HistoryCheck> all = completedFuture(EMPTY);
+    Map<Integer, List<Stamp>> parts = new TreeMap<>();
     for (Stamp stamp : stamps) {
-      all = all.thenCombine(of(node, stamp, true), HistoryCheck::and);
+      Logs.byPartition(node.layout(), stamp.rows())
+          .forEach(
+              (number, rows) ->
+                  parts
+                      .computeIfAbsent(number, first -> new ArrayList<>())
+                      .add(new Stamp(rows, stamp.time())));
+    }
+    CompletionStage<HistoryCheck> all = completedFuture(EMPTY);
+    for (Map.Entry<Integer, List<Stamp>> part : parts.entrySet()) {
+      PartitionSide partition = node.find(part.getKey()).orElse(null);
+      CompletionStage<HistoryCheck> one =
+          partition == null
+              ? completedFuture(EMPTY.withPending(part.getValue()))
+              : ofEventsIn(partition, part.getValue());
+      all = all.thenCombine(one, HistoryCheck::and);
     }
     return all;
   }
 
-  /** Checks the positions of a checkpoint, which may be those of other rows than events. */
-  static CompletionStage<HistoryCheck> ofRows(NodeSide node, Stamp stamp) {
-    return of(node, stamp, false);
+  private static CompletionStage<HistoryCheck> ofEventsIn(
+      PartitionSide partition, List<Stamp> stamps) {
+    CompletionStage<HistoryCheck> all = completedFuture(EMPTY);
+    for (Stamp stamp : stamps) {
+      all = all.thenCombine(of(partition, stamp, true), HistoryCheck::and);
+    }
+    return all.thenApply(
+        check -> check.withPending(check.pending.stream().reduce(Stamp::merge).stream().toList()));
   }
 
-  private static CompletionStage<HistoryCheck> of(NodeSide node, Stamp stamp, boolean areEvents) {
+  private HistoryCheck withPending(List<Stamp> stamps) {
+    return new HistoryCheck(known, stamps, lost, isGivenUp);
+  }
+
+  /** Checks the positions of a checkpoint, which may be those of other rows than events. */
+  static CompletionStage<HistoryCheck> ofRows(PartitionSide partition, Stamp stamp) {
+    return of(partition, stamp, false);
+  }
+
+  private static CompletionStage<HistoryCheck> of(
+      PartitionSide partition, Stamp stamp, boolean areEvents) {
     // In this order: what is final is among the rows that are held afterwards.
-    boolean isFinal = node.finalTo() >= stamp.time();
-    VersionVector held = node.held();
+    boolean isFinal = partition.finalTo() >= stamp.time();
+    VersionVector held = partition.held();
     // A retired replica's last rows may be gone for good; devices cope with that without a reset.
-    VersionVector reachable = node.reachable(stamp.rows());
+    VersionVector reachable = partition.reachable(stamp.rows());
     CompletionStage<HistoryCheck> all = completedFuture(EMPTY);
     for (Map.Entry<ReplicaId, Long> entry : stamp.rows().entries().entrySet()) {
       ReplicaId origin = entry.getKey();
       long lsn = reachable.get(origin);
       long here = Math.min(lsn, held.get(origin));
-      boolean isGone = here < lsn && (isFinal || node.hasWholeLog(origin));
+      boolean isGone = here < lsn && (isFinal || partition.hasWholeLog(origin));
       boolean isEvent = areEvents && here == entry.getValue();
       CompletionStage<HistoryCheck> one;
-      if (node.isGivenUp(at(origin, entry.getValue()))) {
+      if (partition.isGivenUp(at(origin, entry.getValue()))) {
         one = completedFuture(lost(origin, here, true));
       } else {
         one =
             (here == 0
                     ? completedFuture(new LogMatch(0, false))
-                    : node.match(origin, here, stamp.time()))
+                    : partition.match(origin, here, stamp.time()))
                 .thenApply(
                     match ->
                         isGone || match.isReused() || (isEvent && match.lastEvent() < here)
@@ -78,22 +112,25 @@ record HistoryCheck(
   private static HistoryCheck lost(ReplicaId origin, long left, boolean isGivenUp) {
     // A backup may end with another row than an event, which a history must not name.
     VersionVector known = isGivenUp ? VersionVector.empty() : at(origin, left);
-    return new HistoryCheck(known, Stamp.NONE, Map.of(origin, left), isGivenUp);
+    return new HistoryCheck(known, List.of(), Map.of(origin, left), isGivenUp);
   }
 
   private static HistoryCheck known(VersionVector events) {
-    return new HistoryCheck(events, Stamp.NONE, Map.of(), false);
+    return new HistoryCheck(events, List.of(), Map.of(), false);
   }
 
   private static HistoryCheck pending(Stamp stamp) {
-    return new HistoryCheck(VersionVector.empty(), stamp, Map.of(), false);
+    return new HistoryCheck(VersionVector.empty(), List.of(stamp), Map.of(), false);
   }
 
-  private HistoryCheck and(HistoryCheck other) {
+  HistoryCheck and(HistoryCheck other) {
     Map<ReplicaId, Long> both = new TreeMap<>(lost);
     other.lost.forEach((origin, lsn) -> both.merge(origin, lsn, Math::min));
     return new HistoryCheck(
-        known.merge(other.known), pending.merge(other.pending), both, isGivenUp || other.isGivenUp);
+        known.merge(other.known),
+        Stream.concat(pending.stream(), other.pending.stream()).toList(),
+        both,
+        isGivenUp || other.isGivenUp);
   }
 
   boolean isLost() {

@@ -3,29 +3,27 @@ package dev.converge.node.sync;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.node.metrics.SyncMetrics;
+import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.threads.Worker;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that keeps the {@link ScopeIndex} up to date and queries it. While the index fails or
- * lags, the answer is "unknown" and the gateway reads the entities themselves. Thread-safe.
+ * The upkeep and the queries of one partition's {@link ScopeIndex}, on the thread of {@link
+ * ScopeIndexes}. While the index fails or lags, the answer is "unknown" and the gateway reads the
+ * entities themselves. {@link #open} and {@link #since} may be called by any thread.
  */
-final class IndexFollower implements AutoCloseable {
+final class IndexFollower {
   private static final Logger LOG = LoggerFactory.getLogger(IndexFollower.class);
-  private static final Duration PAUSE = Duration.ofSeconds(5);
 
   /** The most batches that a device waits for. */
   private static final int BATCHES = 20;
@@ -34,59 +32,65 @@ final class IndexFollower implements AutoCloseable {
   private static final int FILTERS_AT_ONCE = 100;
 
   private final Path folder;
-  private final ReplicaLog log;
-  private final SyncMetrics metrics;
+  private final JournalDatabase log;
   private final Worker worker;
-  private final AtomicBoolean isStarted = new AtomicBoolean();
+  private final Runnable onLag;
 
   // Of the worker's thread alone.
   private @Nullable ScopeIndex index;
   private long completeAt = System.nanoTime();
+  private long lag;
   private String trouble = "";
 
-  /** Follows at once if devices have used this node before, else from {@link #start} on. */
-  IndexFollower(
-      Path folder, ReplicaLog log, SyncMetrics metrics, CompletableFuture<Throwable> ended) {
+  /** Creates a follower that calls {@code onLag} each time it has measured its {@link #lag}. */
+  IndexFollower(Path folder, JournalDatabase log, Worker worker, Runnable onLag) {
     this.folder = folder;
     this.log = log;
-    this.metrics = metrics;
-    this.worker = new Worker("scope-index", 1, ended);
-    if (ScopeIndex.file(folder).exists()) {
-      start();
-    }
+    this.worker = worker;
+    this.onLag = onLag;
   }
 
-  void start() {
-    if (!isStarted.getAndSet(true)) {
-      VersionVector held = log.held();
-      worker.execute(() -> open(held));
-      worker.repeat(PAUSE, PAUSE, this::follow);
-    }
+  /** Opens the index in the background. A new one begins with the rows that are held now. */
+  void open() {
+    VersionVector held = log.held();
+    worker.execute(() -> open(held));
   }
 
   private void open(VersionVector held) {
     try {
-      index = new ScopeIndex(folder, log.self(), held, log::log);
-    } catch (SQLException | RuntimeException e) {
+      Files.createDirectories(folder); // a partition on PostgreSQL has no other files
+      index = new ScopeIndex(folder, log.self(), held, log::log, log.group());
+    } catch (IOException | SQLException | RuntimeException e) {
       failed(e);
     }
   }
 
+  /** Returns the nanoseconds for which the index has been behind the journal. */
+  long lag() {
+    return lag;
+  }
+
   /** Returns the index if it has all that was committed before the call. */
-  private @Nullable ScopeIndex follow() {
+  @Nullable ScopeIndex follow() {
+    return follow(worker.isShutdown() ? 1 : BATCHES);
+  }
+
+  private @Nullable ScopeIndex follow(int batches) {
     VersionVector held = log.held();
     try {
-      for (int i = 0; i < (worker.isShutdown() ? 1 : BATCHES) && index != null; i++) {
+      for (int i = 0; i < batches && index != null; i++) {
         if (index.follow(held) == 0) {
           completeAt = System.nanoTime();
-          metrics.indexLag(0);
+          lag = 0;
+          onLag.run();
           return index;
         }
       }
     } catch (SQLException | JournalException e) {
       failed(e);
     }
-    metrics.indexLag(System.nanoTime() - completeAt);
+    lag = System.nanoTime() - completeAt;
+    onLag.run();
     return null;
   }
 
@@ -132,20 +136,14 @@ final class IndexFollower implements AutoCloseable {
     }
   }
 
-  @Override
-  public void close() {
-    worker.execute(
-        () -> {
-          follow();
-          if (index != null) {
-            index.close();
-          }
-        });
-    worker.shutdown();
+  void close() {
     try {
-      worker.awaitTermination(PAUSE.toSeconds(), TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      follow(1);
+    } finally {
+      if (index != null) {
+        index.close();
+        index = null;
+      }
     }
   }
 }

@@ -1,13 +1,8 @@
 package dev.converge.node.sync;
 
-import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.recording.Recorder;
-import dev.converge.pekko.EntityRef;
-import dev.converge.pekko.EntityType;
-import dev.converge.pekko.SessionToken;
-import java.time.Duration;
-import java.util.List;
+import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.pekko.partition.PartitionLayout;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -15,63 +10,29 @@ import java.util.concurrent.Executor;
 
 /** The node services that a gateway needs. Thread-safe; nothing blocks. */
 interface NodeSide {
-  /** Returns the time of the cluster, in milliseconds since 1970. */
+  PartitionLayout layout();
+
+  /** Returns a partition if it is open. */
+  Optional<PartitionSide> find(int number);
+
+  /** Returns the failure of a request that needs a closed partition. */
+  PartitionUnavailableException unavailable(int number);
+
+  /** Returns the partition of an entity id if it is open. */
+  default Optional<PartitionSide> findFor(String id) {
+    return find(layout().partitionOf(id));
+  }
+
+  /** Returns false if this instance has closed, even if the partition has reopened since. */
+  default boolean isOpen(PartitionSide partition) {
+    return find(partition.id().number()).orElse(null) == partition;
+  }
+
+  /**
+   * Returns the time of the cluster, in milliseconds since 1970. In every partition, the events
+   * that are here are not later, and those that this node writes afterwards are not earlier.
+   */
   long now();
-
-  /**
-   * Returns the time, in milliseconds since 1970, up to which all events are present and final. A
-   * request to an entity after this call sees them.
-   */
-  long finalTo();
-
-  /** Asks the cluster to move {@link #finalTo} up to the present, which an idle one does not do. */
-  default void requestFinality() {}
-
-  /** Returns whether these rows came after the backup that the cluster began with, and are gone. */
-  default boolean isGivenUp(VersionVector rows) {
-    return false;
-  }
-
-  /** Returns whether that restore was one to an earlier moment, by {@code --until}. */
-  default boolean isRolledBack() {
-    return false;
-  }
-
-  /** Returns the rows that are stored here, {origin → LSN}. */
-  VersionVector held();
-
-  /** Caps positions at the ends of retired replicas' logs. */
-  default VersionVector reachable(VersionVector rows) {
-    return rows;
-  }
-
-  /** Returns whether no other node can have rows of this log that are missing here. */
-  boolean hasWholeLog(ReplicaId origin);
-
-  /** Compares a log up to a position that it has reached with the time of a {@link Stamp}. */
-  CompletionStage<LogMatch> match(ReplicaId origin, long lsn, long time);
-
-  /** Completes when a majority of the replicas has these rows; fails if that takes too long. */
-  CompletionStage<Void> safe(SessionToken rows, Duration limit);
-
-  /**
-   * Returns the ids of entities that begin with {@code prefix}, sorted, also of erased ones.
-   *
-   * @param after only ids after this one; empty for all
-   */
-  CompletionStage<List<String>> ids(
-      EntityType<?, ?, ?> type, String prefix, String after, int limit);
-
-  <C, E, S> EntityRef<C, E, S> entity(EntityType<C, E, S> type, String id);
-
-  /** Asks the scope index as {@link RecentChanges#since}; empty if it does not know either. */
-  default CompletionStage<Optional<Listing>> changed(
-      VersionVector place, Wanted want, String after, int limit) {
-    return CompletableFuture.completedFuture(Optional.empty());
-  }
-
-  /** Returns whether the journal has events at these positions, and they all bear that author. */
-  CompletionStage<Boolean> isWrittenBy(VersionVector rows, String author);
 
   /** Returns the executor for work that had to wait for its turn. */
   default Executor executor() {
@@ -83,7 +44,7 @@ interface NodeSide {
     return Optional.empty();
   }
 
-  /** Looks a device up in the registry. */
+  /** Looks a device up in the registry. Fails if the partition of its name is closed. */
   default CompletionStage<DeviceRecord> device(String name) {
     return CompletableFuture.completedFuture(DeviceRecord.UNKNOWN);
   }

@@ -1,9 +1,11 @@
 package dev.converge.node.sync;
 
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.node.security.access.Principal;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.partition.PartitionLayout;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,7 +13,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,13 @@ final class OpenSession {
   private final DecidedBatches batches = new DecidedBatches();
   private final SessionHistory history = new SessionHistory();
   private final long since;
-  private final AtomicBoolean isWatched = new AtomicBoolean();
+
+  /** A bit for each partition in which somebody waits for a majority to have the writes. */
+  private long watched;
+
+  /** When a partition that the device wants was first found closed; 0 for never. */
+  private long outageSince;
+
   private final List<CompletableFuture<Void>> polls = new ArrayList<>(1);
 
   /** Rooms whose members have changed since the device was told. */
@@ -133,9 +140,35 @@ final class OpenSession {
     return with(GatewaySession::bytes) + batches.bytes();
   }
 
-  /** Is true while somebody waits for a majority to have the session's writes. */
-  AtomicBoolean isWatched() {
-    return isWatched;
+  /** Returns false if somebody already waits for a majority to have the writes to a partition. */
+  synchronized boolean startWatching(int partition) {
+    long before = watched;
+    watched |= 1L << partition;
+    return watched != before;
+  }
+
+  synchronized void stopWatching(int partition) {
+    watched &= ~(1L << partition);
+  }
+
+  /** Notes that a wanted partition is closed. Returns true each time that has lasted so long. */
+  synchronized boolean hasWaitedForPartition(long millis, long now) {
+    boolean isOver = outageSince != 0 && now - outageSince >= millis;
+    if (isOver || outageSince == 0) {
+      outageSince = now;
+    }
+    return isOver;
+  }
+
+  /** Returns whether the device wants entities of a partition, or was given positions in it. */
+  boolean uses(PartitionLayout layout, int partition) {
+    VersionVector given =
+        history
+            .known()
+            .merge(Stamp.rowsOf(history.pending()))
+            .merge(with(GatewaySession::unsafeRows));
+    return Logs.byPartition(layout, given).containsKey(partition)
+        || with(GatewaySession::want).byPartition(layout).containsKey(partition);
   }
 
   String device() {

@@ -23,7 +23,7 @@ final class Refusals {
   static Verdict at(NodeSide node, WriteItem item, String rule, String why, long finalTo) {
     // A time in the future cannot be promised yet; the device asks again.
     if (!mayRefuse(item, finalTo) && item.tried() <= node.now()) {
-      node.requestFinality();
+      node.findFor(item.id()).ifPresent(PartitionSide::requestFinality);
     }
     return of(item, rule, why, finalTo);
   }

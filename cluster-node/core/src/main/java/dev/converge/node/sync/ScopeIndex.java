@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.journal.DatabaseFile;
 import dev.converge.pekko.journal.Dialect;
+import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.Tables;
 import dev.converge.pekko.sql.ColumnTypes;
 import dev.converge.pekko.wire.LogEntry;
@@ -59,10 +60,11 @@ final class ScopeIndex implements AutoCloseable {
   }
 
   /** Opens the index, or begins one at {@code held} if there is none that fits this journal. */
-  ScopeIndex(Path folder, ReplicaId self, VersionVector held, Rows rows) throws SQLException {
+  ScopeIndex(Path folder, ReplicaId self, VersionVector held, Rows rows, JournalGroup group)
+      throws SQLException {
     this.self = self;
     this.rows = rows;
-    this.tables = Tables.open(file(folder).address(false), ScopeIndex::definitions);
+    this.tables = Tables.open(file(folder).address(false), ScopeIndex::definitions, group);
     try {
       this.progress = tables.write(connection -> resume(connection, held));
     } catch (SQLException | RuntimeException e) {

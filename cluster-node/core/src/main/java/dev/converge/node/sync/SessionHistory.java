@@ -2,12 +2,13 @@ package dev.converge.node.sync;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Frame;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The events that a session's device has been given, here and before. Thread-safe. */
 final class SessionHistory {
   private VersionVector known = VersionVector.empty();
-  private Stamp pending = Stamp.NONE;
+  private List<Stamp> pending = List.of();
   private Frame.@Nullable Reset reset;
 
   /** Begins again with what a hello has named. */
@@ -29,7 +30,7 @@ final class SessionHistory {
   }
 
   /** Returns what the device has seen elsewhere, and this node cannot judge yet. */
-  synchronized Stamp pending() {
+  synchronized List<Stamp> pending() {
     return pending;
   }
 

@@ -2,6 +2,7 @@ package dev.converge.node.sync;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.partition.PartitionLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -15,10 +16,6 @@ import java.util.stream.Stream;
  * @param time none of these rows is later, in milliseconds since 1970
  */
 record Stamp(VersionVector rows, long time) {
-  static final Stamp NONE = new Stamp(VersionVector.empty(), 0);
-
-  private static final int MOST = 2;
-
   boolean isEmpty() {
     return rows.isEmpty();
   }
@@ -27,9 +24,14 @@ record Stamp(VersionVector rows, long time) {
     return other.isEmpty() ? this : new Stamp(rows.merge(other.rows), Math.max(time, other.time));
   }
 
+  /** Returns the positions of all these stamps. */
+  static VersionVector rowsOf(List<Stamp> stamps) {
+    return stamps.stream().map(Stamp::rows).reduce(VersionVector.empty(), VersionVector::merge);
+  }
+
   /** Returns the text of {@code mark.history}: each stamp's token and time, joined by dots. */
-  static String text(Stamp... stamps) {
-    return Stream.of(stamps)
+  static String text(Stamp known, List<Stamp> pending) {
+    return Stream.concat(Stream.of(known), pending.stream())
         .filter(stamp -> !stamp.isEmpty())
         .map(stamp -> SessionToken.of(stamp.rows).text() + '.' + stamp.time)
         .collect(Collectors.joining("."));
@@ -40,9 +42,11 @@ record Stamp(VersionVector rows, long time) {
    *
    * @throws IllegalArgumentException if it is anything else
    */
-  static List<Stamp> parse(String text) {
+  static List<Stamp> parse(String text, PartitionLayout layout) {
+    // One is known. An open partition has one that is pending, and a closed one up to two.
+    int most = layout.isPartitioned() ? 1 + 2 * layout.count() : 2;
     String[] parts = text.isEmpty() ? new String[0] : text.split("\\.", -1);
-    if (parts.length % 2 == 1 || parts.length > 2 * MOST) {
+    if (parts.length % 2 == 1 || parts.length > 2 * most) {
       throw new IllegalArgumentException(
           "invalid history token: it has " + parts.length + " parts");
     }

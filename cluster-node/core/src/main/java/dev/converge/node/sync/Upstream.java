@@ -153,17 +153,24 @@ final class Upstream {
 
   /** Tells the session when a majority has its writes, for as long as some are not safe. */
   void watch(OpenSession open) {
-    SessionToken rows =
-        open.with(
-            session ->
-                session.unsafe().values().stream().reduce(SessionToken.EMPTY, SessionToken::merge));
-    if (rows.equals(SessionToken.EMPTY) || open.isWatched().getAndSet(true)) {
+    // Apart, so that a partition without a majority does not hold up the others.
+    Logs.byPartition(node.layout(), open.with(GatewaySession::unsafeRows))
+        .forEach(
+            (number, rows) ->
+                node.find(number)
+                    .ifPresent(partition -> watch(open, partition, SessionToken.of(rows))));
+  }
+
+  private void watch(OpenSession open, PartitionSide partition, SessionToken rows) {
+    int number = partition.id().number();
+    if (!open.startWatching(number)) {
       return;
     }
-    node.safe(rows, SAFE_LIMIT)
+    partition
+        .safe(rows, SAFE_LIMIT)
         .whenComplete(
             (done, error) -> {
-              open.isWatched().set(false);
+              open.stopWatching(number);
               if (error == null) {
                 open.safe(rows);
                 watch(open);

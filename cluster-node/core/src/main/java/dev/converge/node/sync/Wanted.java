@@ -1,12 +1,16 @@
 package dev.converge.node.sync;
 
 import dev.converge.edge.protocol.Filter;
+import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.peer.Keys;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -16,6 +20,8 @@ import java.util.stream.IntStream;
  * @param prefixes what the keys of all others begin with
  */
 record Wanted(SortedSet<String> keys, SortedSet<String> prefixes) {
+  static final Wanted NOTHING = of(List.of());
+
   static Wanted of(List<Filter> filters) {
     SortedSet<String> keys = new TreeSet<>();
     SortedSet<String> prefixes = new TreeSet<>();
@@ -39,6 +45,27 @@ record Wanted(SortedSet<String> keys, SortedSet<String> prefixes) {
     }
     return IntStream.rangeClosed(0, key.length())
         .anyMatch(length -> prefixes.contains(key.substring(0, length)));
+  }
+
+  /**
+   * Divides this among the partitions that can hold its entities. A single partition is always
+   * included, so that its cursors do not depend on the filters.
+   */
+  Map<Integer, Wanted> byPartition(PartitionLayout layout) {
+    if (!layout.isPartitioned()) {
+      return Map.of(0, this);
+    }
+    Map<Integer, Wanted> parts = new TreeMap<>();
+    Function<Integer, Wanted> empty = number -> new Wanted(new TreeSet<>(), new TreeSet<>());
+    for (String key : keys) {
+      parts.computeIfAbsent(layout.partitionOf(Keys.idOf(key)), empty).keys().add(key);
+    }
+    for (String prefix : prefixes) {
+      for (Integer number : layout.partitionsOf(Keys.idOf(prefix))) {
+        parts.computeIfAbsent(number, empty).prefixes().add(prefix);
+      }
+    }
+    return parts;
   }
 
   /** Splits this into at least one part, each of at most {@code size} keys or prefixes. */

@@ -17,6 +17,7 @@
  * Rooms, RoomRelay     presence with cursors, across nodes
  * DeviceRegistry       enrolment, tokens, revocation
  * DeviceDirectory      who is online, and how far behind
+ * NodeSide             the node, with a PartitionSide for each open partition
  * Edge                 the wiring to a node
  * </pre>
  */

@@ -3,26 +3,26 @@ package dev.converge.node.telemetry;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.TelemetryConfig;
 import dev.converge.node.entity.HostedType;
-import dev.converge.pekko.Entities;
+import dev.converge.node.storage.NodeStorage;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.Erasure;
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.pekko.Partitions;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.threads.Worker;
-import dev.converge.pekko.wire.Erased;
-import dev.converge.pekko.wire.LogEntry;
-import dev.converge.pekko.wire.LogRow;
 import dev.converge.telemetry.ReadingSchemas;
 import dev.converge.telemetry.TelemetryType;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -31,25 +31,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The telemetry of a running node: answers queries, and archives in the background. Thread-safe.
+ * The telemetry of a running node: answers queries, and archives in the background, on one thread
+ * for all partitions. Thread-safe.
  */
 public final class TelemetryService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TelemetryService.class);
-  private static final String KEYS = TelemetryType.TYPE.key("");
-  private static final int DEVICES_A_PAGE = 500;
   private static final long SHORTEST_PAUSE = 1_000;
   private static final long LONGEST_PAUSE = 3_600_000;
 
-  private final Entities entities;
-  private final TelemetryTiers tiers;
+  private final Partitions partitions;
   private final Worker worker;
+  private final Map<Integer, PartitionTelemetry> attached = new ConcurrentHashMap<>();
 
-  /** Segments by device since it was last archived for its size. Confined to the commit thread. */
-  private final Map<String, Integer> arrivals = new HashMap<>();
-
-  private TelemetryService(Entities entities, TelemetryTiers tiers, Worker worker) {
-    this.entities = entities;
-    this.tiers = tiers;
+  private TelemetryService(Partitions partitions, Worker worker) {
+    this.partitions = partitions;
     this.worker = worker;
   }
 
@@ -69,85 +64,60 @@ public final class TelemetryService implements AutoCloseable {
   public static Optional<TelemetryService> start(
       NodeConfig node,
       List<HostedType<?, ?, ?>> served,
-      Entities entities,
-      ReplicaLog log,
+      Partitions partitions,
       LongSupplier wallMillis,
       CompletableFuture<Throwable> ended) {
     TelemetryConfig config = node.edge().telemetry();
-    Path root =
-        config
-            .cold()
-            .map(cold -> cold.resolve(node.name()))
-            .orElse(node.dataDir().resolve("telemetry"));
     for (HostedType<?, ?, ?> type : served) {
       if (type instanceof TelemetryType telemetry) {
-        TelemetryTiers tiers =
-            new TelemetryTiers(
-                new HotSegments.Journal(log.self().toString(), log::entityRows),
-                root,
-                config,
-                telemetry.schemas(),
-                wallMillis);
         TelemetryService service =
-            new TelemetryService(entities, tiers, new Worker("converge-telemetry", 1, ended));
-        log.addRowListener(rows -> rows.forEach(service::committed));
+            new TelemetryService(partitions, new Worker("converge-telemetry", 1, ended));
+        partitions.onOpen(
+            partition -> {
+              ReplicaLog log = partition.database();
+              service.attach(
+                  partition,
+                  new TelemetryTiers(
+                      new HotSegments.Journal(log.self().toString(), log::entityRows),
+                      coldDirectory(node, partition.id()),
+                      config,
+                      telemetry.schemas(),
+                      wallMillis));
+            });
         long pause =
             Math.max(SHORTEST_PAUSE, Math.min(LONGEST_PAUSE, config.hot().toMillis() / 10));
         service.worker.repeat(
-            Duration.ofMillis(SHORTEST_PAUSE), Duration.ofMillis(pause), service::sweep);
+            Duration.ofMillis(SHORTEST_PAUSE + pause),
+            Duration.ofMillis(pause),
+            () -> service.attached.values().forEach(PartitionTelemetry::sweep));
         return Optional.of(service);
       }
     }
     return Optional.empty();
   }
 
-  /**
-   * Archives a busy device early: files are indexed by time, while a query reads all that is hot.
-   */
-  private void committed(LogRow row) {
-    if (row.entry() instanceof LogEntry.Event event && event.key().startsWith(KEYS)) {
-      String device = Keys.idOf(event.key());
-      if (arrivals.merge(device, 1, Integer::sum) >= ColdFolder.SEGMENTS || Erased.shows(event)) {
-        arrivals.remove(device);
-        try {
-          worker.execute(() -> maintain(device, row.position()));
-        } catch (RejectedExecutionException e) {
-          // The node stops, and sweeps after its next start.
-        }
-      }
-    }
+  private static Path coldDirectory(NodeConfig node, PartitionId partition) {
+    return node.edge()
+        .telemetry()
+        .cold()
+        .map(cold -> NodeStorage.below(cold.resolve(node.name()), partition))
+        .orElseGet(() -> NodeStorage.localDir(node, partition).resolve("telemetry"));
   }
 
-  private void sweep() {
-    String after = "";
-    List<String> devices;
-    do {
-      devices = entities.idsWithErased(TelemetryType.TYPE, "", after, DEVICES_A_PAGE);
-      for (String device : devices) {
-        maintain(device, 0);
-        after = device;
-      }
-    } while (devices.size() == DEVICES_A_PAGE && !worker.isShutdown());
-  }
-
-  private boolean maintain(String device, long position) {
-    if (!TelemetryType.isDevice(device)) {
-      return true; // any id can be erased, but only a device has readings
-    }
+  private void attach(Partition partition, TelemetryTiers tiers) {
+    int number = partition.id().number();
+    PartitionTelemetry own = new PartitionTelemetry(partition.entities(), tiers, worker);
+    partition.database().addRowListener(rows -> rows.forEach(own::committed));
+    attached.put(number, own);
+    partition.onClose(
+        () -> {
+          attached.remove(number, own);
+          own.close();
+        });
     try {
-      synchronized (tiers) {
-        if (entities.isErased(TelemetryType.TYPE, device)) {
-          tiers.erase(device);
-          return true;
-        }
-        return !worker.isShutdown() && tiers.archive(device, position);
-      }
-    } catch (IOException | RuntimeException e) {
-      LOG.warn(
-          "cannot update the cold telemetry of {}, so its segments remain in the journal:" + " {}",
-          device,
-          e.toString());
-      return false;
+      worker.schedule(own::sweep, SHORTEST_PAUSE, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      // The node stops, and sweeps after its next start.
     }
   }
 
@@ -156,20 +126,27 @@ public final class TelemetryService implements AutoCloseable {
    * journal may drop them. Blocks.
    */
   public boolean release(String key, long position) {
-    return !key.startsWith(KEYS) || maintain(Keys.idOf(key), position);
+    if (!key.startsWith(PartitionTelemetry.KEYS)) {
+      return true;
+    }
+    String device = Keys.idOf(key);
+    PartitionTelemetry own = attached.get(partitions.layout().partitionOf(device));
+    return own != null && own.maintain(device, position);
   }
 
   /**
    * Begins a query. Blocks.
    *
    * @throws EntityErasedException if the device's telemetry is erased
+   * @throws PartitionUnavailableException if the partition of its name is closed
    */
   public ReadingCursor open(TelemetryQuery query) throws IOException {
-    Optional<Erasure> erasure = entities.erasure(TelemetryType.TYPE, query.device());
-    if (erasure.isPresent()) {
-      throw new EntityErasedException("the telemetry of " + query.device(), erasure.get());
+    int number = partitions.layout().partitionOf(query.device());
+    PartitionTelemetry own = attached.get(number);
+    if (own == null) {
+      throw new PartitionUnavailableException(number, "it is not open on this node");
     }
-    return tiers.open(query);
+    return own.open(query);
   }
 
   @Override

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Filter;
+import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.Tables;
+import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.nio.file.Path;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +31,13 @@ class ScopeIndexTest {
   private final List<LogRow> journal = new ArrayList<>();
   private VersionVector held = VersionVector.empty();
 
+  private final JournalGroup group = new JournalGroup(PartitionLayout.SINGLE);
+
+  @AfterEach
+  void closeGroup() {
+    group.close();
+  }
+
   private ScopeIndex open(ReplicaId self) throws SQLException {
     return new ScopeIndex(
         folder,
@@ -37,7 +47,8 @@ class ScopeIndexTest {
             journal.stream()
                 .filter(row -> row.origin().equals(origin) && row.lsn() > after)
                 .limit(rows)
-                .toList());
+                .toList(),
+        group);
   }
 
   private LogRow write(ReplicaId origin, String id) {

@@ -9,6 +9,8 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +47,20 @@ class ReplayCommandTest {
   }
 
   @Test
+  void version2TakesTheGatewaysReplicaFromEachEntity() throws IOException {
+    assertThat(replay(ReplayCommandTest::asVersion2, "field-merge")).as("%s", out).isZero();
+    assertThat(out.toString())
+        .contains("5 replayed with the same outcome", "4 end in the same state");
+  }
+
+  private static String asVersion2(String recording) {
+    Matcher header = Pattern.compile("\"version\":1,(\"replica\":\"[^\"]+\")").matcher(recording);
+    assertThat(header.find()).isTrue();
+    String replica = header.group(1);
+    return header.replaceFirst("\"version\":2").replace("\n{\"type\":", "\n{" + replica + ",\"type\":");
+  }
+
+  @Test
   void anotherResolverEndsInAnotherState() throws IOException {
     assertThat(replay(text -> text, "manual")).isEqualTo(1);
     assertThat(out.toString()).contains("differs   the state of note/tour");
@@ -61,7 +77,7 @@ class ReplayCommandTest {
       \\{"end".* | '' | is truncated after line
       \\{"lsn".* | '' | is missing events of "cart/tour"
       "event":".... | "event":" | ': line '
-      "version":1 | "version":2 | version 2, but this release reads only version 1
+      "version":1 | "version":3 | version 3, but this release reads only up to version 2
       "type":"cart","id" | "type":"boat","id" | unknown entity type "boat"
       (?s)\\{"device".*(?=\\{"end") | '' | nothing to compare
       """)

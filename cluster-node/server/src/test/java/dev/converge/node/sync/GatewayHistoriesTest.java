@@ -20,6 +20,7 @@ import dev.converge.node.security.access.Role;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.pekko.partition.PartitionLayout;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +40,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Random histories of devices at the gateway itself, over simulated nodes and a network that loses,
  * doubles and delays. Some also narrow scopes, put back the files of all nodes, or send each
- * request to another gateway. {@code -Dconverge.seed=N} plays one again, {@code
+ * request to another gateway. With four partitions, nodes also close and reopen them. {@code
+ * -Dconverge.seed=N} plays one again, {@code
  * -Dconverge.histories=N} as many. What can happen to a device alone is in {@code
  * DeviceHistoriesTest}.
  */
@@ -80,17 +82,27 @@ class GatewayHistoriesTest {
 
   @Test
   void each_write_counts_once_and_all_see_the_same() {
+    play(PartitionLayout.SINGLE, HISTORIES);
+  }
+
+  /** The entities are in two of the partitions; a device that wants all needs the others too. */
+  @Test
+  void each_write_counts_once_across_partitions_that_close_and_reopen() {
+    play(new PartitionLayout(4, 1), HISTORIES / 3);
+  }
+
+  private static void play(PartitionLayout layout, int histories) {
     Long only = Long.getLong("converge.seed");
     if (only != null) {
-      new World(only).play();
+      new World(only, layout).play();
       return;
     }
-    LongStream.range(FIRST, FIRST + HISTORIES)
+    LongStream.range(FIRST, FIRST + histories)
         .parallel()
         .forEach(
             seed -> {
               try {
-                new World(seed).play();
+                new World(seed, layout).play();
               } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError(
                     "replay with -Dconverge.seed=" + seed + ": " + e.getMessage(), e);
@@ -109,7 +121,8 @@ class GatewayHistoriesTest {
   private static final class World implements SimulatedPhone.Network {
     private final Random random;
     private final SyncMetrics metrics = new SyncMetrics(new PrometheusRegistry());
-    private final List<SimulatedNode> nodes = new ArrayList<>();
+    private final PartitionLayout layout;
+    private final List<SimulatedHost> nodes = new ArrayList<>();
     private final List<Gateway> gateways = new ArrayList<>();
     private final List<SimulatedPhone> phones = new ArrayList<>();
     private final PriorityQueue<Event> events = new PriorityQueue<>();
@@ -135,15 +148,19 @@ class GatewayHistoriesTest {
     private long order;
     private long now = 1_000_000;
 
-    World(long seed) {
+    World(long seed, PartitionLayout layout) {
+      this.layout = layout;
       random = new Random(seed);
       trouble = random.nextDouble() * 0.4;
       isBalanced = random.nextInt(3) == 0;
       isEventful = random.nextBoolean();
       peers.isPartitioned = () -> happens(trouble);
+      Map<Integer, List<SimulatedNode>> replicas = new HashMap<>();
       for (int i = 1; i <= 1 + random.nextInt(3); i++) {
         long skew = random.nextInt(100);
-        gateways.add(gateway(new SimulatedNode("node-" + i, () -> now + skew, nodes)));
+        SimulatedHost node = SimulatedHost.of("node-" + i, layout, () -> now + skew, replicas);
+        nodes.add(node);
+        gateways.add(gateway(node));
       }
       for (int i = 0; i <= random.nextInt(3); i++) {
         phones.add(new SimulatedPhone("phone-" + i, this, now, 0, null));
@@ -152,18 +169,20 @@ class GatewayHistoriesTest {
       }
     }
 
-    private Gateway gateway(SimulatedNode node) {
-      node.commitIsSlow = () -> happens(trouble / 2);
-      node.readGate =
-          () ->
-              happens(trouble)
-                  ? CompletableFuture.failedFuture(new ReadDeferredException())
-                  : CompletableFuture.allOf();
+    private Gateway gateway(SimulatedHost node) {
+      for (SimulatedNode partition : node.partitions) {
+        partition.restart();
+        partition.commitIsSlow = () -> happens(trouble / 2);
+        partition.readGate =
+            () ->
+                happens(trouble)
+                    ? CompletableFuture.failedFuture(new ReadDeferredException())
+                    : CompletableFuture.allOf();
+      }
       Gateway gateway =
           new Gateway(
               node.name(),
               node,
-              node.recent(),
               List.of(new TagsType()),
               Limits.DEFAULT,
               NO_CONFLICTS,
@@ -321,6 +340,9 @@ class GatewayHistoriesTest {
         run(now + (random.nextBoolean() ? random.nextInt(200) : random.nextInt(20_000)));
         int which = random.nextInt(phones.size());
         int node = random.nextInt(nodes.size());
+        if (layout.isPartitioned()) {
+          closeOrReopen(node);
+        }
         switch (random.nextInt(isEventful ? 15 : 12)) {
           case 0 -> {
             SimulatedPhone old = phones.get(which);
@@ -332,19 +354,20 @@ class GatewayHistoriesTest {
             want(phones.get(which));
             wake(phones.get(which));
           }
-          case 3, 4, 5 ->
-              nodes
-                  .get(node)
-                  .pull(
-                      nodes.get(random.nextInt(nodes.size())),
-                      random.nextInt(4) == 0 ? 1 : Integer.MAX_VALUE);
+          case 3, 4, 5 -> {
+            SimulatedHost other = nodes.get(random.nextInt(nodes.size()));
+            nodes.get(node).pull(other, random.nextInt(4) == 0 ? 1 : Integer.MAX_VALUE);
+          }
           case 12 -> {
             if (!narrowed.remove(phones.get(which).name)) {
               narrowed.add(phones.get(which).name);
               everNarrowed.add(phones.get(which).name);
             }
           }
-          case 13 -> nodes.forEach(each -> copies.put(each, each.journal().size()));
+          case 13 ->
+              nodes.stream()
+                  .flatMap(each -> each.partitions.stream())
+                  .forEach(each -> copies.put(each, each.journal().size()));
           case 14 -> putBackAll();
           default -> {
             String command =
@@ -357,11 +380,22 @@ class GatewayHistoriesTest {
         }
       }
       trouble = 0;
+      for (int i = 0; i < nodes.size(); i++) {
+        nodes.get(i).reopenAll(gateways.get(i));
+      }
       for (int round = 0; round < 300; round++) {
         run(now + 1_000);
         nodes.forEach(to -> nodes.forEach(from -> to.pull(from, Integer.MAX_VALUE)));
       }
       phones.forEach(this::checkEnd);
+    }
+
+    private void closeOrReopen(int node) {
+      if (happens(0.15)) {
+        nodes.get(node).close(layout.partitionOf(any().id()));
+      } else if (happens(0.5)) {
+        nodes.get(node).reopenAll(gateways.get(node));
+      }
     }
 
     /**
@@ -372,7 +406,7 @@ class GatewayHistoriesTest {
       gateways.forEach(Gateway::close);
       run(now + 1_000);
       for (int i = 0; i < nodes.size(); i++) {
-        nodes.get(i).putBack(copies.getOrDefault(nodes.get(i), 0));
+        nodes.get(i).partitions.forEach(each -> each.putBack(copies.getOrDefault(each, 0)));
         gateways.set(i, gateway(nodes.get(i)));
       }
       if (TRACED) {
@@ -397,7 +431,7 @@ class GatewayHistoriesTest {
       DeviceState state = phone.state();
       assertThat(state.queue().open()).as("%s is through", phone.name).isEmpty();
       for (EntityName entity : ENTITIES) {
-        List<String> all = nodes.get(0).replica("tags|" + entity.id()).state();
+        List<String> all = nodes.get(0).partitionOf(entity.id()).replica("tags|" + entity.id()).state();
         // A device deletes its safe writes to a denied entity, and so cannot send them again.
         int least = wasPutBack && wasDenied(phone, entity) ? 0 : 1;
         phone.made.forEach(

@@ -11,6 +11,7 @@ import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.partition.PartitionLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -226,7 +227,7 @@ class LostHistoryTest {
     SessionToken token = SessionToken.parse(upTo(7));
     assertThat(Checkpoint.parse("AQIBX4WAgICAgICAQGQGbm9kZS0xAAc"))
         .isEqualTo(new Checkpoint(token, null, 100, 5));
-    assertThat(Stamp.parse("AQEGbm9kZS0xAAc.100"))
+    assertThat(Stamp.parse("AQEGbm9kZS0xAAc.100", PartitionLayout.SINGLE))
         .containsExactly(new Stamp(token.positions(), 100));
     for (Checkpoint.Page page : new Checkpoint.Page[] {null, new Checkpoint.Page(token, "k", "")}) {
       Checkpoint stamped = new Checkpoint(token, page, 1_797_724_800_000L, Integer.MAX_VALUE);

@@ -59,8 +59,7 @@ public final class SimulatedGateway {
     gateway =
         new Gateway(
             node.name(),
-            node,
-            node.recent(),
+            new SimulatedHost(List.of(node)),
             List.of(new TagsType()),
             Limits.DEFAULT,
             GatewayHistoriesTest.NO_CONFLICTS,

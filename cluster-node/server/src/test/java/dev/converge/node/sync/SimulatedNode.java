@@ -14,6 +14,7 @@ import dev.converge.node.sync.TagsType.Tag;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -32,8 +33,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** A gateway's node, without threads: replicas of entities, and a log of its own. */
-final class SimulatedNode implements NodeSide {
+/** One partition of a gateway's node, without threads: replicas of entities, and a log of its own. */
+final class SimulatedNode implements PartitionSide {
   /** An event in a log. */
   record Row(ReplicaId origin, long lsn, String key, ReplicatedEvent<Tag> event) {}
 
@@ -54,6 +55,11 @@ final class SimulatedNode implements NodeSide {
   /** Whether the rows after the cut-offs were lost by a restore from a backup. */
   boolean isRestored;
 
+  /** Whether the final time stands still, as it does without events or requests. */
+  boolean isIdle;
+
+  int finalityRequests;
+
   /** The positions that {@link #match} treats as rows without an event. */
   Set<Long> otherRows = Set.of();
 
@@ -63,6 +69,7 @@ final class SimulatedNode implements NodeSide {
   /** The authors of the commands that were stored here. */
   final Map<OriginId, String> authors = new HashMap<>();
 
+  private final PartitionId partition;
   private final ReplicaId id;
   private final LongSupplier time;
   private final Collection<SimulatedNode> all;
@@ -81,20 +88,51 @@ final class SimulatedNode implements NodeSide {
    * @param all the nodes of the cluster; this joins them
    */
   SimulatedNode(String name, LongSupplier time, Collection<SimulatedNode> all) {
-    this.id = ReplicaId.of(name);
+    this(name, PartitionId.WHOLE, time, all);
+  }
+
+  /** Creates a partition of a node; {@code all} are the replicas of that partition. */
+  SimulatedNode(
+      String name, PartitionId partition, LongSupplier time, Collection<SimulatedNode> all) {
+    this.partition = partition;
+    this.id = ReplicaId.of(partition.replicaName(name));
     this.time = time;
     this.all = all;
     all.add(this);
   }
 
   String name() {
-    return id.name();
+    return partition.nodeName(id.name());
   }
 
-  /** Returns the change index of a gateway that starts now. */
-  RecentChanges recent() {
+  /** Forgets the recent changes, as when the partition opens. */
+  void restart() {
     recent = new RecentChanges(3, vector, Runnable::run);
+  }
+
+  @Override
+  public PartitionId id() {
+    return partition;
+  }
+
+  @Override
+  public RecentChanges recent() {
     return recent;
+  }
+
+  @Override
+  public long newestEvent() {
+    return journal.stream().mapToLong(row -> row.event().time().millis()).max().orElse(0);
+  }
+
+  @Override
+  public void requestFinality() {
+    finalityRequests++;
+  }
+
+  /** Moves the clock up to that of another partition. */
+  void observe(long millis) {
+    clock = clock.observe(new HybridTimestamp(millis, 0));
   }
 
   VersionVector vector() {
@@ -116,8 +154,7 @@ final class SimulatedNode implements NodeSide {
                 SyncLimits.events(10_000)));
   }
 
-  @Override
-  public long now() {
+  long now() {
     return Math.max(time.getAsLong(), clock.last().millis());
   }
 
@@ -177,8 +214,10 @@ final class SimulatedNode implements NodeSide {
 
   @Override
   public long finalTo() {
-    clock = clock.tick(now());
-    promises.put(id, clock.last());
+    if (!isIdle) {
+      clock = clock.tick(now());
+      promises.put(id, clock.last());
+    }
     long least = Long.MAX_VALUE;
     for (SimulatedNode each : all) {
       least = Math.min(least, promises.getOrDefault(each.id, HybridTimestamp.ZERO).millis() - 1);

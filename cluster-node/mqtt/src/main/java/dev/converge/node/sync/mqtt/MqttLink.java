@@ -9,6 +9,8 @@ import dev.converge.edge.protocol.Compression;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.FrameProblem;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.ProblemType;
 import dev.converge.node.load.ByteLimit;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.SyncLink;
@@ -36,6 +38,8 @@ final class MqttLink {
    * A single device cannot be slowed down through the broker, so its further messages wait here.
    */
   private static final int MOST_WAITING = 1_000;
+
+  private static final long RETRY_MILLIS = 1_000;
 
   private static final long SILENCE = Duration.ofMinutes(5).toNanos();
 
@@ -89,12 +93,19 @@ final class MqttLink {
         .whenComplete(
             (who, error) -> {
               if (error != null) {
-                String why = String.valueOf(Failures.cause(error).getMessage());
-                refuse(new Frame.Problem(Frame.Problem.NOT_ALLOWED, why, Packet.TOKEN_FIELD, 0, 0));
+                refuse(notAdmitted(Failures.cause(error)));
               } else if (!isClosed.get()) {
                 then.accept(who);
               }
             });
+  }
+
+  /** Tells a wrong token from one that cannot be checked now, as when its partition is closed. */
+  private static Frame.Problem notAdmitted(Throwable cause) {
+    String why = String.valueOf(cause.getMessage());
+    return cause instanceof Problem problem && problem.is(ProblemType.UNAVAILABLE)
+        ? Frame.Problem.passing(Frame.Problem.OVERLOADED, why, RETRY_MILLIS)
+        : new Frame.Problem(Frame.Problem.NOT_ALLOWED, why, Packet.TOKEN_FIELD, 0, 0);
   }
 
   private void ifStillAllowed(Consumer<SyncLink> then) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.mqtt.Packet;
 import dev.converge.edge.mqtt.Topics;
+import dev.converge.node.http.Problem;
 import dev.converge.node.json.Json;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
@@ -80,6 +81,12 @@ class MqttLinksTest {
     assertThat(say("bob", HELLO)).contains("this connection is restricted to the device 'bob'");
     assertThat(say("ann", HELLO)).contains("welcome");
     assertThat(say("ann", "another", "", HELLO)).isEmpty();
+  }
+
+  @Test
+  void aTokenThatCannotBeCheckedNowIsNotReportedAsWrong() {
+    holder = CompletableFuture.failedFuture(Problem.unavailable("partition 1 is unavailable"));
+    assertThat(say("ann", HELLO)).contains("overloaded").doesNotContain("not-allowed");
   }
 
   @Test

@@ -1,0 +1,85 @@
+package dev.converge.node.sync;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.partition.PartitionId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * One partition as a gateway sees it, from its opening to its closing. Positions are those of this
+ * partition's logs. Thread-safe; nothing blocks.
+ */
+interface PartitionSide {
+  PartitionId id();
+
+  /** Returns the latest changes of this partition. */
+  RecentChanges recent();
+
+  /**
+   * Returns a time, in milliseconds since 1970, that no event here is later than. It advances only
+   * with events. Needed only if there are several partitions.
+   */
+  long newestEvent();
+
+  /**
+   * Returns the time, in milliseconds since 1970, up to which all events are present and final. A
+   * request to an entity after this call sees them.
+   */
+  long finalTo();
+
+  /** Asks the cluster to move {@link #finalTo} up to the present, which an idle one does not do. */
+  default void requestFinality() {}
+
+  /** Returns whether these rows came after the backup that the cluster began with, and are gone. */
+  default boolean isGivenUp(VersionVector rows) {
+    return false;
+  }
+
+  /** Returns whether that restore was one to an earlier moment, by {@code --until}. */
+  default boolean isRolledBack() {
+    return false;
+  }
+
+  /** Returns the rows that are stored here, {origin → LSN}. */
+  VersionVector held();
+
+  /** Caps positions at the ends of retired replicas' logs. */
+  default VersionVector reachable(VersionVector rows) {
+    return rows;
+  }
+
+  /** Returns whether no other node can have rows of this log that are missing here. */
+  boolean hasWholeLog(ReplicaId origin);
+
+  /** Compares a log up to a position that it has reached with the time of a {@link Stamp}. */
+  CompletionStage<LogMatch> match(ReplicaId origin, long lsn, long time);
+
+  /** Completes when a majority of the replicas has these rows; fails if that takes too long. */
+  CompletionStage<Void> safe(SessionToken rows, Duration limit);
+
+  /**
+   * Returns the ids of entities that begin with {@code prefix}, sorted, also of erased ones.
+   *
+   * @param after only ids after this one; empty for all
+   */
+  CompletionStage<List<String>> ids(
+      EntityType<?, ?, ?> type, String prefix, String after, int limit);
+
+  <C, E, S> EntityRef<C, E, S> entity(EntityType<C, E, S> type, String id);
+
+  /** Asks the scope index as {@link RecentChanges#since}; empty if it does not know either. */
+  default CompletionStage<Optional<Listing>> changed(
+      VersionVector place, Wanted want, String after, int limit) {
+    return CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  /** Returns whether the journal has events at these positions, and they all bear that author. */
+  CompletionStage<Boolean> isWrittenBy(VersionVector rows, String author);
+}
