@@ -157,7 +157,7 @@ final class NodeWiring {
             ended);
     parts.add("database", partitions::close);
     JournalDatabase anyJournal = partitions.openJournals().get(0);
-    system = startSystem(setup, layout, anyJournal, parts, ended);
+    system = startSystem(setup, shared, anyJournal, parts, ended);
 
     plugins = Plugins.in(config.entities().plugins());
     List<HostedType<?, ?, ?>> served =
@@ -259,7 +259,7 @@ final class NodeWiring {
   /** Starts the actor system; {@code journal} only supplies the settings of its plugins. */
   private static ActorSystem<Void> startSystem(
       NodeSetup setup,
-      PartitionLayout layout,
+      SharedResources shared,
       JournalDatabase journal,
       StartedParts parts,
       CompletableFuture<Throwable> ended) {
@@ -269,8 +269,8 @@ final class NodeWiring {
             "node",
             BootstrapSetup.create(ActorSettings.ofNode(setup.config(), setup.raw(), journal))
                 .withClassloader(PekkoManifests.only()));
-    if (layout.isPartitioned()) {
-      RootJournal root = new RootJournal(setup, ended);
+    if (shared.layout().isPartitioned()) {
+      RootJournal root = new RootJournal(setup, shared.journals(), ended);
       parts.add("root journal", root::close);
       root.serve(JournalBinding.of(started.classicSystem()));
     }

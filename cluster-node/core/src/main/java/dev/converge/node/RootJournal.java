@@ -4,6 +4,7 @@ import dev.converge.node.storage.NodeStorage;
 import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.threads.Worker;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -13,20 +14,21 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The journal of the application's own persistent actors on a node with several partitions, any of
- * which can close. It is opened on first use, because few nodes need its threads and connections.
- * Thread-safe.
+ * which can close. It is opened on first use, because few nodes need it. Thread-safe.
  */
 final class RootJournal implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
   private static final Duration RETRY = Duration.ofSeconds(5);
 
   private final NodeSetup setup;
+  private final JournalGroup group;
   private final CompletableFuture<Throwable> ended;
   private final Worker worker;
   private @Nullable JournalDatabase database;
 
-  RootJournal(NodeSetup setup, CompletableFuture<Throwable> ended) {
+  RootJournal(NodeSetup setup, JournalGroup group, CompletableFuture<Throwable> ended) {
     this.setup = setup;
+    this.group = group;
     this.ended = ended;
     this.worker = new Worker("converge-root-journal", 1, ended);
   }
@@ -40,7 +42,7 @@ final class RootJournal implements AutoCloseable {
       return;
     }
     try {
-      JournalDatabase opened = NodeStorage.openRoot(setup.config());
+      JournalDatabase opened = NodeStorage.openRoot(setup.config(), group);
       database = opened;
       opened.useClock(setup.wallMillis());
       opened.ended().thenAccept(ended::complete);

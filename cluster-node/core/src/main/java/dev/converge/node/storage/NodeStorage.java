@@ -87,13 +87,23 @@ public final class NodeStorage {
    *
    * @throws JournalException if that is not possible
    */
+  public static JournalDatabase openRoot(NodeConfig config, JournalGroup group) {
+    return JournalDatabase.open(root(config), shownRoot(config), ROOT, () -> 1, group);
+  }
+
+  /** Opens the root journal for a moment, with threads and connections of its own. */
   public static JournalDatabase openRoot(NodeConfig config) {
-    DatabaseAddress address =
-        isAtServer(config)
-            ? server(config)
-            : new DatabaseFile(Dialect.SQLITE, config.dataDir(), "journal")
-                .address(isFlushed(config));
-    return JournalDatabase.open(address, "the root journal in " + shown(config), ROOT, () -> 1);
+    return JournalDatabase.open(root(config), shownRoot(config), ROOT, () -> 1);
+  }
+
+  private static DatabaseAddress root(NodeConfig config) {
+    return isAtServer(config)
+        ? server(config)
+        : new DatabaseFile(Dialect.SQLITE, config.dataDir(), "journal").address(isFlushed(config));
+  }
+
+  private static String shownRoot(NodeConfig config) {
+    return "the root journal in " + shown(config);
   }
 
   static boolean isAtServer(NodeConfig config) {
