@@ -220,7 +220,7 @@ final class CliReference {
   /** Formats commands, options, variables, settings, routes and URLs as code. */
   private static String markdown(String text) {
     return text.replaceAll(
-        "source <\\(.*\\)|converge [a-z-]+(?: NAME)?(?: --[a-z]+)?|--[a-z-]+|CONVERGE_[A-Z]+"
+        "source <\\(.*\\)|converge [a-z-]+(?: NAME)?(?: --[a-z]+)?|--[a-z-]+|CONVERGE_[A-Z_]+"
             + "|(?:GET /|jdbc:|converge\\.|config/)\\S*\\w",
         "`$0`");
   }

@@ -125,7 +125,7 @@ public record LocalStorage(OptionalInt partitions, Optional<String> database) {
     Matcher user = USER.matcher(url);
     return user.find()
         ? URLDecoder.decode(user.group(1), StandardCharsets.UTF_8)
-        : System.getProperty("user.name");
+        : System.getProperty("user.name", "postgres");
   }
 
   /** Describes the storage without the URL's password. */

@@ -1,0 +1,58 @@
+package dev.converge.node.cli.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("integration")
+class LocalStorageTest {
+  private static EmbeddedPostgres postgres() {
+    try {
+      return EmbeddedPostgres.builder().start();
+    } catch (IOException | IllegalStateException e) {
+      return abort("PostgreSQL cannot run here: " + e);
+    }
+  }
+
+  private static List<String> schemas(Statement statement) throws SQLException {
+    List<String> names = new ArrayList<>();
+    try (ResultSet rows =
+        statement.executeQuery("SELECT nspname FROM pg_namespace WHERE nspname ~ '^converge'")) {
+      while (rows.next()) {
+        names.add(rows.getString(1));
+      }
+    }
+    return names;
+  }
+
+  @Test
+  void freshDropsTheSchemasOfTheNodesAndNoOthers() throws Exception {
+    try (EmbeddedPostgres server = postgres();
+        Connection connection = server.getPostgresDatabase().getConnection();
+        Statement statement = connection.createStatement()) {
+      String url = "jdbc:postgresql://127.0.0.1:" + server.getPort() + "/postgres?user=postgres";
+      LocalStorage storage = new LocalStorage(OptionalInt.of(4), Optional.of(url));
+      statement.execute("CREATE SCHEMA converge_node_1_p3_attic_7");
+      statement.execute("CREATE SCHEMA converge_node_1_reports");
+
+      storage.prepare(2, false);
+      assertThat(schemas(statement)).hasSize(4).contains("converge_node_1", "converge_node_2");
+
+      storage.prepare(1, true);
+      assertThat(schemas(statement))
+          .containsExactlyInAnyOrder("converge_node_1", "converge_node_1_reports");
+    }
+  }
+}
