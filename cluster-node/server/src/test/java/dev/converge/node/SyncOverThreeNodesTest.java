@@ -82,9 +82,25 @@ class SyncOverThreeNodesTest {
         });
   }
 
+  /** The nodes reconnect some time after healing, and the next test may forward at once. */
   @AfterEach
-  void heal() {
+  void heal() throws Exception {
     NODES.forEach(node -> node.faults().heal());
+    for (int other = 1; other < NODES.size(); other++) {
+      awaitForwarding(at(other), at(0));
+      awaitForwarding(at(0), at(other));
+    }
+  }
+
+  private static void awaitForwarding(Endpoint entry, Endpoint home) throws Exception {
+    await(
+        () -> {
+          Phone phone = new Phone("probe", Filter.of("cart", "probe"));
+          phone.connect(home);
+          phone.share(home, entry);
+          return phone.say(entry, new Frame.Got(1, null, List.of(), 0)).stream()
+              .anyMatch(Frame.Changes.class::isInstance);
+        });
   }
 
   @AfterAll
