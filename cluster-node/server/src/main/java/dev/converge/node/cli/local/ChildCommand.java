@@ -50,6 +50,8 @@ public record ChildCommand(String mainClass, List<String> jvmOptions) {
     // Inline less: several JVMs that share a few cores otherwise spend minutes on compiling.
     options.addAll(
         List.of("-XX:FreqInlineSize=70", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=6"));
+    // Compile later: with the default thresholds, compiling takes half the CPU time of a start.
+    options.add("-XX:CompileThresholdScaling=4");
     String chosen = String.join(" ", jvmOptions) + " " + inherited;
     if (!COLLECTOR.matcher(chosen).find()) {
       // The serial collector stops a node for as long as it takes to trace the whole heap.

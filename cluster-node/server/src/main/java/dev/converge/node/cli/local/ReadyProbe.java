@@ -3,6 +3,9 @@ package dev.converge.node.cli.local;
 import dev.converge.client.ConvergeClient;
 import dev.converge.node.cluster.PlainHttp;
 import dev.converge.pekko.threads.Daemon;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -52,10 +55,21 @@ final class ReadyProbe implements AutoCloseable {
   private void askAll() {
     runsByNode.forEach(
         (node, run) -> {
-          if (isReady(layout.url(node)) && runsByNode.remove(node, run)) {
+          URI url = layout.url(node);
+          if (isListening(url) && isReady(url) && runsByNode.remove(node, run)) {
             onReady.accept(node, run);
           }
         });
+  }
+
+  /** Costs far less than a failed request, and starting nodes need the CPU. */
+  private static boolean isListening(URI url) {
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(url.getHost(), url.getPort()), (int) TIMEOUT.toMillis());
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   private boolean isReady(URI url) {
