@@ -114,8 +114,9 @@ class CommitThreadTest {
     List<String> order = Collections.synchronizedList(new ArrayList<>());
     database.addRowListener(rows -> order.add("told"));
     Write write = write("a", own(1, 10));
-    write.done().thenRun(() -> order.add("answered"));
+    var answered = write.done().thenRun(() -> order.add("answered"));
     await(submit(database, write));
+    await(answered);
     assertThat(order).containsExactly("told", "answered");
   }
 
