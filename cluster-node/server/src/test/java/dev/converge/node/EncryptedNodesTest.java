@@ -188,8 +188,10 @@ class EncryptedNodesTest {
     SSLContext context = NodeTls.of(who).clientContext();
     try (SSLSocket socket =
         (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", port)) {
-      socket.setSoTimeout(700);
+      // A timeout counts as admission, so a slow handshake must not run into the short one.
+      socket.setSoTimeout((int) LIMIT.toMillis());
       socket.startHandshake();
+      socket.setSoTimeout(700);
       return socket.getInputStream().read() >= 0;
     } catch (java.net.SocketTimeoutException e) {
       return true; // it waits for what we say

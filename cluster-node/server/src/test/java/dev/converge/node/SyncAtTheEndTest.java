@@ -8,6 +8,7 @@ import dev.converge.edge.protocol.Frame;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.metrics.PrometheusText;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -54,8 +55,12 @@ class SyncAtTheEndTest {
     assertThat(answer.join().items()).isEmpty();
   }
 
-  /** Whether the long request has come: two are under way then, that which asks included. */
+  /**
+   * Whether the gateway has taken the second request for changes. A request that is merely under
+   * way may reach the gateway after the stop, and is then refused.
+   */
   private static boolean isWaiting(Endpoint at) throws Exception {
-    return Phone.metrics(at).contains("converge_http_requests_under_way 2.0");
+    Map<String, Double> samples = PrometheusText.of(Phone.metrics(at)).samples();
+    return samples.getOrDefault("converge_sync_behind_rows_count", 0.0) >= 2;
   }
 }

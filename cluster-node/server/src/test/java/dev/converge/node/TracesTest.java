@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.cluster.ClusterView.MemberView;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -73,6 +74,12 @@ class TracesTest {
             .map(CompletableFuture::join)
             .toList();
     await().atMost(LIMIT).until(() -> send("/v1/entities/counter/first", "").contains("\"value\""));
+    // A node that is not linked to the writer yet fetches its rows elsewhere, without any span.
+    await().atMost(LIMIT).until(() -> nodes.stream().allMatch(TracesTest::reachesAll));
+  }
+
+  private static boolean reachesAll(ConvergeNode node) {
+    return node.cluster().members().stream().filter(MemberView::reachable).count() == PEERS.size();
   }
 
   private static ConvergeNode started(Peer self) {
