@@ -114,6 +114,8 @@ class HealthTest {
     node.awaitReady();
 
     disk.leave(0);
+    // A failed background commit has the same cause, but only the next sample suspends writes.
+    await().atMost(LIMIT).until(() -> warnings().toString().contains("until space is freed"));
     node.awaitNotReady("disk-full");
     assertThat(node.command()).isEqualTo(503);
     assertThat(node.update()).isEqualTo(507);

@@ -97,7 +97,13 @@ class SyncOverMqttTest {
       assertTaken(ann.document("note", "large").patch(Map.of("text", text)));
 
       await().atMost(LIMIT).until(() -> followed.view().value().toString().contains(text));
-      assertThat(cluster.ask(0, "GET", "/v1/devices/bob", "")).contains("\"transport\":\"mqtt\"");
+      // Both devices may be at the other node, which is asked only once the link to it is up.
+      await()
+          .atMost(LIMIT)
+          .untilAsserted(
+              () ->
+                  assertThat(cluster.ask(0, "GET", "/v1/devices/bob", ""))
+                      .contains("\"transport\":\"mqtt\""));
     }
   }
 

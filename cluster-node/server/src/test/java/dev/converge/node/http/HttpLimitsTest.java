@@ -164,10 +164,12 @@ class HttpLimitsTest {
   void aWebSocketIsAStreamAndAConnection() throws Exception {
     WebSocket socket = connect(server.url.toString());
     await("it is counted").until(() -> server.metric("converge_http_streams") == 1);
-    assertThat(server.metric("converge_http_connections")).isEqualTo(1);
+    // The connection counts twice until its HTTP side has ended.
+    await()
+        .untilAsserted(() -> assertThat(server.metric("converge_http_connections")).isEqualTo(1));
     socket.abort();
     await("it has left").until(() -> server.metric("converge_http_connections") == 0);
-    assertThat(server.metric("converge_http_streams")).isZero();
+    await().untilAsserted(() -> assertThat(server.metric("converge_http_streams")).isZero());
   }
 
   @Test
@@ -177,6 +179,8 @@ class HttpLimitsTest {
       waiting.add(server.begin("/slow"));
     }
     await("all wait").until(() -> server.metric("converge_http_requests_under_way") == UNDER_WAY);
+    // The gauge rises before the count that the limit uses.
+    await("all are handled").until(() -> goOn.getNumberOfDependents() == UNDER_WAY);
     HttpResponse<String> refused = server.send("GET", "/thing", "");
     assertThat(refused.statusCode()).isEqualTo(429);
     assertThat(refused.headers().firstValue("Retry-After")).isPresent();

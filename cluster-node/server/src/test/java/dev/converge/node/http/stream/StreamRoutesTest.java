@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -110,13 +111,12 @@ class StreamRoutesTest {
   @Test
   void whoeverMakesAMistakeIsToldWhichWhenTheConnectionEnds() throws Exception {
     String subscribe = "{\"subscribe\":\"k\",\"key\":\"k\"}";
-    BlockingQueue<String> binary =
-        told(
-            socket -> {
-              socket.sendText(subscribe, true).join();
-              socket.sendBinary(ByteBuffer.wrap(new byte[3]), true).join();
-            });
+    CompletableFuture<WebSocket> opened = new CompletableFuture<>();
+    BlockingQueue<String> binary = told(opened::complete);
+    opened.join().sendText(subscribe, true).join();
     assertThat(binary.poll(10, TimeUnit.SECONDS)).contains("\"subscription\":\"k\"");
+    // Only after the answer, because the end of a connection drops what is not yet encoded.
+    opened.join().sendBinary(ByteBuffer.wrap(new byte[3]), true).join();
     assertThat(binary.poll(10, TimeUnit.SECONDS))
         .isEqualTo("1003 only text messages are supported");
 
