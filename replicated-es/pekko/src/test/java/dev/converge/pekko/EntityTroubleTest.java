@@ -102,7 +102,7 @@ class EntityTroubleTest {
     TestCluster.Node n1 = cluster.start("n1", Notes.TYPE);
     append(n1, "a", "one");
     // As if this node had been stopped after another of its threads promised.
-    HybridTimestamp ahead = new HybridTimestamp(System.currentTimeMillis() + 1_000, 0);
+    HybridTimestamp ahead = new HybridTimestamp(System.currentTimeMillis() + 60_000, 0);
     CompletableFuture<?> promised = n1.database.promise(ahead).toCompletableFuture();
     promised.join();
     List<CompletableFuture<EntityAnswer<List<String>>>> answers = new ArrayList<>();

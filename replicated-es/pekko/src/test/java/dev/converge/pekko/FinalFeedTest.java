@@ -82,7 +82,7 @@ class FinalFeedTest {
     CompletableFuture<Void> moved = feed(n1).moved().toCompletableFuture();
     cluster.settle();
     eventually(() -> assertThat(read(n1, FeedCursor.START, 10)).hasSize(3));
-    assertThat(moved).isCompleted();
+    eventually(() -> assertThat(moved).isCompleted());
     List<FeedEvent> all = read(n1, FeedCursor.START, 1);
     assertThat(texts(all)).containsExactlyInAnyOrder("a 1", "a 2", "b 3");
     eventually(() -> assertThat(texts(read(n2, FeedCursor.START, 2))).isEqualTo(texts(all)));

@@ -53,7 +53,7 @@ class HooksTest {
 
   @BeforeEach
   void start() {
-    cluster = new TestCluster(folder, "converge.entities.hook-timeout = 1s");
+    cluster = new TestCluster(folder);
   }
 
   @AfterEach
@@ -151,6 +151,8 @@ class HooksTest {
 
   @Test
   void calls_that_hang_block_or_throw_count_as_failures_and_the_others_continue() {
+    // Only here, because a successful call that exceeds the timeout is repeated.
+    cluster = new TestCluster(folder, "converge.entities.hook-timeout = 1s");
     CountDownLatch interrupted = new CountDownLatch(1);
     Node node = cluster.start("n1", hooked);
     for (int i = 0; i < 32; i++) {

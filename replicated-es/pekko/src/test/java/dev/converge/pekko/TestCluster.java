@@ -261,6 +261,10 @@ public final class TestCluster implements AutoCloseable {
   public void settle() {
     shipAll();
     shipAll();
+    // Otherwise a promise made in the same millisecond as a peer's event could precede that event.
+    for (Node from : nodes.values()) {
+      nodes.values().forEach(to -> to.clock.observe(from.clock.now()));
+    }
     nodes.values().forEach(Node::promise);
     for (Node from : nodes.values()) {
       Promise promise = from.promises.get(from.database.self());

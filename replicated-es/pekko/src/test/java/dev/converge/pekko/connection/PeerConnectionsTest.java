@@ -133,7 +133,8 @@ class PeerConnectionsTest {
     Node a = new Node("a", Secret.NONE, 0);
     Node b = new Node("b", Secret.NONE, 0);
     a.connections.call("b", b.connections.address());
-    await().atMost(LIMIT).until(() -> a.connections.isUp("b"));
+    // A connection is up before it is announced, and a listener added in between hears of it twice.
+    await().atMost(LIMIT).until(() -> a.newWays.contains("b"));
     List<String> late = new CopyOnWriteArrayList<>();
     a.transport.onNewWay(late::add);
     assertThat(late).containsExactly("b");

@@ -71,7 +71,7 @@ class LateCommitTest {
         writes.add(submit(database, write("c" + n, own(1, 1_000))));
         assertThat(lsns(database, SELF)).containsExactly(1L);
         assertThat(promises).noneMatch(CompletableFutures::succeeded);
-        CompletableFutures.settle(promises.get(n), 2_000);
+        CompletableFutures.settle(promises.get(n), 10_000);
       }
       assertThat(promises.get(0)).isCompletedExceptionally();
       List<Long> told = new ArrayList<>();

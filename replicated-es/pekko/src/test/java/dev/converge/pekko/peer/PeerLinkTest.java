@@ -90,8 +90,13 @@ class PeerLinkTest {
     final PeerLink link;
 
     Node(FakeLog log, long clockOffset, String... peers) {
+      this(log, new Forms(1, Forms.NEWEST), clockOffset, peers);
+    }
+
+    Node(FakeLog log, Forms forms, long clockOffset, String... peers) {
       this.log = log;
       this.membership = new FakeMembership(log);
+      membership.forms = forms; // before the link starts, because its first greeting names them
       String self = log.self().name();
       link =
           new PeerLink(
@@ -252,7 +257,7 @@ class PeerLinkTest {
     try {
       Node a = new Node(log("a"), 0, "b");
       new Node(log("b"), 0, "a");
-      await().atMost(LIMIT).until(() -> a.status("b").convergedMillis() > 0);
+      await().atMost(LIMIT).until(() -> a.isUp("b") && a.status("b").convergedMillis() > 0);
     } finally {
       logger.detachAppender(lines);
     }
@@ -374,12 +379,8 @@ class PeerLinkTest {
 
   @Test
   void a_node_that_does_not_read_what_is_written_is_refused_on_both_sides_until_it_does() {
-    Node a = new Node(log("a"), 0, "b");
-    a.membership.forms = new Forms(2, 2);
-    away.add("b");
-    Node b = new Node(log("b"), 0, "a");
-    b.membership.forms = new Forms(1, 1);
-    away.clear();
+    Node a = new Node(log("a"), new Forms(2, 2), 0, "b");
+    Node b = new Node(log("b"), new Forms(1, 1), 0, "a");
     b.log.write("of an older version");
     await().atMost(LIMIT).until(() -> nodes.stream().noneMatch(n -> n.link.reports().isEmpty()));
     assertThat(a.link.reports().get(0).detail())
