@@ -110,13 +110,14 @@ class CallsTest {
 
   @Test
   void anOperationToANodeThatIsGoneForGoodEndsAsUnknown() {
-    ConvergeClient hasty = client(Duration.ofSeconds(1), Duration.ofSeconds(5));
-    join(hasty.store().get("k"));
+    // Only the call that must fail has the short limit.
+    ConvergeClient hasty = client.within(Duration.ofSeconds(1));
+    join(client.store().get("k"));
     first.script = (node, exchange) -> node.close();
     assertThat(failure(hasty.store().increment("k", 1)))
         .isInstanceOf(OutcomeUnknownException.class);
     assertThat(writes(second)).isZero();
-    assertThat(join(hasty.store().increment("k", 1))).isEqualTo(BigInteger.TWO);
+    assertThat(join(client.store().increment("k", 1))).isEqualTo(BigInteger.TWO);
   }
 
   @Test

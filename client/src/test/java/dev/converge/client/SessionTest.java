@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,14 @@ class SessionTest {
   private static final String TAIL = "-".repeat(300);
 
   private final FakeNode node = new FakeNode(this::merges);
-  private final ConvergeClient client = ConvergeClient.of(node.url());
+
+  /** The first attempts wait for each other; one that timed out would never see its answer. */
+  private final ConvergeClient client =
+      ConvergeClient.builder()
+          .nodes(List.of(node.url()))
+          .attemptTimeout(Duration.ofSeconds(30))
+          .build();
+
   private final AtomicInteger answers = new AtomicInteger();
   private final CountDownLatch allAreHere = new CountDownLatch(AT_ONCE);
 

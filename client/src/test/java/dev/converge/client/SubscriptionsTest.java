@@ -28,11 +28,19 @@ class SubscriptionsTest {
           .silence(SILENCE)
           .build();
 
+  /** Does not leave a node that is merely slow, so tests can count its requests. */
+  private final ConvergeClient patient =
+      ConvergeClient.builder()
+          .nodes(List.of(first.url(), second.url()))
+          .attemptTimeout(Duration.ofSeconds(20))
+          .build();
+
   SubscriptionsTest() throws IOException {}
 
   @AfterEach
   void close() {
     client.close();
+    patient.close();
     first.close();
     second.close();
   }
@@ -86,7 +94,7 @@ class SubscriptionsTest {
   void aNodeThatStopsIsLeftForAnother() throws InterruptedException {
     first.script = FakeNode.says(200, event("k", "1"));
     second.script = FakeNode.streams(event("k", "2"));
-    client.store().watch("k", this::take);
+    patient.store().watch("k", this::take);
     assertTold("k=1", "k=2");
     assertThat(first.asked).hasSize(1);
   }
@@ -95,10 +103,8 @@ class SubscriptionsTest {
   void aNodeThatAsksItsClientsToMoveIsLeftAtOnce() throws InterruptedException {
     first.script = FakeNode.streams(event("k", "1") + "event: moving\ndata: {}\n\n");
     second.script = FakeNode.streams(event("k", "2"));
-    ConvergeClient patient = ConvergeClient.of(first.url(), second.url());
     patient.store().watch("k", this::take);
     assertTold("k=1", "k=2");
-    patient.close();
   }
 
   @Test
@@ -128,7 +134,7 @@ class SubscriptionsTest {
             data: {"status":410,"type":"/problems/erased","erased":{}}
 
             """);
-    Subscription all = client.entities("counter").watch("c", entity -> told.add("" + entity));
+    Subscription all = patient.entities("counter").watch("c", entity -> told.add("" + entity));
     assertThatThrownBy(() -> all.ended().toCompletableFuture().get(20, TimeUnit.SECONDS))
         .hasCauseInstanceOf(ProblemException.class);
     assertThat(told).isEmpty();

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManagerFactory;
@@ -33,11 +34,15 @@ import org.junit.jupiter.api.io.TempDir;
 /** Who a client says it is, and whom it believes. */
 class TokenTest {
   private final List<String> said = new CopyOnWriteArrayList<>();
+  private final CountDownLatch subscribed = new CountDownLatch(1);
   private final FakeNode node =
       new FakeNode(
           (self, exchange) -> {
             said.add(String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
             boolean isStream = exchange.getRequestURI().getPath().equals("/v1/feed");
+            if (isStream) {
+              subscribed.countDown();
+            }
             (isStream ? FakeNode.streams(": hello\n\n") : FakeNode.shows(1)).answer(self, exchange);
           });
 
@@ -65,11 +70,9 @@ class TokenTest {
       open.store().get("k").toCompletableFuture().get(30, TimeUnit.SECONDS);
       client.store().get("k").toCompletableFuture().get(30, TimeUnit.SECONDS);
       client.store().increment("k", 1).toCompletableFuture().get(30, TimeUnit.SECONDS);
-      node.awaitAsked();
-      node.awaitAsked();
-      node.awaitAsked();
       client.feed("start", event -> {});
-      node.awaitAsked();
+      // The node reports a request before its script has recorded the token.
+      assertThat(subscribed.await(30, TimeUnit.SECONDS)).isTrue();
     }
     assertThat(said).startsWith("null", "Bearer t1", "Bearer t2", "Bearer t3");
   }

@@ -127,8 +127,14 @@ class SafeApiTest {
               heard.complete(news);
             }
           });
-      phone.document("note", "n").patch(TEA);
-      assertThat(phone.sync().get().conflicts()).isOne();
+      // Under the lock, or the sync that the client began by itself could count the conflict.
+      CompletableFuture<News.Synced> synced =
+          phone.locked(
+              () -> {
+                phone.document("note", "n").patch(TEA);
+                return phone.sync();
+              });
+      assertThat(synced.get().conflicts()).isOne();
       assertThat(heard).isDone();
     }
   }
