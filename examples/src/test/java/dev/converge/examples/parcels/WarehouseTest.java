@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.examples.NodesInJvm;
 import dev.converge.examples.Run;
 import dev.converge.node.ConvergeNode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.Kill;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.pattern.Patterns;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +41,10 @@ class WarehouseTest {
         if (life % 2 == 0) { // ensure that every second instance makes progress
           Warehouse.await(node, packer, carts.size());
         }
-        Adapter.toClassic(packer).tell(Kill.getInstance(), null);
+        // Wait for the termination, because two instances must not write to one persistence id.
+        Patterns.gracefulStop(Adapter.toClassic(packer), Duration.ofSeconds(30), Kill.getInstance())
+            .toCompletableFuture()
+            .join();
       }
 
       ActorRef<Packer.Command> last = Warehouse.start(node, "last");

@@ -119,6 +119,8 @@ class ClientTest extends Scenario {
     Entity seen = join(contracts.run("client-k", title("old")));
     join(contracts.run("client-k", title("first")));
     join(contracts.runAsOf(seen, title("second"), Write.LOCAL));
+    // The entity answers the command before it lists the conflict.
+    nodes.await("the conflict is listed", () -> conflict(client).has("id"));
     JsonNode conflict = conflict(client);
     Entity after = join(client.decide(conflict, title("third")));
     assertThat(after.state().at("/fields/title").asText()).isEqualTo("third");

@@ -100,8 +100,9 @@ class EntityContractTest extends HttpContract {
           .as(write)
           .isEqualTo(200);
     }
+    // The timeout also covers the local commit, which must succeed.
     Answer tooFew =
-        one.post("/v1/entities/counter/levels?write=9&timeout=300ms", "{'command':'increment'}");
+        one.post("/v1/entities/counter/levels?write=9&timeout=5s", "{'command':'increment'}");
     assertThat(tooFew.status()).isEqualTo(503);
     assertThat(tooFew.detail()).contains("committed locally");
     assertThat(tooFew.body().path("type").asText()).isEqualTo("/problems/level-not-reached");
@@ -113,8 +114,9 @@ class EntityContractTest extends HttpContract {
   @Test
   void aTypesLevelsAreThoseOfTheConfiguration() {
     // leveled.write = 9: more than there are, so it is said that the write stands only here.
+    // The timeout also covers the local commit, which must succeed.
     Answer tooFew =
-        one.post("/v1/entities/leveled/l?timeout=300ms", "{'command':'patch','fields':{'a':1}}");
+        one.post("/v1/entities/leveled/l?timeout=5s", "{'command':'patch','fields':{'a':1}}");
     assertProblem(tooFew, 503, "committed locally");
     assertThat(
             one.post("/v1/entities/leveled/l?write=local", "{'command':'patch','fields':{'a':2}}")

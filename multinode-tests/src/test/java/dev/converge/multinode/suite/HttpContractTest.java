@@ -58,6 +58,8 @@ class HttpContractTest extends HttpContract {
     assertThat(view.get("members")).hasSize(3);
     assertThat(fields(view.at("/members/0"))).contains("replica", "address", "status", "reachable");
     assertThat(one.get("/health/live").status()).isEqualTo(200);
+    // A node that has just started is in the cluster before its store has synced with a peer.
+    nodes.await("node-1 is ready", () -> one.get("/health/ready").status() == 200);
     assertThat(one.get("/health/ready").status()).isEqualTo(200);
   }
 

@@ -116,6 +116,13 @@ class ReplicasAcceptanceTest extends Scenario {
                             .asBoolean()));
   }
 
+  /** A node shows its membership and its recovered events before it accepts writes. */
+  private void awaitWrites(String when, int node) {
+    nodes.await(
+        when + ": node-" + node + " accepts writes",
+        () -> replicas(node).path("refusesWrites").isNull());
+  }
+
   private void retire(int by, String... names) {
     nodes.await(
         "node-" + by + " retires " + Arrays.toString(names),
@@ -161,39 +168,40 @@ class ReplicasAcceptanceTest extends Scenario {
     nodes.count(1, "a", 100);
     String seen =
         new Http(cluster.node(3)).get("/v1/entities/counter/a").header("Converge-Context");
-    assertThat(countAfter(seen, "sooner").status()).isEqualTo(503);
+    assertThat(countAfter(seen, "sooner", "500ms").status()).isEqualTo(503);
     String increment = "{\"type\": \"gcounter\", \"op\": \"increment\"}";
     new Http(cluster.node(1)).post("/v1/data/in-session", increment);
     String inStore =
         new Http(cluster.node(3)).post("/v1/data/in-session", increment).header("Converge-Context");
-    assertThat(readAfter(inStore).status()).isEqualTo(503);
+    assertThat(readAfter(inStore, "500ms").status()).isEqualTo(503);
     retire(1, nameOf(3));
     awaitMembers("retired", epoch + 1, without(3), 1, 2);
-    assertThat(countAfter(seen, "later").status()).isEqualTo(200);
-    assertThat(readAfter(inStore).status()).isEqualTo(200);
+    assertThat(countAfter(seen, "later", "10s").status()).isEqualTo(200);
+    assertThat(readAfter(inStore, "10s").status()).isEqualTo(200);
 
     nodes.heal();
     awaitMembers("back", epoch + 2, withNext(3), 1, 2, 3);
     nodes.awaitCounted("back", "a", 111, 1, 2, 3);
     nodes.awaitCounted("back", "only-there", 5, 1, 2, 3);
+    awaitWrites("back", 3);
     nodes.count(3, "a", 1_000);
     nodes.awaitCounted("the new incarnation writes", "a", 1_111, 1, 2, 3);
     awaitFinal("the new incarnation writes", "a", 1, 2, 3);
   }
 
   /** At node 1, for somebody who has seen this much. */
-  private Http.Answer countAfter(String seen, String id) {
+  private Http.Answer countAfter(String seen, String id, String timeout) {
     return new Http(cluster.node(1))
         .post(
-            "/v1/entities/counter/" + id + "?timeout=500ms",
+            "/v1/entities/counter/" + id + "?timeout=" + timeout,
             "{\"command\": \"increment\"}",
             "Converge-Context",
             seen);
   }
 
-  private Http.Answer readAfter(String seen) {
+  private Http.Answer readAfter(String seen, String timeout) {
     return new Http(cluster.node(1))
-        .get("/v1/data/in-session?read=session&timeout=500ms", "Converge-Context", seen);
+        .get("/v1/data/in-session?read=session&timeout=" + timeout, "Converge-Context", seen);
   }
 
   @Order(5)
@@ -226,6 +234,7 @@ class ReplicasAcceptanceTest extends Scenario {
     List<String> joined = new ArrayList<>(before);
     joined.add("node-4");
     awaitMembers("joined", epoch + 1, joined, 1, 2, 3, 4);
+    awaitWrites("joined", 4);
     nodes.count(4, "load", 1);
     ends.set(true);
     for (Thread writer : writers) {
@@ -263,6 +272,7 @@ class ReplicasAcceptanceTest extends Scenario {
     nodes.awaitAnswers("with an empty disk", 2);
     awaitMembers("with an empty disk", epoch + 1, withNext(2), 1, 2, 3);
     nodes.awaitCounted("with an empty disk", "l", 111, 1, 2, 3);
+    awaitWrites("with an empty disk", 2);
     nodes.count(2, "l", 1_000);
     nodes.awaitCounted("the new incarnation writes", "l", 1_111, 1, 2, 3);
     awaitFinal("the new incarnation writes", "l", 1, 2, 3);
@@ -288,6 +298,7 @@ class ReplicasAcceptanceTest extends Scenario {
     cluster.node(2).start();
     nodes.awaitAnswers("the old backup", 2);
     nodes.awaitCounted("the old backup is completed", "o", 111, 2);
+    awaitWrites("the old backup", 2);
     nodes.count(2, "o", 1_000);
     nodes.awaitCounted("the old backup", "o", 1_111, 1, 2, 3);
     awaitFinal("the old backup", "o", 1, 2, 3);
@@ -317,6 +328,7 @@ class ReplicasAcceptanceTest extends Scenario {
         () -> cluster.node(2).http().post("/v1/replicas/restore", Map.of()).status() < 300);
     awaitMembers("restored", epoch + 1, withNext(2), 1, 2, 3);
     nodes.awaitCounted("restored", "b", 11, 1, 2, 3);
+    awaitWrites("restored", 2);
     nodes.count(2, "b", 100);
     nodes.awaitCounted("the new incarnation writes", "b", 111, 1, 2, 3);
   }

@@ -3,6 +3,7 @@ package dev.converge.multinode.suite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.multinode.MultiNode;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -54,7 +55,8 @@ class TopologyAcceptanceTest extends Scenario {
   }
 
   private void cutOffRestartAndHeal(String key, int lone, int other, int third) {
-    nodes.increment(other, key, 1);
+    // A node shows a replicated value before it has saved it, but acknowledges it only afterwards.
+    data(other, key + "?write=all&timeout=8s", Map.of("type", "gcounter", "op", "increment"));
     nodes.count(lone, key, 1);
     nodes.awaitValue("before the cut", key, 1, lone, other, third);
     nodes.awaitCounted("before the cut", key, 1, lone, other, third);
