@@ -143,8 +143,11 @@ class DroppedPacketsTest {
 
   private boolean isEverywhere(String key) {
     for (int i = 1; i <= NODES; i++) {
+      // A counter that was never written has a value too, which is 0.
+      String counter = ask(i, "/v1/entities/counter/" + key);
       if (!ask(i, "/v1/data/" + key).contains(VALUE)
-          || !ask(i, "/v1/entities/counter/" + key).contains(VALUE)) {
+          || !counter.contains(VALUE)
+          || counter.contains(VALUE + "0")) {
         return false;
       }
     }
