@@ -25,6 +25,9 @@ final class Request {
   /** The time by which a timer may fire before the end of the call. */
   private static final long CUT_SHORT_NANOS = 2_000_000;
 
+  /** A shorter attempt would likely time out, and turn a known outcome into an unknown one. */
+  private static final long MIN_ATTEMPT_NANOS = 300_000_000;
+
   /** The default time for which a node may wait for others. */
   private static final Duration WAIT_FOR_OTHERS = Duration.ofSeconds(10);
 
@@ -58,7 +61,7 @@ final class Request {
   private int otherRuns;
   private @Nullable ProblemException standing;
 
-  /** The reason why the latest attempt got no answer. */
+  /** The reason why the latest attempt failed. */
   private volatile @Nullable Throwable lastFailure;
 
   /**
@@ -312,6 +315,7 @@ final class Request {
             .ifPresent(written -> writer.seen(List.of(), written));
       }
     }
+    lastFailure = problem;
     after(at, Outcome.of(problem), problem);
   }
 
@@ -346,7 +350,8 @@ final class Request {
     Nodes.Node next = node == null ? transport.nodes().choose(now) : node;
     Duration busy = transport.nodes().busyFor(next, now);
     Duration longer = busy.compareTo(pause) > 0 ? busy.plus(pause) : pause;
-    if (isStopped() || now + longer.toNanos() - end >= 0) {
+    long needed = Math.min(MIN_ATTEMPT_NANOS, transport.limits().call().toNanos() / 2);
+    if (isStopped() || now + longer.toNanos() + needed - end >= 0) {
       over(why);
       return;
     }

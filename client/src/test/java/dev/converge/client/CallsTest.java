@@ -251,6 +251,15 @@ class CallsTest {
   }
 
   @Test
+  void aReadWhoseLastAttemptIsCutShortReportsTheEarlierProblem() {
+    first.script = FakeNode.says(503, "{\"status\":503}");
+    second.script = FakeNode.HANGS;
+    try (ConvergeClient hasty = client(Duration.ofSeconds(2), Duration.ofSeconds(10))) {
+      assertThat(failure(hasty.counter("c").get())).isInstanceOf(ProblemException.class);
+    }
+  }
+
+  @Test
   void whoeverCancelsACallEndsItsAttempts() throws InterruptedException {
     first.script = FakeNode.says(503, "{\"status\":503}");
     second.script = first.script;
