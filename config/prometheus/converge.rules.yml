@@ -23,7 +23,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Partition {{ $labels.partition }} on {{ $labels.instance }} is closed or rejects writes; run converge status for the cause"
-          runbook: docs/monitoring.md#health
+          runbook: docs/partitions.md#when-a-partition-is-unavailable
       - alert: ConvergeDiskLow
         expr: converge_disk_low == 1 or predict_linear(converge_disk_free_bytes[1h], 4 * 3600) < 0
         for: 5m
