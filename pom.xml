@@ -48,6 +48,8 @@
     <!-- Randomized tests run a prefix of their seeds when tests.quick is set, and more seeds when tests.full is. -->
     <tests.quick>true</tests.quick>
     <tests.full>false</tests.full>
+    <!-- Tests with the tag any-partitions run a second time, on nodes with four partitions. -->
+    <tests.skip-partitioned>true</tests.skip-partitioned>
     <!-- For test JVMs that start nodes and wait for them: the second compiler costs them more than it gives. -->
     <waiting.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</waiting.jvm>
     <argLine>${waiting.jvm}</argLine>
@@ -552,6 +554,7 @@
       <id>ci</id>
       <properties>
         <tests.excluded>full</tests.excluded>
+        <tests.skip-partitioned>false</tests.skip-partitioned>
         <tests.quick>false</tests.quick>
       </properties>
       <build>
@@ -589,6 +592,7 @@
       <properties>
         <tests.excluded>none</tests.excluded>
         <tests.quick>false</tests.quick>
+        <tests.skip-partitioned>false</tests.skip-partitioned>
         <waiting.jvm/>
         <tests.full>true</tests.full>
       </properties>

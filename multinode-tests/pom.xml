@@ -105,6 +105,20 @@
           <forkedProcessTimeoutInSeconds>${longest.run}</forkedProcessTimeoutInSeconds>
           <argLine>${waiting.jvm}</argLine>
         </configuration>
+        <executions>
+          <execution>
+            <id>four-partitions</id>
+            <goals><goal>test</goal></goals>
+            <configuration>
+              <skip>${tests.skip-partitioned}</skip>
+              <groups>any-partitions</groups>
+              <reportNameSuffix>four-partitions</reportNameSuffix>
+              <systemPropertyVariables>
+                <converge.partitions.count>4</converge.partitions.count>
+              </systemPropertyVariables>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

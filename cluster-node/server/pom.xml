@@ -258,6 +258,20 @@
           <forkCount>2</forkCount>
           <argLine>${waiting.jvm}</argLine>
         </configuration>
+        <executions>
+          <execution>
+            <id>four-partitions</id>
+            <goals><goal>test</goal></goals>
+            <configuration>
+              <skip>${tests.skip-partitioned}</skip>
+              <groups>any-partitions</groups>
+              <reportNameSuffix>four-partitions</reportNameSuffix>
+              <systemPropertyVariables>
+                <converge.partitions.count>4</converge.partitions.count>
+              </systemPropertyVariables>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -30,6 +30,9 @@ final class Child {
   private static final long END_LIMIT_SECONDS = 20;
   private static final long LAST_WORDS_MILLIS = 2_000;
 
+  /** Passed on to the nodes, so that a whole suite can run with several partitions. */
+  private static final String PARTITIONS = "converge.partitions.count";
+
   /** Small and quick to start: several share a machine with the test. */
   private static final List<String> FLAGS =
       List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto");
@@ -68,6 +71,10 @@ final class Child {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(FLAGS);
     command.addAll(classes.flags());
+    String partitions = System.getProperty(PARTITIONS);
+    if (partitions != null) {
+      command.add("-D" + PARTITIONS + "=" + partitions);
+    }
     command.addAll(flags);
     command.add(MAIN);
     command.add(settings.name());

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Devices come back after every event that they had seen or missed has left the journal. */
 @Tag("integration")
+@Tag("any-partitions")
 class LongAbsenceTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -33,10 +33,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A device has written twice; its node comes back with the first write alone, or with nothing. */
+@Tag("any-partitions")
 class SyncAfterRestoreTest {
   private static final String INCREMENT = "{'command':'increment'}";
   private static final Filter COUNTERS = Filter.all("counter", "");

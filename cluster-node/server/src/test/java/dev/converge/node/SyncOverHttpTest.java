@@ -38,10 +38,12 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A device and one whole node. */
+@Tag("any-partitions")
 class SyncOverHttpTest {
   @TempDir static Path folder;
   private static Endpoint at;

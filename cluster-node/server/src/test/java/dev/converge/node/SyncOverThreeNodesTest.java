@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A device that goes from one gateway to another, some of them cut off. */
 @Tag("integration")
+@Tag("any-partitions")
 class SyncOverThreeNodesTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

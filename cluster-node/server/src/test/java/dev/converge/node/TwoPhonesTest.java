@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real clients at a real node. */
 @Tag("integration")
+@Tag("any-partitions")
 class TwoPhonesTest {
   private static final int SECONDS = 60;
 

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("any-partitions")
 class NemesisTest {
   private static final int SECONDS = Integer.getInteger("converge.nemesis", 20);
   private static final int SEEDS = Integer.getInteger("converge.seeds", 1);

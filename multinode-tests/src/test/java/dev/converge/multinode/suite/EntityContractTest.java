@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 /** The HTTP contract of entities, line by line. */
 @Tag("integration")
 @ThreeNodes
+@Tag("any-partitions")
 class EntityContractTest extends HttpContract {
   EntityContractTest(MultiNode group) {
     super(group);

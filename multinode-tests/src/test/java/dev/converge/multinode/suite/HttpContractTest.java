@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 /** The HTTP contract of errors, of the node itself, and of its description. */
 @Tag("integration")
 @ThreeNodes
+@Tag("any-partitions")
 class HttpContractTest extends HttpContract {
   HttpContractTest(MultiNode group) {
     super(group);

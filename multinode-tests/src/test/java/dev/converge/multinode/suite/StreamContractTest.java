@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /** The HTTP contract of what is followed: events, a socket, the feed. */
 @Tag("integration")
 @ThreeNodes
+@Tag("any-partitions")
 class StreamContractTest extends HttpContract {
   StreamContractTest(MultiNode group) {
     super(group);

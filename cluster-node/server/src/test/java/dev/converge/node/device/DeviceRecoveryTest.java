@@ -63,6 +63,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Java devices at a real node whose scopes, users, types and history change. */
 @Tag("integration")
 @Timeout(300)
+@Tag("any-partitions")
 class DeviceRecoveryTest {
   private static final JsonNode ADD = Json.object().put("command", "add").put("items", 1);
   private static final HttpClient HTTP = HttpClient.newHttpClient();

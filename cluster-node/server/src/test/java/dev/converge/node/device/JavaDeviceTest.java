@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("integration")
+@Tag("any-partitions")
 class JavaDeviceTest {
   private static OneGateway gateway;
 

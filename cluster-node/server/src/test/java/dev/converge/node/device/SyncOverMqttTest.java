@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
     value = "dev.converge.node.cli.local.LocalBroker#isInstalled",
     disabledReason = "Mosquitto is not installed")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("any-partitions")
 class SyncOverMqttTest {
   @TempDir static Path folder;
   private static BrokerCluster cluster;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIf(
     value = "dev.converge.node.cli.local.LocalBroker#isInstalled",
     disabledReason = "Mosquitto is not installed")
+@Tag("any-partitions")
 class TransportAcceptanceTest {
   @TempDir static Path folder;
   private static BrokerCluster cluster;
