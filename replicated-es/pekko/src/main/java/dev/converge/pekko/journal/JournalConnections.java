@@ -167,6 +167,10 @@ final class JournalConnections implements AutoCloseable {
     return isPartition;
   }
 
+  boolean isClosed() {
+    return isClosed.get();
+  }
+
   /** A question to the database. */
   interface Query<T> {
     T ask() throws SQLException;

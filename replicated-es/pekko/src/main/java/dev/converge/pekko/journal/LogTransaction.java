@@ -297,12 +297,20 @@ final class LogTransaction {
    */
   Plan plan(Connection connection, Connection driver, HeadRow row, List<Job> jobs)
       throws SQLException {
-    catchUp(connection, driver, row);
+    // A transaction can outlast its journal. The tables may be those of a new incarnation by now,
+    // whose owner number is not comparable.
+    boolean isClosed = database.isClosed();
+    if (!isClosed) {
+      catchUp(connection, driver, row);
+    }
     Map<Job, RuntimeException> refused = new LinkedHashMap<>();
     List<Runnable> done = new ArrayList<>();
     Batch batch = new Batch(known, erased);
     for (Job job : jobs) {
       try {
+        if (isClosed) {
+          throw new JournalException("the journal is closed", null);
+        }
         if (ownership.isLost()) {
           throw Ownership.takenOver();
         }

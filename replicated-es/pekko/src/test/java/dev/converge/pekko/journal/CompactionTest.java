@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -232,6 +233,31 @@ class CompactionTest {
     assertThat(read)
         .usingRecursiveFieldByFieldElementComparator()
         .containsExactlyElementsOf(before.stream().filter(row -> row.lsn() % 2 == 1).toList());
+  }
+
+  @Test
+  void no_row_is_deleted_after_another_process_has_taken_the_journal() {
+    checkpoint("k1", 2_000);
+    List<JournalDatabase> successors = new ArrayList<>();
+    // The archive reads its clock after compaction's last commit, and before the deletion.
+    LongSupplier takeOver =
+        () -> {
+          if (successors.isEmpty()) {
+            successors.add(place.open());
+          }
+          return 0;
+        };
+    try (JournalArchive archive =
+        new JournalArchive(folder.resolve("archive"), 1_000_000, takeOver)) {
+      assertThatThrownBy(() -> database.compact(upTo(2_000), ANY, archive, "", 10))
+          .isInstanceOf(FencedException.class);
+      JournalDatabase successor = successors.get(0);
+      assertThat(lsns(successor, TWO)).hasSize(2_000);
+      assertThat(successor.entityRows("k1", 0, 1).get(0).position()).isEqualTo(1);
+      assertThat(successor.firstFullLsn(TWO)).isEqualTo(1);
+    } finally {
+      successors.forEach(JournalDatabase::close);
+    }
   }
 
   @Test
