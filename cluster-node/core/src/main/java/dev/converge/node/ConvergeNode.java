@@ -386,8 +386,8 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    * replica is retired, or when its database turns out to be an outdated copy, for example after a
    * database failover to a lagging standby. The node then rejects writes until it is stopped and
    * started again, as a new incarnation if necessary. {@link RestartingNode} does this
-   * automatically. With several partitions the stage never completes, because the node restarts the
-   * affected partition itself.
+   * automatically. With several partitions the node restarts the affected partition itself, and the
+   * stage completes only if the journal of the application's persistent actors has lost commits.
    */
   public CompletionStage<Void> over() {
     return wiring.over;

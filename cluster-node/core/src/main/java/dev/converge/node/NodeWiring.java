@@ -93,7 +93,7 @@ final class NodeWiring {
   /** Completes when a part that the node cannot do without has ended. */
   final CompletableFuture<Throwable> ended = new CompletableFuture<>();
 
-  /** Completes when the incarnation of a single partition is over; several restart themselves. */
+  /** See {@link ConvergeNode#over}. */
   final CompletableFuture<Void> over = new CompletableFuture<>();
 
   final ActorSystem<Void> system;
@@ -142,10 +142,10 @@ final class NodeWiring {
     telemetry = Telemetry.of(config.name());
     parts.add("traces", telemetry::close);
     StoredLayout.require(config, layout);
-    RestoreMark.requireAbsent(config, layout);
     SharedResources shared =
         new SharedResources(layout, MemoryBudget.of(raw.withFallback(ConfigFactory.load())), ended);
     parts.add("shared resources", shared::close);
+    RestoreMark.requireAbsent(config, layout, shared.journals());
     Incarnations incarnations = new Incarnations(wallMillis);
     DocumentSettings documents = new DocumentSettings(config.documents());
     partitions =
@@ -157,7 +157,7 @@ final class NodeWiring {
             ended);
     parts.add("database", partitions::close);
     JournalDatabase anyJournal = partitions.openJournals().get(0);
-    system = startSystem(setup, shared, anyJournal, parts, ended);
+    system = startSystem(setup, shared, anyJournal, parts, over, ended);
 
     plugins = Plugins.in(config.entities().plugins());
     List<HostedType<?, ?, ?>> served =
@@ -262,6 +262,7 @@ final class NodeWiring {
       SharedResources shared,
       JournalDatabase journal,
       StartedParts parts,
+      CompletableFuture<Void> over,
       CompletableFuture<Throwable> ended) {
     ActorSystem<Void> started =
         ActorSystem.create(
@@ -270,7 +271,7 @@ final class NodeWiring {
             BootstrapSetup.create(ActorSettings.ofNode(setup.config(), setup.raw(), journal))
                 .withClassloader(PekkoManifests.only()));
     if (shared.layout().isPartitioned()) {
-      RootJournal root = new RootJournal(setup, shared.journals(), ended);
+      RootJournal root = new RootJournal(setup, shared.journals(), over, ended);
       parts.add("root journal", root::close);
       root.serve(JournalBinding.of(started.classicSystem()));
     }

@@ -1,6 +1,7 @@
 package dev.converge.node;
 
 import dev.converge.node.storage.NodeStorage;
+import dev.converge.pekko.journal.FencedException;
 import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
@@ -22,13 +23,24 @@ final class RootJournal implements AutoCloseable {
 
   private final NodeSetup setup;
   private final JournalGroup group;
+  private final CompletableFuture<Void> over;
   private final CompletableFuture<Throwable> ended;
   private final Worker worker;
   private @Nullable JournalDatabase database;
 
-  RootJournal(NodeSetup setup, JournalGroup group, CompletableFuture<Throwable> ended) {
+  /**
+   * Creates the journal, closed.
+   *
+   * @param over is completed if the database loses commits, which the actors' state then contains
+   */
+  RootJournal(
+      NodeSetup setup,
+      JournalGroup group,
+      CompletableFuture<Void> over,
+      CompletableFuture<Throwable> ended) {
     this.setup = setup;
     this.group = group;
+    this.over = over;
     this.ended = ended;
     this.worker = new Worker("converge-root-journal", 1, ended);
   }
@@ -46,8 +58,12 @@ final class RootJournal implements AutoCloseable {
       database = opened;
       opened.useClock(setup.wallMillis());
       opened.ended().thenAccept(ended::complete);
+      opened.wentBack().thenAccept(over::complete);
       binding.bind(opened);
       worker.shutdown();
+    } catch (FencedException e) {
+      worker.shutdown();
+      ended.complete(e);
     } catch (JournalException e) {
       LOG.error("persistent actors are waiting for their journal: {}", e.getMessage());
     }

@@ -4,6 +4,7 @@ import dev.converge.edge.platform.DurableFiles;
 import dev.converge.pekko.journal.DatabaseFile;
 import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.io.IOException;
@@ -56,7 +57,7 @@ record LayoutFile(Path dataDir) implements LayoutLocation {
   }
 
   @Override
-  public void requirePresent(PartitionId partition) {
+  public void requirePresent(PartitionId partition, JournalGroup group) {
     Path directory = NodeStorage.below(dataDir, partition);
     if (!Files.isDirectory(directory)) {
       throw LayoutLocation.missing("the directory " + directory);

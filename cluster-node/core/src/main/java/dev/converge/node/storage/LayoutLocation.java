@@ -2,6 +2,7 @@ package dev.converge.node.storage;
 
 import dev.converge.node.config.NodeConfig;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.util.Optional;
@@ -36,7 +37,7 @@ interface LayoutLocation {
    * Checks that a partition's directory or schema exists. If a missing one were created again, the
    * node would serve an empty partition in place of lost or unmounted data.
    */
-  void requirePresent(PartitionId partition);
+  void requirePresent(PartitionId partition, JournalGroup group);
 
   /** Returns where the layout is stored, for error messages. */
   String shown();

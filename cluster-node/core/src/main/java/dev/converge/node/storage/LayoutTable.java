@@ -2,6 +2,7 @@ package dev.converge.node.storage;
 
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.database.Standby;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
@@ -73,15 +74,11 @@ record LayoutTable(DatabaseAddress address) implements LayoutLocation {
   }
 
   @Override
-  public void requirePresent(PartitionId partition) {
-    transaction(
-        (connection, schema) -> {
-          String name = schemaOf(partition, schema);
-          if (!hasSchema(connection, name)) {
-            throw LayoutLocation.missing("the schema " + name + " at " + address);
-          }
-          return name;
-        });
+  public void requirePresent(PartitionId partition, JournalGroup group) {
+    DatabaseAddress journal = address.ofPartition(partition);
+    if (!group.hasSchema(journal)) {
+      throw LayoutLocation.missing("the schema " + journal.schema() + " at " + address);
+    }
   }
 
   @Override

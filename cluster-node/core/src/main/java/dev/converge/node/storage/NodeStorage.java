@@ -66,7 +66,7 @@ public final class NodeStorage {
   static ReplicaHome openUnfinished(
       NodeConfig config, PartitionId partition, LongSupplier incarnations, JournalGroup group) {
     if (!partition.isWhole()) {
-      LayoutLocation.of(config).requirePresent(partition);
+      LayoutLocation.of(config).requirePresent(partition, group);
     }
     String name = partition.replicaName(config.name());
     return isAtServer(config)

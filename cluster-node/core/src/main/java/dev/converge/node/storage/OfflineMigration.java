@@ -6,6 +6,7 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.migration.JournalTarget;
 import dev.converge.pekko.migration.Migration;
 import dev.converge.pekko.migration.MigrationAdapter;
@@ -78,7 +79,9 @@ public final class OfflineMigration {
   private static OfflineJournals open(NodeConfig node, PartitionLayout layout)
       throws StartupException {
     StoredLayout.require(node, layout);
-    RestoreMark.requireAbsent(node, layout);
+    try (JournalGroup group = new JournalGroup(layout)) {
+      RestoreMark.requireAbsent(node, layout, group);
+    }
     return OfflineJournals.open(node, layout, NodeStorage::open);
   }
 

@@ -4,6 +4,7 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.UnfinishedRestore;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
@@ -26,14 +27,15 @@ public final class RestoreMark {
    * Checks that no restore into several partitions is unfinished. Call it after {@link
    * StoredLayout#require}, before opening a partition or the store.
    *
+   * @param group claims the root journal, so that it cannot later take it back from a successor
    * @throws StartupException if one is
    */
-  public static void requireAbsent(NodeConfig node, PartitionLayout layout)
+  public static void requireAbsent(NodeConfig node, PartitionLayout layout, JournalGroup group)
       throws StartupException {
     if (!layout.isPartitioned()) {
       return;
     }
-    try (JournalDatabase root = NodeStorage.openRoot(node)) {
+    try (JournalDatabase root = NodeStorage.openRoot(node, group)) {
       if (UnfinishedRestore.isIn(root)) {
         throw new StartupException(
             node.name()

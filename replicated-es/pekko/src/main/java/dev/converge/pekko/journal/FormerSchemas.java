@@ -48,14 +48,8 @@ public final class FormerSchemas {
       return;
     }
     // IF NOT EXISTS alone would need the privilege even for a schema that exists.
-    try (PreparedStatement query =
-        connection.prepareStatement("SELECT 1 FROM pg_catalog.pg_namespace WHERE nspname = ?")) {
-      query.setString(1, schema);
-      try (ResultSet found = query.executeQuery()) {
-        if (found.next()) {
-          return;
-        }
-      }
+    if (exists(connection, schema)) {
+      return;
     }
     try (Statement statement = connection.createStatement()) {
       statement.execute("CREATE SCHEMA IF NOT EXISTS " + quoted(schema));
@@ -64,6 +58,16 @@ public final class FormerSchemas {
           "cannot create the schema " + schema + ": " + e.getMessage() + remedy(address, e),
           e.getSQLState(),
           e);
+    }
+  }
+
+  static boolean exists(Connection connection, String schema) throws SQLException {
+    try (PreparedStatement query =
+        connection.prepareStatement("SELECT 1 FROM pg_catalog.pg_namespace WHERE nspname = ?")) {
+      query.setString(1, schema);
+      try (ResultSet found = query.executeQuery()) {
+        return found.next();
+      }
     }
   }
 

@@ -1,9 +1,13 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.journal.database.Standby;
 import dev.converge.pekko.journal.database.UpkeepThreads;
 import dev.converge.pekko.partition.PartitionLayout;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 
 /**
@@ -83,6 +87,23 @@ public final class JournalGroup implements AutoCloseable {
     JournalPools server = JournalPools.ofServer(address, partitions, threads.timers(), nanos);
     servers.add(server);
     return server;
+  }
+
+  /**
+   * Returns whether the schema of a partition exists. It uses the pools, so partitions that open at
+   * the same time add no connections.
+   *
+   * @param partition from {@link DatabaseAddress#ofPartition}, for one of several on a server
+   * @throws JournalException if the server does not respond
+   */
+  public boolean hasSchema(DatabaseAddress partition) {
+    String schema = Objects.requireNonNull(partition.schema());
+    try (Connection connection = server(partition).readers().getConnection()) {
+      return FormerSchemas.exists(connection, schema);
+    } catch (SQLException | RuntimeException e) {
+      throw new JournalException(
+          "cannot open the database at " + partition + ": " + Standby.said(e), e);
+    }
   }
 
   private void requireOpen() {

@@ -303,8 +303,10 @@ class JournalGroupTest {
     ReplicaId successor = new ReplicaId("node-1.1", 7);
     assertThat(UnfinishedRestore.isPossibleAt(ten)).isTrue();
     try (JournalGroup group = new JournalGroup(layout)) {
+      assertThat(group.hasSchema(ten)).isFalse();
       ReplicaId former;
       try (ReplicaHome home = ReplicaHome.at(ten, "node-1.10", numbers::incrementAndGet, group)) {
+        assertThat(group.hasSchema(ten)).isTrue();
         former = home.database().self();
         await(home.database().store(List.of(row(TWO, 1, "a"))));
         await(Replicas.markRestored(home.database()));
