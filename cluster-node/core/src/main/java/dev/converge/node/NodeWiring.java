@@ -55,6 +55,7 @@ import dev.converge.pekko.ReplicaHome;
 import dev.converge.pekko.SharedResources;
 import dev.converge.pekko.connection.AddressExchange;
 import dev.converge.pekko.connection.ConnectionSettings;
+import dev.converge.pekko.connection.LayoutMismatch;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalDatabase;
@@ -219,7 +220,6 @@ final class NodeWiring {
     cluster = new ClusterRuntime(config, hasHttp, link.secret(), partitions, connections, ended);
     parts.add("discovery", cluster::close);
     cluster.start();
-    cluster.requireSameLayout();
 
     readiness =
         new Readiness(
@@ -308,7 +308,7 @@ final class NodeWiring {
         });
     if (!hasHttp) {
       awaitWrites();
-      cluster.requireSameLayout();
+      requireSameLayout();
       return new Departure(config.drainTime(), Optional.empty(), lastRows);
     }
     Optional<Edge> edge =
@@ -327,7 +327,7 @@ final class NodeWiring {
             system, config, hosted, entities.backlog(), metrics.http(), telemetry.api(), routes);
     parts.add("HTTP", () -> StartedParts.await(http.stop(StartedParts.STEP_LIMIT.minusSeconds(1))));
     awaitWrites();
-    cluster.requireSameLayout();
+    requireSameLayout();
     if (edge.isPresent() && config.edge().mqtt().isPresent()) {
       MqttProvider provider = MqttProvider.load();
       MqttProvider.Connection mqtt =
@@ -371,17 +371,28 @@ final class NodeWiring {
   /**
    * Waits a few seconds until writes are accepted, since a new database first asks the peers
    * whether they expect it. A started node should be ready for commands; one that has to join takes
-   * longer, and reports that.
+   * longer, and reports that. A peer with another layout shows itself during the same wait.
    */
   private void awaitWrites() {
     long end = System.nanoTime() + WRITE_GRACE.toNanos();
-    while ((refusesWrites() || isForming()) && System.nanoTime() < end) {
+    while ((refusesWrites() || isForming())
+        && cluster.mismatchThatPreventsStartup().isEmpty()
+        && System.nanoTime() < end) {
       LockSupport.parkNanos(POLL.toNanos());
     }
   }
 
+  private void requireSameLayout() throws StartupException {
+    Optional<LayoutMismatch> mismatch = cluster.mismatchThatPreventsStartup();
+    if (mismatch.isPresent()) {
+      throw new StartupException(config.name() + " cannot start: " + mismatch.get().message());
+    }
+  }
+
   private boolean refusesWrites() {
-    return partitions.open().stream().anyMatch(it -> it.replicas().membershipRefusal() != null)
+    // Asked before and after, because a partition can open or close in between.
+    return partitions.isRestarting()
+        || partitions.open().stream().anyMatch(it -> it.replicas().membershipRefusal() != null)
         || partitions.isRestarting();
   }
 
@@ -390,12 +401,14 @@ final class NodeWiring {
    * take longer do so while the node serves.
    */
   void awaitSuccessors(Duration limit) {
+    boolean wasRestarting = partitions.isRestarting();
     List<CompletableFuture<Boolean>> checks =
         partitions.open().stream()
             .map(partition -> partition.replicas().succeeded().toCompletableFuture())
             .map(check -> check.completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS))
             .toList();
     if (checks.stream().map(CompletableFuture::join).toList().contains(true)
+        || wasRestarting
         || partitions.isRestarting()) {
       awaitWrites();
     }

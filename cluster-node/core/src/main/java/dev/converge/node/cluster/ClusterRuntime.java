@@ -3,7 +3,6 @@ package dev.converge.node.cluster;
 import dev.converge.node.cluster.ClusterView.MemberView;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Peer;
-import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.NodeQuestions;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.connection.LayoutMismatch;
@@ -18,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +29,6 @@ public final class ClusterRuntime implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterRuntime.class);
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration CONNECT_LIMIT = Duration.ofMillis(800);
-  private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(2);
 
   private final NodeConfig config;
   private final Partitions partitions;
@@ -46,9 +43,6 @@ public final class ClusterRuntime implements AutoCloseable {
 
   /** Confined to the timer. */
   private boolean hasFailedToListen;
-
-  /** Confined to the thread that starts the node. */
-  private boolean hasAwaitedPeers;
 
   /**
    * Creates a runtime that does nothing until it is started.
@@ -169,31 +163,15 @@ public final class ClusterRuntime implements AutoCloseable {
   }
 
   /**
-   * Refuses the startup of a new node if a configured peer has another partition layout. A node
-   * that already forms a cluster with others starts anyway, so that one misconfigured peer cannot
-   * keep it down. The first call waits briefly for the first connection attempts. Call it from the
-   * starting thread.
-   *
-   * @throws StartupException with both layouts and the remedy
+   * Returns a configured peer's other partition layout, for which a new node must refuse to start.
+   * A node that already forms a cluster with others starts anyway, so that one misconfigured peer
+   * cannot keep it down. Does not wait for connection attempts.
    */
-  public void requireSameLayout() throws StartupException {
-    if (!hasAwaitedPeers && !membership().isEstablished()) {
-      hasAwaitedPeers = true;
-      CompletableFuture<?>[] attempts =
-          config.peers().stream()
-              .map(peer -> connections.firstAttempt(peer.name()))
-              .toArray(CompletableFuture<?>[]::new);
-      CompletableFuture.allOf(attempts)
-          .thenApply(done -> true)
-          .completeOnTimeout(false, ATTEMPT_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-          .join();
-    }
-    for (LayoutMismatch mismatch : connections.layoutMismatches()) {
-      if (config.peers().stream().anyMatch(peer -> peer.name().equals(mismatch.peer()))
-          && !membership().isEstablished()) {
-        throw new StartupException(config.name() + " cannot start: " + mismatch.message());
-      }
-    }
+  public Optional<LayoutMismatch> mismatchThatPreventsStartup() {
+    return connections.layoutMismatches().stream()
+        .filter(it -> config.peers().stream().anyMatch(peer -> peer.name().equals(it.peer())))
+        .findFirst()
+        .filter(it -> !membership().isEstablished());
   }
 
   private String addressOf(String name) {

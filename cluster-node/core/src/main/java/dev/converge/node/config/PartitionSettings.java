@@ -8,6 +8,7 @@ import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -30,11 +31,11 @@ public final class PartitionSettings {
    * @throws IllegalArgumentException if a value is invalid
    */
   public static PartitionLayout from(Config raw) {
+    // Parsing the reference file once more for this one default would delay every start.
+    Config single = ConfigFactory.parseMap(Map.of(PATH + ".count", PartitionLayout.SINGLE.count()));
     Config all =
         raw.withFallback(ConfigFactory.load().withOnlyPath(PATH))
-            .withFallback(
-                ConfigFactory.parseResources(
-                    PartitionSettings.class.getClassLoader(), ConfigLoader.REFERENCE))
+            .withFallback(single)
             .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
     List<Problem> problems = new ArrayList<>();
     Section converge = new Section(all.getObject("converge"), "converge", problems, warning -> {});

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -56,7 +55,10 @@ public final class PeerConnections implements AutoCloseable {
   private final Map<String, String> guests = new ConcurrentHashMap<>();
 
   private final Map<Integer, Consumer<byte[]>> receivers = new ConcurrentHashMap<>();
+
+  /** Locked to add one and to bring a line up, so that each hears of a connection exactly once. */
   private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
+
   private final AtomicInteger strangers = new AtomicInteger();
   private final List<Tcp.ServerBinding> bindings = new CopyOnWriteArrayList<>();
   private volatile Predicate<String> cut = peer -> false;
@@ -67,7 +69,6 @@ public final class PeerConnections implements AutoCloseable {
   private final class Peer implements SocketStage.Owner {
     final String name;
     final Caller caller = new Caller(random);
-    final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
     volatile @Nullable Line line;
     volatile String trouble = "no connection attempt has been made yet";
 
@@ -123,11 +124,14 @@ public final class PeerConnections implements AutoCloseable {
           knownProcess = handshake.process();
         }
       }
-      line = proved;
+      List<Consumer<String>> earlier;
+      synchronized (listeners) {
+        line = proved;
+        earlier = List.copyOf(listeners);
+      }
       mismatches.remove(name);
-      firstAttempt.complete(null);
       LOG.info("{} is connected to {}", self, name);
-      listeners.forEach(listener -> listener.accept(name));
+      earlier.forEach(listener -> listener.accept(name));
     }
 
     @Override
@@ -146,7 +150,6 @@ public final class PeerConnections implements AutoCloseable {
       }
       trouble = why;
       recordMismatch(ended);
-      firstAttempt.complete(null);
       if (ended.equals(line)) {
         line = null;
         LOG.info("{} lost its connection to {}: {}", self, name, why);
@@ -378,12 +381,6 @@ public final class PeerConnections implements AutoCloseable {
     return mismatches.list(Line.now());
   }
 
-  /** Completes when the first connection attempt to a peer has succeeded or failed. */
-  public CompletableFuture<Void> firstAttempt(String peer) {
-    Peer known = peers.get(peer);
-    return known == null ? CompletableFuture.completedFuture(null) : known.firstAttempt.copy();
-  }
-
   /** Returns the reason why the last connection attempt to the peer failed. */
   public String trouble(String peer) {
     Peer known = peers.get(peer);
@@ -434,9 +431,13 @@ public final class PeerConnections implements AutoCloseable {
 
   /** Adds a listener for the names of peers that have connected or disconnected. */
   public void onNewWay(Consumer<String> listener) {
-    listeners.add(listener);
+    List<String> up;
+    synchronized (listeners) {
+      listeners.add(listener);
+      up = peers.keySet().stream().filter(this::isUp).toList();
+    }
     // Peers call a node as soon as it listens, and its parts may begin later.
-    peers.keySet().stream().filter(this::isUp).forEach(listener);
+    up.forEach(listener);
   }
 
   /** Closes the connection to a peer, which is then called again. */

@@ -145,8 +145,7 @@ class PeerConnectionsTest {
     Node a = new Node("a", Secret.NONE, 0);
     Node b = new Node("b", Secret.NONE, 0);
     a.connections.call("b", b.connections.address());
-    // A connection is up before it is announced, and a listener added in between hears of it twice.
-    await().atMost(LIMIT).until(() -> a.newWays.contains("b"));
+    await().atMost(LIMIT).until(() -> a.connections.isUp("b"));
     List<String> late = new CopyOnWriteArrayList<>();
     a.transport.onNewWay(late::add);
     assertThat(late).containsExactly("b");
@@ -277,7 +276,6 @@ class PeerConnectionsTest {
     Node a = new Node("a", four);
     Node b = new Node("b", Secret.NONE, 0);
     a.connections.call("b", b.connections.address());
-    a.connections.firstAttempt("b").orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join();
     await().atMost(LIMIT).until(() -> !a.connections.layoutMismatches().isEmpty());
     await().atMost(LIMIT).until(() -> !b.connections.layoutMismatches().isEmpty());
     assertThat(a.connections.layoutMismatches())
