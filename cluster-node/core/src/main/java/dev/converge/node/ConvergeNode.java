@@ -374,6 +374,14 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
     return wiring.health().cause().map(Cause::code);
   }
 
+  /**
+   * Returns the numbers of the partitions that are closed or refuse writes, in ascending order, as
+   * reported by {@code /health/ready}. It is always empty on a node with one partition.
+   */
+  public List<Integer> unavailablePartitions() {
+    return List.copyOf(wiring.health().unavailablePartitions().keySet());
+  }
+
   private Optional<Cause> transition() {
     if (isAskedToLeave || isLeaving) {
       return Optional.of(Cause.DRAINING);

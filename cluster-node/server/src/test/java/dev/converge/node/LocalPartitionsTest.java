@@ -4,14 +4,17 @@ import static dev.converge.node.CountingNode.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.lifecycle.Reboot;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.Partition;
+import dev.converge.pekko.membership.BootId;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -267,5 +270,37 @@ class LocalPartitionsTest {
         .isInstanceOf(StartupException.class)
         .hasMessageContaining("converge.partitions");
     assertThat(cluster).allMatch(node -> node.node().isReady());
+  }
+
+  private static List<ReplicaId> replicas(CountingNode node) {
+    return node.partitions().open().stream().map(open -> open.database().self()).toList();
+  }
+
+  @Test
+  void afterAMachineCrashEveryPartitionContinuesAsASuccessorWhileAMemberIsDown() throws Exception {
+    assumeTrue(BootId.read() != null, "this system has no boot id");
+    List<CompletableFuture<CountingNode>> starting =
+        IntStream.rangeClosed(1, 3).mapToObj(this::startMember).toList();
+    List<CountingNode> cluster = starting.stream().map(CompletableFuture::join).toList();
+    cluster.forEach(node -> IntStream.range(0, 4).forEach(node::increment));
+    IntStream.range(0, 4).forEach(partition -> awaitValue(cluster, partition, 3));
+    List<ReplicaId> former = replicas(cluster.get(1));
+    cluster.get(2).close();
+    cluster.get(1).close();
+    for (int partition = 0; partition < 4; partition++) {
+      Reboot.imitate(config(2, 3).dataDir().resolve("partitions/" + partition));
+    }
+
+    CountingNode rebooted = start(config(2, 3), 4);
+
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () -> assertThat(replicas(rebooted)).hasSize(4).doesNotContainAnyElementsOf(former));
+    IntStream.range(0, 4).forEach(rebooted::increment);
+    assertThat(rebooted.node().over().toCompletableFuture()).isNotDone();
+    assertThat(rebooted.node().unavailablePartitions()).isEmpty();
+    List<CountingNode> healed = List.of(cluster.get(0), rebooted, start(config(3, 3), 4));
+    IntStream.range(0, 4).forEach(partition -> awaitValue(healed, partition, 4));
   }
 }

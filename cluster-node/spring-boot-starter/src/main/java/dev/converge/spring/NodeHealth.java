@@ -41,6 +41,10 @@ record NodeHealth(ConvergeNode node) implements HealthIndicator {
         .forEach(member -> (member.reachable() ? reachable : unreachable).add(member.name()));
     Optional<String> cause = node.notReadyCause();
     cause.ifPresent(code -> health.withDetail("reason", code));
+    List<Integer> unavailable = node.unavailablePartitions();
+    if (!unavailable.isEmpty()) {
+      health.withDetail("unavailablePartitions", unavailable);
+    }
     return health
         .status(cause.isEmpty() ? Status.UP : Status.OUT_OF_SERVICE)
         .withDetail("reachable", reachable)

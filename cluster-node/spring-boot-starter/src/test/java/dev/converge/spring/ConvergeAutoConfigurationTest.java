@@ -10,8 +10,11 @@ import dev.converge.node.store.DistributedData;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -101,6 +104,25 @@ class ConvergeAutoConfigurationTest {
               assertThat(health.health().getStatus()).isEqualTo(Status.DOWN);
               assertThat(health.health().getDetails().toString()).contains("cannot continue");
             });
+  }
+
+  @Test
+  void aClosedPartitionIsADetailOfANodeThatIsUp(@TempDir Path data) throws IOException {
+    ApplicationContextRunner partitioned =
+        application(data).withPropertyValues("converge.partitions.count=2");
+    partitioned.run(
+        context ->
+            assertThat(context.getBean(NodeHealth.class).health().getDetails())
+                .doesNotContainKey("unavailablePartitions"));
+    Files.move(data.resolve("partitions/1"), data.resolve("aside"));
+
+    partitioned.run(
+        context -> {
+          NodeHealth health = context.getBean(NodeHealth.class);
+          assertThat(health.health().getStatus()).isEqualTo(Status.UP);
+          assertThat(health.health().getDetails())
+              .containsEntry("unavailablePartitions", List.of(1));
+        });
   }
 
   @Test
