@@ -28,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -288,6 +289,35 @@ class PartitionsOverHttpTest {
         next = data.next();
       }
       assertThat(next).contains("\"value\":2");
+    }
+  }
+
+  @Test
+  void a_full_session_is_merged_while_the_partition_of_the_merge_request_is_closed()
+      throws Exception {
+    List<String> tokens = new ArrayList<>(Collections.nCopies(254, SessionToken.EMPTY.text()));
+    tokens.add(header(send(one, counter("b/merged"), INCREMENT), CONTEXT));
+    tokens.add(header(send(one, counter("acme/merged"), INCREMENT), CONTEXT));
+    String full = String.join(",", tokens);
+    Path directory = folder.resolve("node-2/partitions/0");
+    Path aside = folder.resolve("aside-0");
+    second.stop();
+    Files.move(directory, aside);
+    try {
+      second = startNode(two, one);
+      eventually(() -> ok(send(two, counter("acme/open"), INCREMENT)));
+
+      String merge = counter("-") + "?consistency=local";
+      HttpResponse<byte[]> merged = send(two, merge, "", CONTEXT, full);
+      assertThat(merged.statusCode()).isEqualTo(204);
+      assertThat(replicas(header(merged, "Converge-Session")))
+          .containsExactly("node-1.0", "node-1.2");
+
+      String closed = "partition 0 is unavailable";
+      assertUnavailable(send(two, merge, "", CONTEXT, tokens.get(255)), closed);
+      assertUnavailable(send(two, counter("b") + "?consistency=local", "", CONTEXT, full), closed);
+    } finally {
+      Files.move(aside, directory);
     }
   }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The feed of all partitions, merged up to their lowest final time. Thread-safe. */
@@ -40,7 +41,7 @@ final class MergedFeed implements FeedSource {
 
   @Override
   public CompletionStage<Batch> rows(FeedCursor from, int limit) {
-    return finalTime.current().thenCompose(done -> members.withAll(all -> page(all, from, limit)));
+    return finalTime.current().thenCompose(done -> withConfirmed(all -> page(all, from, limit)));
   }
 
   private CompletionStage<Batch> page(List<FeedMember> all, FeedCursor from, int limit) {
@@ -62,7 +63,20 @@ final class MergedFeed implements FeedSource {
 
   @Override
   public CompletionStage<FeedCursor> end() {
-    return finalTime.caughtUp().thenCompose(done -> members.withAll(this::endOf));
+    return finalTime.caughtUp().thenCompose(done -> withConfirmed(this::endOf));
+  }
+
+  /** Reads from all partitions, and fails unless this process still owns their journals. */
+  private <T> CompletionStage<T> withConfirmed(
+      Function<List<FeedMember>, CompletionStage<T>> read) {
+    return members.<T>withAll(
+        all ->
+            read.apply(all)
+                .<T>thenApply(
+                    result -> {
+                      all.forEach(member -> member.feed().requireConfirmed());
+                      return result;
+                    }));
   }
 
   private CompletionStage<FeedCursor> endOf(List<FeedMember> all) {

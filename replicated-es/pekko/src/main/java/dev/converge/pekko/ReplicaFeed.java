@@ -8,6 +8,7 @@ import dev.converge.pekko.FeedPageBuilder.Lookup;
 import dev.converge.pekko.TypesStatus.Difference;
 import dev.converge.pekko.entity.EntityMaintenance;
 import dev.converge.pekko.entity.EntityRuntime;
+import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.entity.Outcomes;
 import dev.converge.pekko.feed.EventIndex;
 import dev.converge.pekko.feed.FeedCursor;
@@ -81,14 +82,32 @@ final class ReplicaFeed implements FeedSource {
     // First what is final, then what is held: all that is final is held then.
     Frontier frontier = frontier();
     return CompletableFuture.supplyAsync(
-        () -> new Batch(rows.page(from, frontier.finalTime(), frontier.floor(), limit), id -> this),
+        () -> {
+          FinalRows.Page page = rows.page(from, frontier.finalTime(), frontier.floor(), limit);
+          requireConfirmed();
+          return new Batch(page, id -> this);
+        },
         blocking);
   }
 
   @Override
   public CompletionStage<FeedCursor> end() {
     HybridTimestamp finalTime = frontier().finalTime();
-    return CompletableFuture.supplyAsync(() -> rows.end(finalTime), blocking);
+    return CompletableFuture.supplyAsync(
+        () -> {
+          FeedCursor end = rows.end(finalTime);
+          requireConfirmed();
+          return end;
+        },
+        blocking);
+  }
+
+  /**
+   * Refuses what was read if another process may own the journal. That one may have erased or
+   * compacted entities, and has made further events final.
+   */
+  void requireConfirmed() {
+    LocalRef.requireConfirmed(hosting.log());
   }
 
   @Override
@@ -120,7 +139,13 @@ final class ReplicaFeed implements FeedSource {
   /** Folds an entity of a hosted type, and returns the outcomes of these events. */
   CompletionStage<Lookup> lookUp(String type, String key, List<Dot> events) {
     EntityType<?, ?, ?> hosted = Objects.requireNonNull(types.get(type));
-    return outcomes.of(hosted, key, events).<Lookup>thenApply(Known::new);
+    return outcomes
+        .of(hosted, key, events)
+        .<Lookup>thenApply(
+            found -> {
+              requireConfirmed();
+              return new Known(found);
+            });
   }
 
   boolean isErased(String key) {

@@ -12,6 +12,16 @@ public record ClientContext(SessionToken entities, StoreSession store) {
   /** The most tokens in a header; what is behind that is no token. */
   private static final int MAX_TOKENS = 256;
 
+  /** The least length of the four header lines that the Java client fills before it merges. */
+  private static final int FULL_LENGTH = 7_900;
+
+  /** Returns whether the request carries as many tokens as a client can send at once. */
+  public static boolean isFull(Call call) {
+    String header = call.header(Answers.CONTEXT_HEADER).orElse("");
+    long tokens = header.chars().filter(c -> c == ',').count() + 1;
+    return tokens >= MAX_TOKENS || (tokens > 1 && header.length() >= FULL_LENGTH);
+  }
+
   /** Parses the request's context; empty if it has none. */
   public static Optional<ClientContext> of(Call call) {
     return call.header(Answers.CONTEXT_HEADER).map(ClientContext::parse);

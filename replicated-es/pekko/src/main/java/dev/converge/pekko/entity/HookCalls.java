@@ -110,9 +110,10 @@ final class HookCalls {
             });
   }
 
-  private static <E> void run(
-      FinalHook<E> hook, FinalEvent<E> event, CompletableFuture<Boolean> ended) {
+  private <E> void run(FinalHook<E> hook, FinalEvent<E> event, CompletableFuture<Boolean> ended) {
     try {
+      // The process may have been paused while the entity loaded or the call was queued.
+      LocalRef.requireConfirmed(hosting.log());
       hook.onFinal(event)
           .whenComplete(
               (value, error) -> {

@@ -204,6 +204,11 @@ final class LinkMachine {
     isNodeBusy = isBusy;
   }
 
+  /** Fails the requests whose time is up, for a link that must not tick. */
+  void expireRequests() {
+    questions.tick(millis.getAsLong());
+  }
+
   /** Runs the timers; call it at the configured interval, except until {@link #quietUntil}. */
   void tick() {
     long now = millis.getAsLong();

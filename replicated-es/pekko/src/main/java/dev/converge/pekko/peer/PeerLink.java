@@ -179,6 +179,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
   private void tick() {
     if (!log.isConfirmed()) {
       ticks.soon();
+      machine.expireRequests();
       return;
     }
     machine.tick();

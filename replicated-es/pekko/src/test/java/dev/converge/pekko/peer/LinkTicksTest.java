@@ -195,6 +195,17 @@ class LinkTicksTest {
   }
 
   @Test
+  void requests_time_out_while_the_ownership_of_the_journal_is_not_confirmed() {
+    a.log.confirm(false);
+    CompletionStage<byte[]> pending = a.link.ask("b", "any", new byte[0], Duration.ofMillis(100));
+    loop.advance(99);
+    assertThat(pending).isNotDone();
+
+    loop.advance(2 * TIMING.tick());
+    assertThat(pending).isCompletedExceptionally();
+  }
+
+  @Test
   void closing_fails_pending_and_later_requests_and_ends_the_ticks() {
     b.link.onAsk("never", (from, body) -> new CompletableFuture<>());
     CompletionStage<byte[]> pending = a.link.ask("b", "never", new byte[0], Duration.ofHours(1));

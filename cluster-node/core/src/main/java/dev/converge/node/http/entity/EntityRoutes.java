@@ -5,6 +5,7 @@ import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
+import dev.converge.node.http.ClientContext;
 import dev.converge.node.http.EventStream;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Problem;
@@ -15,10 +16,12 @@ import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.Erasure;
+import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.threads.Failures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +37,10 @@ public final class EntityRoutes {
 
   /** The stored size of a page of history, which is several times larger once decoded. */
   private static final long PAGE_BYTES = PageBudget.MAX_CHARS / 2;
+
+  // The Java client reads this entity only to have the tokens of a large session merged.
+  private static final String MERGE_TYPE = "counter";
+  private static final String MERGE_ID = "-";
 
   private final EntityHost entities;
   private final HostedTypes types;
@@ -100,10 +107,28 @@ public final class EntityRoutes {
 
   private <C, E, S> CompletionStage<HttpResponse> get(Call call, HostedType<C, E, S> type) {
     call.onlyQuery("read", "consistency", "timeout");
-    return ref(type, call.key("id"))
-        .get(EntityLevels.read(call, types.levels(type)), EntityLevels.limit(call))
-        .thenApply(
-            answer -> Answers.seen(call, Answers.json(json.answer(type, answer)), answer.token()));
+    EntityRef<C, E, S> ref = ref(type, call.key("id"));
+    ReadLevel level = EntityLevels.read(call, types.levels(type));
+    CompletionStage<HttpResponse> response =
+        ref.get(level, EntityLevels.limit(call))
+            .thenApply(
+                answer ->
+                    Answers.seen(call, Answers.json(json.answer(type, answer)), answer.token()));
+    boolean isMerge =
+        call.key("id").equals(MERGE_ID)
+            && type.type().name().equals(MERGE_TYPE)
+            && level instanceof ReadLevel.Local
+            && ClientContext.isFull(call);
+    return isMerge ? response.exceptionallyCompose(error -> mergeOnly(call, error)) : response;
+  }
+
+  /** Merges the tokens without the entity, so that one closed partition does not stop a session. */
+  private static CompletionStage<HttpResponse> mergeOnly(Call call, Throwable error) {
+    if (!(Failures.cause(error) instanceof PartitionUnavailableException)) {
+      return CompletableFuture.failedFuture(error);
+    }
+    return CompletableFuture.completedFuture(
+        Answers.seen(call, Answers.noContent(), SessionToken.EMPTY));
   }
 
   private <C, E, S> CompletionStage<HttpResponse> history(Call call, HostedType<C, E, S> type) {
