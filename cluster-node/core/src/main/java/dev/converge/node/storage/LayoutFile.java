@@ -44,6 +44,15 @@ record LayoutFile(Path dataDir) implements LayoutLocation {
   }
 
   @Override
+  public void replace(byte[] encoded) {
+    try {
+      DurableFiles.replace(file(), encoded);
+    } catch (IOException e) {
+      throw new JournalException("cannot write " + shown() + ": " + e, e);
+    }
+  }
+
+  @Override
   public boolean hasJournal(PartitionId partition) {
     Path directory = NodeStorage.below(dataDir, partition);
     return Files.isDirectory(directory.resolve("attic"))

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * The place of a node's stored layout and of its partitions. All methods block, and throw a {@link
- * JournalException} on failure. Only {@link #create} changes anything.
+ * JournalException} on failure. Only {@link #create} and {@link #replace} change anything.
  */
 interface LayoutLocation {
   static LayoutLocation of(NodeConfig config) {
@@ -26,6 +26,9 @@ interface LayoutLocation {
    * crash, a stored layout has all of them.
    */
   void create(PartitionLayout layout, byte[] encoded);
+
+  /** Replaces the encoded layout atomically. */
+  void replace(byte[] encoded);
 
   /** Returns whether a partition has a journal; for the only partition, the node's root journal. */
   boolean hasJournal(PartitionId partition);

@@ -63,6 +63,18 @@ record LayoutTable(DatabaseAddress address) implements LayoutLocation {
   }
 
   @Override
+  public void replace(byte[] encoded) {
+    transaction(
+        (connection, schema) -> {
+          try (PreparedStatement update =
+              connection.prepareStatement("UPDATE " + TABLE + " SET layout = ?")) {
+            update.setString(1, new String(encoded, StandardCharsets.UTF_8));
+            return update.executeUpdate();
+          }
+        });
+  }
+
+  @Override
   public boolean hasJournal(PartitionId partition) {
     return transaction(
         (connection, schema) -> hasTable(connection, schemaOf(partition, schema), "event_log"));

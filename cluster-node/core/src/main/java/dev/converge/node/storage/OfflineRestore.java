@@ -102,7 +102,6 @@ public final class OfflineRestore {
     DataFolderLock lock = DataFolderLock.acquire(node.dataDir());
     try {
       requireEmpty(node, layout);
-      StoredLayout.require(node, layout);
       RestoreMark.set(node, layout);
       Restoring.Report report;
       try (OfflineJournals journals =

@@ -36,7 +36,7 @@ public final class RestoreMark {
       return;
     }
     try (JournalDatabase root = NodeStorage.openRoot(node, group)) {
-      if (UnfinishedRestore.isIn(root)) {
+      if (UnfinishedRestore.isIn(root) || StoredLayout.isRestoring(node)) {
         throw new StartupException(
             node.name()
                 + " cannot start: a restore into "
@@ -51,11 +51,19 @@ public final class RestoreMark {
     return LayoutLocation.of(node).hasJournal(PartitionId.WHOLE) && NodeStorage.isEmpty(node);
   }
 
-  static void set(NodeConfig node, PartitionLayout layout) {
+  /**
+   * Records the layout and sets the mark. The root journal is created after the layout, so the
+   * layout carries the mark until then.
+   *
+   * @throws StartupException if another layout is stored
+   */
+  static void set(NodeConfig node, PartitionLayout layout) throws StartupException {
+    StoredLayout.requireForRestore(node, layout);
     if (layout.isPartitioned()) {
       try (JournalDatabase root = NodeStorage.openRoot(node)) {
         await(UnfinishedRestore.begin(root));
       }
+      StoredLayout.clearRestoring(node, layout);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.converge.node.storage;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
@@ -17,6 +18,7 @@ import java.util.stream.IntStream;
  */
 public final class StoredLayout {
   private static final int VERSION = 1;
+  private static final String RESTORING = "restoring";
 
   private StoredLayout() {}
 
@@ -28,6 +30,29 @@ public final class StoredLayout {
    * @throws JournalException if the layout cannot be read or written
    */
   public static void require(NodeConfig config, PartitionLayout layout) throws StartupException {
+    check(config, layout, /* isRestoring= */ false);
+  }
+
+  /** Works like {@link #require}, but a layout that it records {@link #isRestoring}. */
+  static void requireForRestore(NodeConfig config, PartitionLayout layout) throws StartupException {
+    check(config, layout, /* isRestoring= */ true);
+  }
+
+  /** Returns whether a restore has recorded the layout, and has yet to set its mark. */
+  static boolean isRestoring(NodeConfig config) {
+    return LayoutLocation.of(config)
+        .read()
+        .filter(bytes -> Json.read(bytes).path(RESTORING).asBoolean())
+        .isPresent();
+  }
+
+  /** Records that the {@link RestoreMark} is set. */
+  static void clearRestoring(NodeConfig config, PartitionLayout layout) {
+    LayoutLocation.of(config).replace(encode(layout, /* isRestoring= */ false));
+  }
+
+  private static void check(NodeConfig config, PartitionLayout layout, boolean isRestoring)
+      throws StartupException {
     LayoutLocation location = LayoutLocation.of(config);
     Optional<PartitionLayout> stored = read(location);
     if (stored.isPresent() && !stored.get().equals(layout)) {
@@ -46,7 +71,7 @@ public final class StoredLayout {
       if (hasRoot) {
         throw differs(config, layout, PartitionLayout.SINGLE);
       }
-      location.create(layout, encode(layout));
+      location.create(layout, encode(layout, isRestoring));
     }
     if (!hasRoot) {
       NodeStorage.openRoot(config).close();
@@ -81,12 +106,13 @@ public final class StoredLayout {
             + " an empty directory or database. Nothing was changed.");
   }
 
-  private static byte[] encode(PartitionLayout layout) {
-    return Json.write(
+  private static byte[] encode(PartitionLayout layout, boolean isRestoring) {
+    ObjectNode json =
         Json.object()
             .put("version", VERSION)
             .put("count", layout.count())
-            .put("keySegments", layout.keySegments()));
+            .put("keySegments", layout.keySegments());
+    return Json.write(isRestoring ? json.put(RESTORING, true) : json);
   }
 
   private static PartitionLayout decode(byte[] bytes, LayoutLocation location) {

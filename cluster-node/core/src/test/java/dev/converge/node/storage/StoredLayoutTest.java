@@ -103,6 +103,22 @@ class StoredLayoutTest {
   }
 
   @Test
+  void aRestoreThatStopsRightAfterStoringTheLayoutKeepsTheNodeFromStarting() throws Exception {
+    StoredLayout.requireForRestore(config(), FOUR);
+    assertThat(file()).hasContent(STORED.replace("}", ",\"restoring\":true}"));
+
+    StoredLayout.require(config(), FOUR);
+    assertThatThrownBy(() -> RestoreMark.requireAbsent(config(), FOUR))
+        .hasMessageContaining("run converge restore-from again");
+
+    OfflineRestore.requireEmpty(config(), FOUR);
+    RestoreMark.set(config(), FOUR);
+    RestoreMark.clear(config(), FOUR);
+    RestoreMark.requireAbsent(config(), FOUR);
+    assertThat(file()).hasContent(STORED);
+  }
+
+  @Test
   void aDamagedOrNewerLayoutIsNotGuessed() throws Exception {
     for (String damaged : List.of("", "{", "{\"version\":1,\"count\":3}")) {
       Files.writeString(file(), damaged);
