@@ -64,6 +64,10 @@ final class DeviceRecords {
   }
 
   CompletableFuture<DeviceRecord> find(String device) {
+    if (!log.isConfirmed()) {
+      // Another process may have stored a revocation. The read fails unless the owner is confirmed.
+      return load(device);
+    }
     return records
         .asMap()
         .compute(

@@ -200,12 +200,13 @@ final class Downstream {
     String question = wanted.question();
     // With another question the list begins again: what is lacking now may have been passed over.
     String after = page != null && page.question().equals(question) ? page.last() : "";
+    // Read first, so that the listings include all events up to it.
+    long finalTo = wanted.finalTo();
     SessionToken upTo = wanted.upTo(from);
     CompletionStage<Listing> listed = completedFuture(Listing.EMPTY);
     for (WantedPartitions.Part part : wanted.parts()) {
       listed = listed.thenCompose(others -> list(part, from, after).thenApply(others::and));
     }
-    long finalTo = wanted.finalTo();
     wanted.requestFinality();
     int room = got.room() == 0 ? pace.size() : Math.min(got.room(), pace.size());
     return listed
@@ -229,6 +230,7 @@ final class Downstream {
   }
 
   private CompletionStage<Listing> list(WantedPartitions.Part part, Checkpoint from, String after) {
+    part.partition().requireConfirmed();
     // A first load lists all that is wanted anyway.
     Set<String> lacking = new TreeSet<>(part.lacking());
     if (from.token().equals(SessionToken.EMPTY)) {

@@ -8,6 +8,7 @@ import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.partition.PartitionId;
@@ -114,6 +115,11 @@ final class LocalPartition implements PartitionSide {
   }
 
   @Override
+  public void requireConfirmed() {
+    LocalRef.requireConfirmed(log);
+  }
+
+  @Override
   public RecentChanges recent() {
     return recent;
   }
@@ -157,8 +163,10 @@ final class LocalPartition implements PartitionSide {
   @Override
   public boolean hasWholeLog(ReplicaId origin) {
     ReplicaSet set = replicas.set();
-    // A node that refuses writes may still be fetching its own rows.
+    // A node that refuses writes may still be fetching its own rows, and a process that has
+    // taken over the journal continues its log.
     return set != null
+        && log.isConfirmed()
         && replicas.refusesWrites() == null
         && (origin.equals(log.self()) || set.members().size() == 1);
   }

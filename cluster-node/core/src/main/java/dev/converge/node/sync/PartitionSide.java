@@ -19,6 +19,13 @@ import java.util.concurrent.CompletionStage;
 interface PartitionSide {
   PartitionId id();
 
+  /**
+   * Checks that what is cached of this partition may be served.
+   *
+   * @throws dev.converge.pekko.EntityUnavailableException if another process may own the journal
+   */
+  default void requireConfirmed() {}
+
   /** Returns the latest changes of this partition. */
   RecentChanges recent();
 

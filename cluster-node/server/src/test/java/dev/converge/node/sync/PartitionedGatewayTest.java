@@ -183,6 +183,20 @@ class PartitionedGatewayTest {
   }
 
   @Test
+  void cachedStatesAreNotSentWhileAnotherProcessMayOwnTheJournal() {
+    write("north/a");
+    phone.hello(ALL);
+    phone.changes(null);
+
+    node.partitions.get(NORTH).isConfirmed = false;
+    Frame.Problem problem = (Frame.Problem) phone.ask(new Frame.Got(2, null, List.of(), 0));
+    assertThat(problem.code()).isEqualTo(Frame.Problem.OVERLOADED);
+
+    node.partitions.get(NORTH).isConfirmed = true;
+    assertThat(ids(phone.changes(null))).containsExactly("north/a");
+  }
+
+  @Test
   void aDeviceThatHasWaitedLongIsSentToAnotherGateway() {
     node.close(NORTH);
     phone.hello(ALL);

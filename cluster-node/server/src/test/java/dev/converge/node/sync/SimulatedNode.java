@@ -13,6 +13,7 @@ import dev.converge.engine.sync.SyncLimits;
 import dev.converge.node.sync.TagsType.Tag;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.peer.Keys;
@@ -59,6 +60,9 @@ final class SimulatedNode implements PartitionSide {
   boolean isIdle;
 
   int finalityRequests;
+
+  /** Whether this process knows that it still owns the journal. */
+  boolean isConfirmed = true;
 
   /** The positions that {@link #match} treats as rows without an event. */
   Set<Long> otherRows = Set.of();
@@ -113,6 +117,13 @@ final class SimulatedNode implements PartitionSide {
   @Override
   public PartitionId id() {
     return partition;
+  }
+
+  @Override
+  public void requireConfirmed() {
+    if (!isConfirmed) {
+      throw new EntityUnavailableException("the owner of the journal is not confirmed", null);
+    }
   }
 
   @Override
