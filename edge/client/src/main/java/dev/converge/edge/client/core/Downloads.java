@@ -128,6 +128,10 @@ final class Downloads {
     turn.connection = turn.connection.caughtUp(!changes.more());
     if (!changes.more()) {
       whole(turn, changes);
+    } else if (!changes.items().isEmpty()) {
+      // The states may be of a partition that the earlier final time did not cover. Stores take 0
+      // for no change.
+      turn.finalTo = Math.min(turn.finalTo, Math.max(1, changes.finalTo()));
     }
     if (turn.phase == Phase.SYNCING) {
       Rounds.count(turn, 0, changes.items().size(), 0, 0);

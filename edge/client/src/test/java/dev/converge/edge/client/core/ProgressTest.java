@@ -77,6 +77,21 @@ class ProgressTest extends DrivenDevice {
   }
 
   @Test
+  void a_state_on_a_page_with_a_lower_final_time_is_not_final() {
+    take(new Input.WantAll(new Area("note", "")));
+    connect();
+    long ask = last(Frame.Got.class).ask();
+    hear(new Frame.Changes(ask, List.of(), PLACE, 500, false));
+
+    EntityState note = EntityState.shown("note", "n", PLACE, 400, COMMAND);
+    hear(new Frame.Changes(ask, List.of(note), "page", 300, true));
+    assertThat(state.isFinal(note("n"))).isFalse();
+
+    hear(new Frame.Changes(ask, List.of(), PLACE, 400, false));
+    assertThat(state.isFinal(note("n"))).isTrue();
+  }
+
+  @Test
   void states_are_fetched_although_each_upload_loses_the_connection() {
     writeMany(1);
     for (int i = 0; i < 4; i++) {
