@@ -8,6 +8,7 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.ReplicaHome;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,13 +109,13 @@ class StoredLayoutTest {
     assertThat(file()).hasContent(STORED.replace("}", ",\"restoring\":true}"));
 
     StoredLayout.require(config(), FOUR);
-    assertThatThrownBy(() -> RestoreMark.requireAbsent(config(), FOUR))
+    assertThatThrownBy(this::requireNoRestore)
         .hasMessageContaining("run converge restore-from again");
 
     OfflineRestore.requireEmpty(config(), FOUR);
     RestoreMark.set(config(), FOUR);
     RestoreMark.clear(config(), FOUR);
-    RestoreMark.requireAbsent(config(), FOUR);
+    requireNoRestore();
     assertThat(file()).hasContent(STORED);
   }
 
@@ -129,5 +130,11 @@ class StoredLayoutTest {
     Files.writeString(file(), "{\"version\":2}");
     assertThatThrownBy(() -> StoredLayout.require(config(), FOUR))
         .hasMessageContaining("run a newer version");
+  }
+
+  private void requireNoRestore() throws Exception {
+    try (JournalGroup journals = new JournalGroup(FOUR)) {
+      RestoreMark.requireAbsent(config(), FOUR, journals);
+    }
   }
 }

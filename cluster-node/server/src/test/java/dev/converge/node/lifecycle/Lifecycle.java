@@ -262,7 +262,9 @@ final class Lifecycle implements AutoCloseable {
     cluster.stop(absent);
     traffic();
     cluster.stop(node);
-    Reboot.imitate(cluster.dataFolder(node));
+    for (Path journal : Reboot.journalFolders(cluster.dataFolder(node))) {
+      Reboot.imitate(journal);
+    }
     cluster.start(deployment(versions[node]), node);
     traffic();
     cluster.start(deployment(versions[absent]), absent);
