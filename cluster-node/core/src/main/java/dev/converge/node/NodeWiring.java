@@ -235,7 +235,8 @@ final class NodeWiring {
     store.ended().thenAccept(ended::complete);
     system
         .getWhenTerminated()
-        .thenRun(() -> ended.complete(new IllegalStateException("its actor system has terminated")));
+        .thenRun(
+            () -> ended.complete(new IllegalStateException("its actor system has terminated")));
   }
 
   private static ReplicaHome openJournal(

@@ -85,9 +85,7 @@ class DevicesOverPartitionsTest {
   }
 
   private static EdgeConfig device(String name) {
-    return EdgeConfig.in(folder.resolve(name).toFile())
-        .device(name)
-        .gateway("http://" + http);
+    return EdgeConfig.in(folder.resolve(name).toFile()).device(name).gateway("http://" + http);
   }
 
   private static JsonNode add(String item) {

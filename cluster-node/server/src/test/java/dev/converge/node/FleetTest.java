@@ -237,7 +237,9 @@ class FleetTest {
 
     SyncSocketClient resumed = socket("writer", "?session=" + session);
     assertThat(resumed.changes(all.from()).items()).isEmpty();
-    assertThat(resumed.bytes.get()).isLessThan(300);
+    // The cursor has an entry for each partition.
+    int furtherEntries = Integer.getInteger("converge.partitions.count", 1) - 1;
+    assertThat(resumed.bytes.get()).isLessThan(300 + 30L * furtherEntries);
 
     List<EntityState> paged = new ArrayList<>();
     for (Frame.Changes page = null; page == null || page.more(); paged.addAll(page.items())) {

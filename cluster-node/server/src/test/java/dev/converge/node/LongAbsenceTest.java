@@ -20,6 +20,7 @@ import dev.converge.node.entity.CounterType;
 import dev.converge.node.json.Json;
 import dev.converge.node.recording.LiveRecording;
 import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.wire.LogEntry;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -43,6 +44,7 @@ class LongAbsenceTest {
   /** Enough for an entity to write a checkpoint when it leaves memory. */
   private static final int EVENTS = 120;
 
+  private static final int PARTITIONS = Integer.getInteger("converge.partitions.count", 1);
   private static final CounterType COUNTER = new CounterType();
 
   @TempDir static Path folder;
@@ -148,23 +150,32 @@ class LongAbsenceTest {
       } finally {
         node.stop();
       }
-      Files.delete(folder.resolve("node/scope-index.db"));
+      for (int partition = 0; partition < PARTITIONS; partition++) {
+        Files.delete(journalFolder(partition).resolve("scope-index.db"));
+      }
     }
   }
 
-  /** Raises the floor and compacts, as the node does by itself after an hour and a week. */
+  private static Path journalFolder(int partition) {
+    return folder.resolve(PARTITIONS == 1 ? "node" : "node/partitions/" + partition);
+  }
+
   private static void compactAll() {
+    assertThat(IntStream.range(0, PARTITIONS).mapToLong(LongAbsenceTest::compact).sum())
+        .isEqualTo(4 * EVENTS);
+  }
+
+  /** Raises the floor and compacts, as the node does by itself after an hour and a week. */
+  private static long compact(int partition) {
+    String replica = new PartitionId(partition, PARTITIONS).replicaName("node-1");
     try (JournalDatabase journal =
-        JournalDatabase.open(folder.resolve("node"), "node-1", () -> 1)) {
+        JournalDatabase.open(journalFolder(partition), replica, () -> 1)) {
       VersionVector all = journal.held();
       journal.append((promise, held) -> new LogEntry.Floor(all)).toCompletableFuture().join();
       HybridTimestamp end = new HybridTimestamp(System.currentTimeMillis() + LIMIT.toMillis(), 0);
-      assertThat(
-              journal
-                  .compact(
-                      new Retention(end, all, all, end), (id, saved, above) -> true, null, "", 10)
-                  .rows())
-          .isEqualTo(4 * EVENTS);
+      return journal
+          .compact(new Retention(end, all, all, end), (id, saved, above) -> true, null, "", 10)
+          .rows();
     }
   }
 }

@@ -416,7 +416,8 @@ class SyncOverHttpTest {
     }
     var counter =
         node.entities().get(new CounterType().type(), "crowd").get().toCompletableFuture().join();
-    assertThat(counter.version().entries()).containsExactly(Map.entry(node.entities().self(), 30L));
+    assertThat(node.entities().names().display(counter.version()))
+        .containsExactly(Map.entry("node-1", 30L));
   }
 
   @Test

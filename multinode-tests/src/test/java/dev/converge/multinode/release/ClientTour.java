@@ -45,7 +45,16 @@ public final class ClientTour {
 
       CompletableFuture<Integer> watched = new CompletableFuture<>();
       Subscription watch =
-          client.store().watch("client", value -> watched.complete(value.value().asInt()));
+          client
+              .store()
+              .watch(
+                  "client",
+                  value -> {
+                    // The first value may be the one from before the increment.
+                    if (value.value().asInt() != 0) {
+                      watched.complete(value.value().asInt());
+                    }
+                  });
       try (watch) {
         assertThat(get(client.store().increment("client", 2))).isEqualTo(BigInteger.TWO);
         assertThat(get(watched)).isEqualTo(2);

@@ -1,8 +1,7 @@
 package dev.converge.pekko;
 
-import java.util.Objects;
-import dev.converge.crdt.clock.VersionVector;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Retention;
 import dev.converge.pekko.journal.CompactionReport;
 import dev.converge.pekko.journal.JournalArchive;
@@ -13,6 +12,7 @@ import dev.converge.pekko.threads.TaskGroup;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -1,11 +1,5 @@
 package dev.converge.pekko;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.Optional;
-import java.time.Duration;
-import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
@@ -15,6 +9,8 @@ import dev.converge.engine.frontier.Promise;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.membership.ReplicasHost;
 import dev.converge.pekko.membership.ReplicasSettings;
+import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.peer.LinkSettings;
 import dev.converge.pekko.peer.PeerLink;
 import dev.converge.pekko.peer.PeerTransport;
@@ -25,14 +21,18 @@ import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.LogRow;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node's replication layer: the peer link and the replica set, on top of the node's journal. It

@@ -257,8 +257,7 @@ class ClosedPartitionTest {
     partitions.start(1, folder);
     join(ref.run(new Append("two")));
     eventually(
-        () ->
-            assertThat(subscriber.states).containsExactly(List.of("one"), List.of("one", "two")));
+        () -> assertThat(subscriber.states).containsExactly(List.of("one"), List.of("one", "two")));
 
     join(entities.stop());
     assertThat(join(subscriber.ended)).isTrue();

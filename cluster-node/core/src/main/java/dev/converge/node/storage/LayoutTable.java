@@ -1,9 +1,7 @@
 package dev.converge.node.storage;
 
 import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.journal.database.Standby;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.nio.charset.StandardCharsets;
@@ -142,8 +140,7 @@ record LayoutTable(DatabaseAddress address) implements LayoutLocation {
           NO_PRIVILEGE.equals(e.getSQLState())
               ? "; allow the user to create tables and schemas (GRANT CREATE)"
               : "";
-      throw new JournalException(
-          "cannot open the database at " + address + ": " + Standby.said(e) + remedy, e);
+      throw JournalGroup.cannotOpen(address, e, remedy);
     }
   }
 }

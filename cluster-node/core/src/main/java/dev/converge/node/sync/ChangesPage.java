@@ -250,10 +250,7 @@ final class ChangesPage {
     } else {
       reached =
           new Checkpoint(
-              from.token(),
-              new Checkpoint.Page(upTo, last, question),
-              time,
-              open.narrowedBy());
+              from.token(), new Checkpoint.Page(upTo, last, question), time, open.narrowedBy());
     }
     return new Frame.Changes(ask, items, reached.text(), finalTo, last != null);
   }

@@ -101,6 +101,7 @@ final class DeviceRecords {
   }
 
   CompletableFuture<List<String>> names(String prefix, String after, int limit) {
-    return CompletableFuture.supplyAsync(() -> entities.ids(DeviceEntity.TYPE, prefix, after, limit), blocking);
+    return CompletableFuture.supplyAsync(
+        () -> entities.ids(DeviceEntity.TYPE, prefix, after, limit), blocking);
   }
 }

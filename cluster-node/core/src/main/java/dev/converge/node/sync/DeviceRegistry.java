@@ -22,8 +22,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The enrolled and revoked devices of the cluster, and their tokens. An entry is in the partition of
- * the device's name; while that is closed, requests fail as unavailable. Thread-safe; nothing
+ * The enrolled and revoked devices of the cluster, and their tokens. An entry is in the partition
+ * of the device's name; while that is closed, requests fail as unavailable. Thread-safe; nothing
  * blocks.
  */
 public final class DeviceRegistry implements Credentials {
@@ -32,7 +32,6 @@ public final class DeviceRegistry implements Credentials {
 
   /** The device name of all readers of live states, which only older versions enrol. */
   public static final String READER = "sse-reader";
-
 
   /** A token names its device, so that no index by hash is needed. */
   private static final Pattern TOKEN = Pattern.compile("cvg_[\\w-]{43}\\.([A-Za-z0-9-]{1,40})");

@@ -175,7 +175,8 @@ final class Downstream {
         .exceptionallyCompose(
             error ->
                 Failures.cause(error) instanceof CallerTurns.NoTurnException
-                    ? completedFuture(new Page(unchanged(got, from, wanted.finalTo()), true, false, 0))
+                    ? completedFuture(
+                        new Page(unchanged(got, from, wanted.finalTo()), true, false, 0))
                     : CompletableFuture.failedFuture(error));
   }
 
@@ -260,7 +261,8 @@ final class Downstream {
   }
 
   /** Lists the next entities of the journal, changed or not. */
-  private CompletionStage<Listing> all(PartitionSide partition, Set<String> prefixes, String after) {
+  private CompletionStage<Listing> all(
+      PartitionSide partition, Set<String> prefixes, String after) {
     CompletionStage<Listing> all = completedFuture(Listing.EMPTY);
     for (String prefix : prefixes) {
       HostedType<?, ?, ?> type = types.find(Keys.typeOf(prefix));

@@ -110,11 +110,7 @@ final class EncodedStates {
   private final Cache<Name, Read> reads;
   private final Cache<Version, Encoded> versions;
 
-  EncodedStates(
-      NodeSide node,
-      DeviceTypes types,
-      Throttle throttle,
-      GatewayMemory memory) {
+  EncodedStates(NodeSide node, DeviceTypes types, Throttle throttle, GatewayMemory memory) {
     this.node = node;
     this.types = types;
     this.throttle = throttle;

@@ -109,12 +109,7 @@ public final class Gateway implements AutoCloseable {
         new SessionFrames(
             new Upstream(node, admission, quotas, writes, queuedBytes, metrics),
             new Downstream(
-                node,
-                types,
-                states,
-                metrics,
-                pace,
-                () -> reads.isBusy() || writes.isBusy()),
+                node, types, states, metrics, pace, () -> reads.isBusy() || writes.isBusy()),
             histories,
             rooms,
             types);

@@ -8,7 +8,6 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.ReplicaHome;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -196,7 +196,8 @@ class PartitionedBackupFileTest {
     byte[] newer = backup.clone();
     newer[16] = '3';
     assertThatThrownBy(() -> check(newer))
-        .hasMessage("the backup has format version 3, but this release reads only versions 1 and 2");
+        .hasMessage(
+            "the backup has format version 3, but this release reads only versions 1 and 2");
   }
 
   private static void assertComplete(BackupContents contents) {

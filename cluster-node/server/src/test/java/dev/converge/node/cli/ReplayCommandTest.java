@@ -57,7 +57,9 @@ class ReplayCommandTest {
     Matcher header = Pattern.compile("\"version\":1,(\"replica\":\"[^\"]+\")").matcher(recording);
     assertThat(header.find()).isTrue();
     String replica = header.group(1);
-    return header.replaceFirst("\"version\":2").replace("\n{\"type\":", "\n{" + replica + ",\"type\":");
+    return header
+        .replaceFirst("\"version\":2")
+        .replace("\n{\"type\":", "\n{" + replica + ",\"type\":");
   }
 
   @Test

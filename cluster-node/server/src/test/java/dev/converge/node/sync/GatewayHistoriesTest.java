@@ -41,9 +41,8 @@ import org.junit.jupiter.api.Test;
  * Random histories of devices at the gateway itself, over simulated nodes and a network that loses,
  * doubles and delays. Some also narrow scopes, put back the files of all nodes, or send each
  * request to another gateway. With four partitions, nodes also close and reopen them. {@code
- * -Dconverge.seed=N} plays one again, {@code
- * -Dconverge.histories=N} as many. What can happen to a device alone is in {@code
- * DeviceHistoriesTest}.
+ * -Dconverge.seed=N} plays one again, {@code -Dconverge.histories=N} as many. What can happen to a
+ * device alone is in {@code DeviceHistoriesTest}.
  */
 class GatewayHistoriesTest {
   private static final int HISTORIES =
@@ -431,7 +430,8 @@ class GatewayHistoriesTest {
       DeviceState state = phone.state();
       assertThat(state.queue().open()).as("%s is through", phone.name).isEmpty();
       for (EntityName entity : ENTITIES) {
-        List<String> all = nodes.get(0).partitionOf(entity.id()).replica("tags|" + entity.id()).state();
+        List<String> all =
+            nodes.get(0).partitionOf(entity.id()).replica("tags|" + entity.id()).state();
         // A device deletes its safe writes to a denied entity, and so cannot send them again.
         int least = wasPutBack && wasDenied(phone, entity) ? 0 : 1;
         phone.made.forEach(

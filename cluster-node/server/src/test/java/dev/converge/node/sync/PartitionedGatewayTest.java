@@ -60,7 +60,8 @@ class PartitionedGatewayTest {
       SimulatedNode partition = node.partitionOf(id);
       partition.next(key);
       writes++;
-      partition.mint(key, new Tag("tea", false), new OriginId("r." + writes), CausalContext.empty());
+      partition.mint(
+          key, new Tag("tea", false), new OriginId("r." + writes), CausalContext.empty());
     }
   }
 
@@ -255,7 +256,9 @@ class PartitionedGatewayTest {
     phone.hello(ALL);
     List<Verdict> verdicts = phone.write(item(1, "north/a", "", 0), item(2, "south/a", "", 0));
     node.close(NORTH);
-    assertThat(reconnect(ALL)).as("a closed partition is no loss").isInstanceOf(Frame.Welcome.class);
+    assertThat(reconnect(ALL))
+        .as("a closed partition is no loss")
+        .isInstanceOf(Frame.Welcome.class);
 
     node.partitions.get(SOUTH).putBack(0);
     assertThat(((Frame.Problem) reconnect(ALL)).code()).isEqualTo(Frame.Problem.OVERLOADED);

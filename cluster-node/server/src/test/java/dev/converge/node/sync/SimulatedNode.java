@@ -34,7 +34,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** One partition of a gateway's node, without threads: replicas of entities, and a log of its own. */
+/**
+ * One partition of a gateway's node, without threads: replicas of entities, and a log of its own.
+ */
 final class SimulatedNode implements PartitionSide {
   /** An event in a log. */
   record Row(ReplicaId origin, long lsn, String key, ReplicatedEvent<Tag> event) {}

@@ -20,8 +20,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /**
- * The threads, timers, caches and limits that the entity runtimes of one actor system share. Threads
- * start on demand, and end when they are idle. Thread-safe.
+ * The threads, timers, caches and limits that the entity runtimes of one actor system share.
+ * Threads start on demand, and end when they are idle. Thread-safe.
  */
 public final class EntityResources implements AutoCloseable {
   /** The most long folds of a partition on one executor; each has buffers of several MB. */

@@ -155,7 +155,9 @@ final class CommitQueue implements AutoCloseable {
 
   /** Returns the nanoseconds until this journal needs a transaction even without jobs. */
   long checkIn(long now) {
-    return !closed && (isAtServer || failure != null) ? takenAt + CHECK_NANOS - now : Long.MAX_VALUE;
+    return !closed && (isAtServer || failure != null)
+        ? takenAt + CHECK_NANOS - now
+        : Long.MAX_VALUE;
   }
 
   private boolean isIdle() {

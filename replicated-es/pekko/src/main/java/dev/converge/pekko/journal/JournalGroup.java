@@ -101,9 +101,15 @@ public final class JournalGroup implements AutoCloseable {
     try (Connection connection = server(partition).readers().getConnection()) {
       return FormerSchemas.exists(connection, schema);
     } catch (SQLException | RuntimeException e) {
-      throw new JournalException(
-          "cannot open the database at " + partition + ": " + Standby.said(e), e);
+      throw cannotOpen(partition, e, "");
     }
+  }
+
+  /** Returns the exception for a server that cannot be used; {@code remedy} ends its message. */
+  public static JournalException cannotOpen(
+      DatabaseAddress address, Exception cause, String remedy) {
+    return new JournalException(
+        "cannot open the database at " + address + ": " + Standby.said(cause) + remedy, cause);
   }
 
   private void requireOpen() {

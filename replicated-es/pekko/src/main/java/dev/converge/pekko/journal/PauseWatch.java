@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * A detector of pauses of this process, such as SIGSTOP or a long garbage collection. It tells
- * them apart from a database outage, during which a node keeps serving from memory. Thread-safe.
+ * A detector of pauses of this process, such as SIGSTOP or a long garbage collection. It tells them
+ * apart from a database outage, during which a node keeps serving from memory. Thread-safe.
  */
 final class PauseWatch {
   private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);

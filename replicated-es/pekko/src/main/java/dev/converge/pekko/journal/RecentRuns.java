@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The runs of small entities that were just read from the start. A load reads page after page until
  * one is empty; this answers the later pages without a query. Positions that compaction has removed
- * may remain, which readers tolerate. Thread-safe; at most some 300 KB for a node
- * with up to 16 partitions.
+ * may remain, which readers tolerate. Thread-safe; at most some 300 KB for a node with up to 16
+ * partitions.
  */
 final class RecentRuns {
   private static final int SLOTS = 256;

@@ -83,7 +83,8 @@ final class SharedStatements {
     // Decided for all journals together: fewer distinct texts are worth a few empty arrays.
     boolean hasRows = plans.stream().anyMatch(plan -> !plan.batch().rows().isEmpty());
     boolean hasHeld =
-        plans.stream().anyMatch(plan -> !plan.batch().head().others().equals(plan.start().others()));
+        plans.stream()
+            .anyMatch(plan -> !plan.batch().head().others().equals(plan.start().others()));
     List<String> writes = new ArrayList<>();
     List<Object> values = new ArrayList<>();
     for (Plan plan : plans) {

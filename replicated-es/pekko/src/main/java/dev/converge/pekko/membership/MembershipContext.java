@@ -1,7 +1,5 @@
 package dev.converge.pekko.membership;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.HybridClock;
@@ -12,8 +10,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -108,7 +108,8 @@ final class MembershipContext {
     isLoopClosed = true;
     for (CompletableFuture<?> answer : requests) {
       answer.completeExceptionally(
-          new MembershipException("replica " + self() + " has stopped; retry, or use another node"));
+          new MembershipException(
+              "replica " + self() + " has stopped; retry, or use another node"));
     }
   }
 

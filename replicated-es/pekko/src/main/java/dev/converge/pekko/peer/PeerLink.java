@@ -1,13 +1,12 @@
 package dev.converge.pekko.peer;
 
-import dev.converge.pekko.replication.PeerException;
-import java.util.concurrent.ConcurrentHashMap;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.LinkSide;
 import dev.converge.pekko.replication.Loop;
 import dev.converge.pekko.replication.MembershipSide;
+import dev.converge.pekko.replication.PeerException;
 import dev.converge.pekko.trace.WriteTraces;
 import dev.converge.pekko.wire.Frames;
 import dev.converge.pekko.wire.LogRow;
@@ -26,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;

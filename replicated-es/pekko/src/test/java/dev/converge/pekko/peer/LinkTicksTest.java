@@ -144,9 +144,7 @@ class LinkTicksTest {
     assertThat(b.log.held()).isEqualTo(a.log.held());
 
     loop.advance(TIMING.tick());
-    assertThat(a.link.status().values())
-        .singleElement()
-        .matches(peer -> peer.acknowledged() == 1);
+    assertThat(a.link.status().values()).singleElement().matches(peer -> peer.acknowledged() == 1);
   }
 
   @Test

@@ -56,6 +56,7 @@ final class PartitionProgress {
             + ". Remove the cause and repeat the request to resume";
     boolean isRefused = failures.values().stream().allMatch(MembershipException.class::isInstance);
     Problem problem = isRefused ? Problem.conflict(detail) : Problem.unavailable(detail);
-    return Optional.of(problem.with("pendingPartitions", Json.tree(List.copyOf(failures.keySet()))));
+    return Optional.of(
+        problem.with("pendingPartitions", Json.tree(List.copyOf(failures.keySet()))));
   }
 }

@@ -23,7 +23,9 @@ interface ReplicaHost {
     return status().thenApply(status -> new Report(status, List.of()));
   }
 
-  /** Returns whether a node that {@link #status} does not list may still be named for retirement. */
+  /**
+   * Returns whether a node that {@link #status} does not list may still be named for retirement.
+   */
   default boolean mayResumeRetirement(String node) {
     return false;
   }

@@ -57,7 +57,8 @@ class LocalLayoutTest {
         new LocalLayout(
             3, folder, 8551, 25551, Optional.empty(), false, OptionalInt.empty(), storage);
 
-    var loaded = ConfigLoader.load(Files.writeString(folder.resolve("x.conf"), layout.configText(2)));
+    var loaded =
+        ConfigLoader.load(Files.writeString(folder.resolve("x.conf"), layout.configText(2)));
 
     assertThat(loaded.raw().getInt("converge.partitions.count")).isEqualTo(4);
     assertThat(loaded.node().database().user()).isEqualTo("ada");

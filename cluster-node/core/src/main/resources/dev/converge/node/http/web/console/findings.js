@@ -57,7 +57,11 @@ function ofAlarm(node, { kind, detail, type, id, peer, partition }) {
   const cause = CAUSES[kind];
   if (cause) return fault(`${node} rejects writes: ${cause[0]}`, detail, cause[1]);
   if (kind === 'partition-unavailable')
-    return fault(`Partition ${partition} is unavailable on ${node}`, detail, 'partitions.html#when-a-partition-is-unavailable');
+    return fault(
+      `Partition ${partition} is unavailable on ${node}`,
+      detail,
+      'partitions.html#when-a-partition-is-unavailable',
+    );
   if (kind === 'disk-low')
     return warning(`The disk of ${node} is almost full`, detail, 'troubleshooting.html#the-disk-is-full');
   const [what, manual] = ALARMS[kind] ?? [kind, 'monitoring.html#logs'];
