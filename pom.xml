@@ -65,7 +65,7 @@
     <pekko-multi-node-testkit.version>1.4.0</pekko-multi-node-testkit.version>
     <typesafe-config.version>1.4.9</typesafe-config.version>
     <jackson.version>2.22.4</jackson.version>
-    <!-- Before changing this, read "The journal" in docs/how-it-works.md and run the kill tests in CONTRIBUTING.md. -->
+    <!-- Before changing this, read "The journal" in replicated-es/DESIGN.md; run CONTRIBUTING.md's kill tests. -->
     <h2.version>2.4.240</h2.version>
     <!-- A module that cannot do without a banned library names it here, with its reason. -->
     <banned.exception>none:none</banned.exception>

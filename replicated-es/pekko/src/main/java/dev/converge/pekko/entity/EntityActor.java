@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>It stores own events only. Others' are stored by the node, and come through the {@link Inbox}
  * when they are, as do its own, with their places. Nothing is answered before what it rests on is
  * stored. It writes to the node's log by itself, not by Pekko's {@code EventSourcedBehavior}: see
- * docs/how-it-works.md, "The journal".
+ * replicated-es/DESIGN.md, "The journal".
  *
  * <table>
  * <caption>The life of the actor</caption>

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * configuration. One node, the <em>founder</em>, the smallest name in the configuration, makes the
  * set of the incarnations it has met, after each of them has <em>pledged</em> to follow no earlier
  * incarnation of the founder. All others adopt a set that they are told and that they are in. Why
- * this is safe is in docs/how-it-works.md, "The replica set".
+ * this is safe is in replicated-es/DESIGN.md, "The replica set".
  *
  * <table>
  * <caption>Transitions</caption>

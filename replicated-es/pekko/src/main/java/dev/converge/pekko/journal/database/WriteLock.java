@@ -5,9 +5,9 @@ import java.sql.SQLException;
 
 /**
  * Lets one transaction at a time write to a database, and commits so that a kill at any moment
- * leaves all that was committed. H2 needs both (docs/how-it-works.md, "The journal"). SQLite needs
- * the first: a transaction that has read fails when it writes after another. For PostgreSQL nothing
- * is done.
+ * leaves all that was committed. H2 needs both (replicated-es/DESIGN.md, "The journal"). SQLite
+ * needs the first: a transaction that has read fails when it writes after another. For PostgreSQL
+ * nothing is done.
  *
  * <p>Whatever writes to a journal's database does it like this, also a single statement:
  *
