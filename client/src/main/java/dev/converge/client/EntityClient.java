@@ -5,8 +5,12 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /** A client for the entities of one type. Thread-safe. */
 public final class EntityClient {
@@ -169,6 +173,57 @@ public final class EntityClient {
           answer.body().path("ids").forEach(one -> ids.add(one.asText()));
           return ids;
         });
+  }
+
+  /**
+   * Returns one page of the entities that match a query. By default, the results reflect every
+   * change that this session has observed. They do not advance the session.
+   *
+   * @return the page; fails with a {@link ProblemException} of status 400 for an invalid query, 404
+   *     for an unknown index, or 503 if every node is still building the index when the call times
+   *     out
+   */
+  public CompletionStage<EntityPage> find(Find query) {
+    return Later.map(send(query), answer -> new EntityPage(answer.body()));
+  }
+
+  /**
+   * Returns all pages of a query. The stream blocks to request each page when it is needed, and
+   * throws the exception with which {@link #find} fails. Pages are not a snapshot: an entity whose
+   * indexed values change between two pages can be missed or repeated.
+   */
+  public Stream<EntityPage> pages(Find query) {
+    return StreamSupport.stream(
+        Spliterators.spliteratorUnknownSize(new Pages(query, this::find), Spliterator.ORDERED),
+        false);
+  }
+
+  /**
+   * Returns the number of index entries that match a query {@link Find#by} an index, regardless of
+   * its limit and cursor. An entity has one entry for each element of an indexed array. Fails like
+   * {@link #find}.
+   */
+  public CompletionStage<Long> count(Find query) {
+    return Later.map(send(query.counting()), answer -> answer.body().path("count").asLong());
+  }
+
+  private CompletionStage<Request.Answer> send(Find query) {
+    boolean isNewSession = query.level() == Read.SESSION && session.tokens().isEmpty();
+    String level = (isNewSession ? Read.LOCAL : query.level()).word();
+    String parameters = query.query();
+    return transport
+        .request("GET", path(), (parameters.isEmpty() ? "" : parameters + "&") + "read=" + level)
+        .level(level)
+        .after(session)
+        .exactDecimals()
+        .send();
+  }
+
+  /** Returns the secondary indexes of this type, and their state on the responding node. */
+  public CompletionStage<List<IndexInfo>> indexes() {
+    return Later.map(
+        transport.get("/v1/types/" + Transport.id(type) + "/indexes"),
+        body -> body.path("indexes").valueStream().map(IndexInfo::of).toList());
   }
 
   /**

@@ -48,6 +48,7 @@ final class Request {
   private String context = "";
   private Course course;
   private boolean orMissing;
+  private boolean hasExactDecimals;
   private Duration wait = Duration.ZERO;
 
   private final long end;
@@ -131,6 +132,12 @@ final class Request {
   /** Accepts 404 as a normal response. */
   Request orMissing() {
     orMissing = true;
+    return this;
+  }
+
+  /** Parses the decimals of the response without rounding them to doubles. */
+  Request exactDecimals() {
+    hasExactDecimals = true;
     return this;
   }
 
@@ -294,7 +301,8 @@ final class Request {
       if (session != null && !merged.isEmpty()) {
         session.seen(tokens, merged);
       }
-      answer.complete(new Answer(status, Transport.json(response.body()), at, shown));
+      JsonNode document = Transport.json(response.body(), hasExactDecimals);
+      answer.complete(new Answer(status, document, at, shown));
       return;
     }
     ProblemException problem = Transport.problem(status, response.body());

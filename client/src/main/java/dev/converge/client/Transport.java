@@ -1,6 +1,7 @@
 package dev.converge.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.net.URI;
@@ -236,11 +237,17 @@ final class Transport {
   }
 
   static JsonNode json(String body) {
+    return json(body, false);
+  }
+
+  static JsonNode json(String body, boolean hasExactDecimals) {
     if (body.isEmpty()) {
       return MissingNode.getInstance();
     }
     try {
-      return Json.MAPPER.readTree(body);
+      return hasExactDecimals
+          ? Json.MAPPER.reader(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS).readTree(body)
+          : Json.MAPPER.readTree(body);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException(
           "the node's response is not valid JSON: " + e.getOriginalMessage(), e);

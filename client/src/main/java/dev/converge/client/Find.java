@@ -1,0 +1,156 @@
+package dev.converge.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.time.temporal.TemporalAccessor;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A query for entities: over a secondary index, or over all ids. Immutable.
+ *
+ * <p>An index query fixes the leading columns with {@link #equal}, and can limit the next column to
+ * a range. A value is a string, number, boolean, enum, {@code java.time} date or time, scalar
+ * {@link JsonNode}, or null. Other values cause an {@link IllegalArgumentException}. The string
+ * {@code "7"} does not equal the number 7.
+ *
+ * <pre>{@code
+ * client.entities("order").find(Find.by("by-customer").equal("c7").descending().limit(20));
+ * }</pre>
+ */
+public final class Find {
+  private final Map<String, String> parameters;
+  private final Read read;
+
+  private Find(Map<String, String> parameters, Read read) {
+    this.parameters = parameters;
+    this.read = read;
+  }
+
+  /** Selects the entities of an index, in the order of its columns and then of their ids. */
+  public static Find by(String index) {
+    return all().with("index", index);
+  }
+
+  /** Selects all entities in the order of their ids. Needs no index. */
+  public static Find all() {
+    return new Find(Map.of("states", "true"), Read.SESSION);
+  }
+
+  /** Requires a value in the next column of the index. Call it once for each leading column. */
+  public Find equal(@Nullable Object value) {
+    String earlier = parameters.get("equal");
+    return with("equal", earlier == null ? json(value) : earlier + "," + json(value));
+  }
+
+  /** Sets an inclusive lower bound on the column after the equal ones. */
+  public Find from(@Nullable Object value) {
+    return without("above").with("from", json(value));
+  }
+
+  /** Sets an exclusive lower bound on the column after the equal ones. */
+  public Find above(@Nullable Object value) {
+    return without("from").with("above", json(value));
+  }
+
+  /** Sets an inclusive upper bound on the column after the equal ones. */
+  public Find to(@Nullable Object value) {
+    return without("below").with("to", json(value));
+  }
+
+  /** Sets an exclusive upper bound on the column after the equal ones. */
+  public Find below(@Nullable Object value) {
+    return without("to").with("below", json(value));
+  }
+
+  /** Reverses the order of an index query. The bounds keep their meaning. */
+  public Find descending() {
+    return with("order", "desc");
+  }
+
+  /** Selects only entities whose ids start with {@code prefix}. */
+  public Find prefix(String prefix) {
+    return with("prefix", prefix);
+  }
+
+  /**
+   * Sets the maximum size of a page: up to 1,000 for an index (100 by default), and up to 10,000
+   * for {@link #all} (1,000 by default).
+   */
+  public Find limit(int limit) {
+    return with("limit", Integer.toString(limit));
+  }
+
+  /** Resumes at a cursor: {@link EntityPage#next} of the same query, from any node. */
+  public Find after(String cursor) {
+    return with("after", cursor);
+  }
+
+  /** Requests only the ids. {@link #all} then includes those of deleted documents. */
+  public Find withoutStates() {
+    return without("states");
+  }
+
+  /**
+   * Sets the consistency level: {@link Read#SESSION}, the default, or {@link Read#LOCAL}. Nodes
+   * reject the other levels.
+   */
+  public Find read(Read level) {
+    return new Find(parameters, level);
+  }
+
+  Read level() {
+    return read;
+  }
+
+  /** Returns the query for the number of results, which has neither pages nor an order. */
+  Find counting() {
+    return withoutStates().without("limit").without("after").without("order").with("count", "true");
+  }
+
+  /** Returns the query string, without the consistency level. */
+  String query() {
+    StringJoiner query = new StringJoiner("&");
+    parameters.forEach((name, value) -> query.add(name + "=" + Transport.segment(value)));
+    return query.toString();
+  }
+
+  private Find with(String name, String value) {
+    Map<String, String> changed = new LinkedHashMap<>(parameters);
+    changed.put(name, value);
+    return new Find(changed, read);
+  }
+
+  private Find without(String name) {
+    Map<String, String> changed = new LinkedHashMap<>(parameters);
+    changed.remove(name);
+    return new Find(changed, read);
+  }
+
+  private static String json(@Nullable Object value) {
+    JsonNode node;
+    if (value == null) {
+      node = NullNode.getInstance();
+    } else if (value instanceof TemporalAccessor) {
+      node = TextNode.valueOf(value.toString());
+    } else {
+      node = Json.MAPPER.valueToTree(value);
+    }
+    // Jackson would write NaN and infinity as strings.
+    boolean isInfinite = (node.isDouble() || node.isFloat()) && !Double.isFinite(node.asDouble());
+    if (!node.isValueNode() || isInfinite) {
+      throw new IllegalArgumentException(
+          "an index value must be a string, a finite number, a boolean, a time or null, not "
+              + value);
+    }
+    return node.toString();
+  }
+
+  @Override
+  public String toString() {
+    return "Find" + parameters;
+  }
+}
