@@ -25,6 +25,9 @@ final class FuzzedRequests {
           "/v1/entities/profile/@",
           "/v1/entities/@/@",
           "/v1/entities/counter",
+          "/v1/entities/note?states=true",
+          "/v1/entities/note?index=@",
+          "/v1/types/@/indexes",
           "/v1/entities/cart/@/history",
           "/v1/entities/cart/@/export",
           "/v1/entities/cart/@/repair",
@@ -67,6 +70,8 @@ final class FuzzedRequests {
           "prefix",
           "from",
           "seen",
+          "equal",
+          "count",
           "type",
           "@");
   private static final List<String> VALUES =

@@ -89,7 +89,7 @@ final class AdmissionControl {
     inFlight.incrementAndGet();
     inFlightByCaller.add(caller, 1);
     metrics.admitted();
-    if (workload == Workload.ENTITY || workload == Workload.ENTITY_SCAN) {
+    if (workload.isForEntities()) {
       return new Ticket(Kind.ENTITY, caller);
     }
     return new Ticket(

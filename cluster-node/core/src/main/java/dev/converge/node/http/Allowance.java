@@ -51,6 +51,8 @@ public record Allowance(CallerLimits limits, String caller) {
       case SYNC -> decode(call.body(), MAX_WAIT, handler).thenCompose(Function.identity());
       case ENTITY_SCAN, STORE_SCAN, JOURNAL_SCAN -> inTurn(SCAN, CallerTurns.LARGE, size, handler);
       case ENTITY, STORE -> inTurn(mayWait(call) ? REMOTE : DATA, size, size, handler);
+      case ENTITY_LIST ->
+          isScan(call) ? handler.get() : inTurn(mayWait(call) ? REMOTE : DATA, size, size, handler);
       case OTHER -> inTurn(OTHER, size, size, handler);
     };
   }
@@ -65,6 +67,19 @@ public record Allowance(CallerLimits limits, String caller) {
             MAX_WAIT,
             handler,
             response -> size + response.entity().getContentLengthOption().orElse(0));
+  }
+
+  /** Returns whether a list of entities takes its own turn, by {@link #list}. */
+  private static boolean isScan(Call call) {
+    return call.query().containsKey("index") || call.query("states", "").equals("true");
+  }
+
+  /**
+   * Reads a page of entity states or queries an index, in a turn of the caller's scans. The route
+   * calls it after it has waited for the session, which can take until the timeout.
+   */
+  public CompletionStage<HttpResponse> list(Supplier<CompletionStage<HttpResponse>> task) {
+    return inTurn(SCAN, CallerTurns.LARGE, 0, task);
   }
 
   private static boolean mayWait(Call call) {

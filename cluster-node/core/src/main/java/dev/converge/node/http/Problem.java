@@ -136,6 +136,11 @@ public final class Problem extends RuntimeException {
     return new Problem(ProblemType.STARTING, detail).withHeader(RETRY_SOON);
   }
 
+  /** Returns the problem for a query of an index that is being built. */
+  public static Problem indexBuilding(String detail) {
+    return new Problem(ProblemType.INDEX_BUILDING, detail).withHeader(RETRY_SOON);
+  }
+
   /** Returns the problem for a request rejected, without effect, because of overload. */
   public static Problem tooMany(String detail) {
     return new Problem(ProblemType.TOO_MANY_REQUESTS, detail).withHeader(RETRY_SOON);

@@ -60,6 +60,8 @@ public enum ProblemType {
   LEVEL_NOT_REACHED(503, "Consistency level not reached"),
   /** The outcome of the request is not yet known. */
   NO_ANSWER(503, "Outcome unknown"),
+  /** The node is still building a secondary index; another node may have it. */
+  INDEX_BUILDING(503, "Index not ready"),
   DAMAGED(503, "Entity damaged at this node"),
   STORE_FULL(507, "Store full");
 

@@ -14,6 +14,8 @@ enum Workload {
   ENTITY,
   /** Reads of entity histories and conflict lists, which read far more than they return. */
   ENTITY_SCAN,
+  /** Lists of entities, which are scans if they return states or query an index. */
+  ENTITY_LIST,
   /** Operations and reads of the store. */
   STORE,
   /** Lists of keys, which hold a page of entries until it is rendered. */
@@ -39,6 +41,9 @@ enum Workload {
     if (pattern.equals("/v1/feed") || pattern.startsWith("/v1/telemetry/")) {
       return JOURNAL_SCAN;
     }
+    if (pattern.equals("/v1/entities/{type}") && method.equals("GET")) {
+      return ENTITY_LIST;
+    }
     if (pattern.startsWith("/v1/entities") || pattern.startsWith("/v1/conflicts")) {
       return pattern.equals("/v1/conflicts") || pattern.endsWith("/history") ? ENTITY_SCAN : ENTITY;
     }
@@ -55,6 +60,10 @@ enum Workload {
 
   /** Returns whether the work queues at entities or the store. */
   boolean isForData() {
-    return this == ENTITY || this == ENTITY_SCAN || this == STORE || this == STORE_SCAN;
+    return isForEntities() || this == STORE || this == STORE_SCAN;
+  }
+
+  boolean isForEntities() {
+    return this == ENTITY || this == ENTITY_SCAN || this == ENTITY_LIST;
   }
 }

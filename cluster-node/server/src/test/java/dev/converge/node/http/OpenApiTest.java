@@ -12,7 +12,9 @@ import dev.converge.node.http.Requests.Answer;
 import dev.converge.node.http.entity.ConflictRoutes;
 import dev.converge.node.http.entity.EntityRoutes;
 import dev.converge.node.http.entity.FakeEntities;
+import dev.converge.node.http.entity.FakeLists;
 import dev.converge.node.http.entity.HookRoutes;
+import dev.converge.node.http.entity.ListRoutes;
 import dev.converge.node.http.entity.TypeRoutes;
 import dev.converge.node.http.store.RequestMemory;
 import dev.converge.node.http.store.StoreRoutes;
@@ -83,7 +85,8 @@ class OpenApiTest {
             StoreLimits.DEFAULT,
             ForkJoinPool.commonPool());
     new StoreRoutes(store, new RequestMemory(System::nanoTime)).addTo(router);
-    new EntityRoutes(entities, types, Optional.empty(), Runnable::run).addTo(router);
+    new EntityRoutes(entities, types, Optional.empty()).addTo(router);
+    new ListRoutes(entities, new FakeLists(), types, Runnable::run).addTo(router);
     new ConflictRoutes(entities, types).addTo(router);
     new HookRoutes(new OneFailingHook(), entities.names()).addTo(router);
     new TypeRoutes(types).addTo(router);
@@ -239,6 +242,10 @@ class OpenApiTest {
       {"GET", "/v1/entities/counter/c", "", "/v1/entities/{type}/{id}"},
       {"GET", "/v1/entities/counter/c/history", "", "/v1/entities/{type}/{id}/history"},
       {"GET", "/v1/entities/counter", "", "/v1/entities/{type}"},
+      {"GET", "/v1/entities/counter?states=true", "", "/v1/entities/{type}"},
+      {"GET", "/v1/entities/counter?index=i&equal=1", "", "/v1/entities/{type}"},
+      {"GET", "/v1/entities/counter?index=i&count=true", "", "/v1/entities/{type}"},
+      {"GET", "/v1/types/counter/indexes", "", "/v1/types/{type}/indexes"},
       {"GET", "/v1/conflicts", "", "/v1/conflicts"},
       {"GET", "/v1/entities/counter/c/conflicts", "", "/v1/entities/{type}/{id}/conflicts"},
       {"GET", "/v1/types/cart", "", "/v1/types/{type}"},

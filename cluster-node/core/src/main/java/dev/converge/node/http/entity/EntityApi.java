@@ -4,6 +4,7 @@ import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.RouteContext;
 import dev.converge.node.http.RouteGroup;
 import dev.converge.node.http.Router;
+import dev.converge.node.index.Indexes;
 import dev.converge.node.sync.Conflicts;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.Partitions;
@@ -13,11 +14,13 @@ import java.util.Optional;
 public final class EntityApi implements RouteGroup {
   private final Entities entities;
   private final Partitions partitions;
+  private final Indexes indexes;
 
   /** Serves {@code entities}, and exports their histories from the journals of their partitions. */
-  public EntityApi(Entities entities, Partitions partitions) {
+  public EntityApi(Entities entities, Partitions partitions, Indexes indexes) {
     this.entities = entities;
     this.partitions = partitions;
+    this.indexes = indexes;
   }
 
   /** Returns conflicts and decisions in the form of this API, for devices. */
@@ -31,7 +34,8 @@ public final class EntityApi implements RouteGroup {
     HostedTypes types = context.types();
     HistoryExport export =
         new HistoryExport(id -> partitions.of(id).database()::entityRows, context.blocking());
-    new EntityRoutes(host, types, Optional.of(export), context.blocking()).addTo(router);
+    new EntityRoutes(host, types, Optional.of(export)).addTo(router);
+    new ListRoutes(host, ListHost.of(entities, indexes), types, context.blocking()).addTo(router);
     new ConflictRoutes(host, types).addTo(router);
     new HookRoutes(entities.hooks(), entities.names()).addTo(router);
     new FeedRoutes(FeedHost.of(entities), types, entities.names()).addTo(router);

@@ -11,6 +11,7 @@ import dev.converge.node.http.IdempotencyKey;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ReadParameter;
 import dev.converge.node.json.Json;
+import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
@@ -50,11 +51,25 @@ final class EntityLevels {
    * @param isPerCaller whether the key belongs to the options' author, if they have one
    */
   static RunOptions named(
-      RunOptions options, Optional<OriginId> key, JsonNode command, boolean isPerCaller) {
+      EntityType<?, ?, ?> type,
+      RunOptions options,
+      Optional<OriginId> key,
+      JsonNode command,
+      boolean isPerCaller) {
+    key.ifPresent(name -> requireUnreserved(type, name));
     String author = options.author();
     return key.map(it -> isPerCaller && author != null ? ofCaller(it, author) : it)
         .map(name -> options.withRequest(name, Json.canonical(command)))
         .orElse(options);
+  }
+
+  /** A client that used a timer's request id first would turn the firing into a duplicate. */
+  private static void requireUnreserved(EntityType<?, ?, ?> type, OriginId key) {
+    if (!type.timers().isEmpty() && type.timers().stream().anyMatch(it -> it.reserves(key))) {
+      throw Problem.badRequest(
+          "the idempotency key '%s' is reserved for a timer of entity type '%s'; use another key"
+              .formatted(key, type.name()));
+    }
   }
 
   private static OriginId ofCaller(OriginId key, String author) {
@@ -108,21 +123,26 @@ final class EntityLevels {
    * is {@code local} unless the request asks for {@code session}.
    */
   static CompletionStage<Void> awaitList(Call call, EntityHost entities, List<String> prefixes) {
+    Optional<SessionToken> token = listSession(call);
+    Duration limit = limit(call);
+    List<CompletableFuture<Void>> waits = new ArrayList<>();
+    if (token.isPresent()) {
+      for (String prefix : prefixes) {
+        waits.add(entities.awaitSession(token.get(), prefix, limit).toCompletableFuture());
+      }
+    }
+    return CompletableFuture.allOf(waits.toArray(new CompletableFuture<?>[0]));
+  }
+
+  /** Returns the session that a list must reflect; empty at the level {@code local}. */
+  static Optional<SessionToken> listSession(Call call) {
     String level = ReadParameter.of(call).orElse("local");
     if (!level.equals("local") && !level.equals("session")) {
       throw Problem.badParameter(
           "consistency",
           "query parameter 'consistency' must be local or session for a list, not '" + level + "'");
     }
-    Duration limit = limit(call);
-    List<CompletableFuture<Void>> waits = new ArrayList<>();
-    if (level.equals("session")) {
-      SessionToken token = requiredSession(call);
-      for (String prefix : prefixes) {
-        waits.add(entities.awaitSession(token, prefix, limit).toCompletableFuture());
-      }
-    }
-    return CompletableFuture.allOf(waits.toArray(new CompletableFuture<?>[0]));
+    return level.equals("session") ? Optional.of(requiredSession(call)) : Optional.empty();
   }
 
   private static SessionToken requiredSession(Call call) {

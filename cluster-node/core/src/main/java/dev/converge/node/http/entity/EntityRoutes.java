@@ -22,16 +22,13 @@ import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.threads.Failures;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.javadsl.JavaFlowSupport;
 
-/** {@code /v1/entities}: commands, states, histories, changes and lists of replicated entities. */
+/** {@code /v1/entities}: commands, states, histories and changes of replicated entities. */
 public final class EntityRoutes {
   private static final int MAX_PAGE = 10_000;
 
@@ -45,7 +42,6 @@ public final class EntityRoutes {
   private final EntityHost entities;
   private final HostedTypes types;
   private final Optional<HistoryExport> export;
-  private final Executor blocking;
   private final EntityJson json;
   private final EntityWrites writes;
 
@@ -53,14 +49,11 @@ public final class EntityRoutes {
    * Routes over {@code entities}.
    *
    * @param export without it there is no route for it
-   * @param blocking where calls to the database may block
    */
-  public EntityRoutes(
-      EntityHost entities, HostedTypes types, Optional<HistoryExport> export, Executor blocking) {
+  public EntityRoutes(EntityHost entities, HostedTypes types, Optional<HistoryExport> export) {
     this.entities = entities;
     this.types = types;
     this.export = export;
-    this.blocking = blocking;
     this.json = new EntityJson(entities.names());
     this.writes = new EntityWrites(entities, types, json);
   }
@@ -94,8 +87,7 @@ public final class EntityRoutes {
             Access.OPERATE,
             call -> erase(call, types.of(call)))
         .add(
-            "POST", "/v1/entities/{type}", Access.WRITE, call -> writes.batch(call, types.of(call)))
-        .add("GET", "/v1/entities/{type}", Access.READ, call -> ids(call, types.of(call)));
+            "POST", "/v1/entities/{type}", Access.WRITE, call -> writes.batch(call, types.of(call)));
     export.ifPresent(
         to ->
             router.add(
@@ -237,29 +229,6 @@ public final class EntityRoutes {
       return ref(type, id).get().thenApply(none -> Answers.json(Json.object()));
     }
     return export.of(type.type().name(), id, type.type().key(id));
-  }
-
-  private CompletionStage<HttpResponse> ids(Call call, HostedType<?, ?, ?> type) {
-    call.onlyQuery("prefix", "after", "limit", "read", "consistency", "timeout");
-    int limit = call.number("limit", 1_000, 1, MAX_PAGE);
-    List<String> prefixes =
-        call.who().scopes().idsWithin(type.type().name(), call.query("prefix", ""));
-    return EntityLevels.awaitList(call, entities, prefixes)
-        .thenApplyAsync(here -> page(type, prefixes, call.query("after", ""), limit), blocking);
-  }
-
-  private HttpResponse page(
-      HostedType<?, ?, ?> type, List<String> prefixes, String after, int limit) {
-    List<String> ids = new ArrayList<>();
-    for (String prefix : prefixes) {
-      if (ids.size() < limit) {
-        ids.addAll(entities.ids(type.type(), prefix, after, limit - ids.size()));
-      }
-    }
-    ObjectNode node = Json.object();
-    node.set("ids", Json.tree(ids));
-    node.put("next", ids.size() < limit ? null : ids.get(limit - 1));
-    return Answers.json(node);
   }
 
   private <C, E, S> EntityRef<C, E, S> ref(HostedType<C, E, S> type, String id) {

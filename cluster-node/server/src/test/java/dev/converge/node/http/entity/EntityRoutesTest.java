@@ -65,12 +65,10 @@ class EntityRoutesTest {
   @BeforeEach
   void routes() {
     entities.state = BigInteger.TEN;
-    new EntityRoutes(
-            entities,
-            new HostedTypes(List.of(new CounterType())),
-            Optional.of(new HistoryExport(id -> this::rows, Runnable::run)),
-            Runnable::run)
-        .addTo(router);
+    HostedTypes types = new HostedTypes(List.of(new CounterType()));
+    HistoryExport export = new HistoryExport(id -> this::rows, Runnable::run);
+    new EntityRoutes(entities, types, Optional.of(export)).addTo(router);
+    new ListRoutes(entities, new FakeLists(), types, Runnable::run).addTo(router);
   }
 
   @AfterEach
@@ -421,8 +419,7 @@ class EntityRoutesTest {
     new EntityRoutes(
             entities,
             new HostedTypes(List.of(new CounterType()), Map.of("counter", levels)),
-            Optional.empty(),
-            Runnable::run)
+            Optional.empty())
         .addTo(other);
     try (Requests asked = new Requests(other)) {
       asked.call("POST", C, INCREMENT);

@@ -1,0 +1,160 @@
+package dev.converge.node.http.entity;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.http.Call;
+import dev.converge.node.http.Problem;
+import dev.converge.node.index.IndexQuery;
+import dev.converge.node.index.IndexStatus;
+import dev.converge.node.json.BadInputException;
+import dev.converge.node.json.Json;
+import dev.converge.node.json.Numbers;
+import java.util.List;
+import java.util.function.BiFunction;
+
+/** Converts the query parameters of a list to an {@link IndexQuery}, or to a 400 problem. */
+final class FindParameters {
+  private static final int DEFAULT_PAGE = 100;
+  private static final int MAX_PAGE = 1_000;
+
+  private static final List<String> OF_INDEX =
+      List.of("equal", "from", "above", "to", "below", "order");
+
+  private FindParameters() {}
+
+  static boolean flag(Call call, String name) {
+    String text = call.query(name, "false");
+    if (!text.equals("true") && !text.equals("false")) {
+      throw invalid(name, "must be true or false, not '" + text + "'");
+    }
+    return text.equals("true");
+  }
+
+  /** Rejects the parameters that a list without an index would ignore. */
+  static void checkWithoutIndex(Call call) {
+    for (String name : OF_INDEX) {
+      if (call.query().containsKey(name)) {
+        throw needsIndex(call, name);
+      }
+    }
+    if (flag(call, "count")) {
+      throw needsIndex(call, "count");
+    }
+  }
+
+  private static Problem needsIndex(Call call, String name) {
+    return invalid(
+        name,
+        "requires the parameter 'index'; GET /v1/types/%s/indexes lists the indexes"
+            .formatted(call.path().getOrDefault("type", "")));
+  }
+
+  /** Returns the query, without the caller's scope and session. */
+  static IndexQuery query(Call call, IndexStatus index) {
+    List<JsonNode> equal = call.query().containsKey("equal") ? values(call, "equal") : List.of();
+    if (equal.size() > index.paths().size()) {
+      throw invalid(
+          "equal",
+          "has %d values, but the index '%s' has only the columns %s"
+              .formatted(equal.size(), index.name(), index.paths()));
+    }
+    checkBounds(call, "from", "above", index, equal.size());
+    checkBounds(call, "to", "below", index, equal.size());
+
+    IndexQuery query = IndexQuery.by(index.name());
+    for (JsonNode value : equal) {
+      query = with(query, "equal", value, IndexQuery::equal);
+    }
+    query = bounded(query, call, "from", IndexQuery::from);
+    query = bounded(query, call, "above", IndexQuery::after);
+    query = bounded(query, call, "to", IndexQuery::to);
+    query = bounded(query, call, "below", IndexQuery::before);
+    query = query.limit(call.number("limit", DEFAULT_PAGE, 1, MAX_PAGE));
+    query = isDescending(call) ? query.descending() : query;
+    query = flag(call, "states") ? query.withStates() : query;
+    String cursor = call.query("after", "");
+    return cursor.isEmpty() ? query : with(query, "after", cursor, IndexQuery::cursor);
+  }
+
+  private static void checkBounds(
+      Call call, String inclusive, String exclusive, IndexStatus index, int equalColumns) {
+    List<String> given =
+        List.of(inclusive, exclusive).stream().filter(call.query()::containsKey).toList();
+    if (given.size() > 1) {
+      throw invalid(exclusive, "cannot be combined with '" + inclusive + "'; use only one");
+    }
+    if (!given.isEmpty() && equalColumns == index.paths().size()) {
+      throw invalid(
+          given.get(0),
+          "has no column to apply to, because 'equal' sets all columns of the index '%s': %s"
+              .formatted(index.name(), index.paths()));
+    }
+  }
+
+  private static IndexQuery bounded(
+      IndexQuery query, Call call, String name, BiFunction<IndexQuery, JsonNode, IndexQuery> set) {
+    if (!call.query().containsKey(name)) {
+      return query;
+    }
+    List<JsonNode> values = values(call, name);
+    if (values.size() > 1) {
+      throw invalid(name, "must be one value, because a range applies to one column");
+    }
+    return with(query, name, values.get(0), set);
+  }
+
+  private static <T> IndexQuery with(
+      IndexQuery query, String name, T value, BiFunction<IndexQuery, T, IndexQuery> set) {
+    try {
+      return set.apply(query, value);
+    } catch (IllegalArgumentException e) {
+      throw invalid(name, "is invalid: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Parses one or more JSON scalars with commas between them. Strings need their quotes, because
+   * otherwise a postal code would silently be a number and match nothing.
+   */
+  private static List<JsonNode> values(Call call, String name) {
+    String text = call.query(name, "");
+    JsonNode values;
+    try {
+      values = Json.read(("[" + text + "]").getBytes(UTF_8));
+    } catch (BadInputException e) {
+      throw notScalars(name, text);
+    }
+    if (values.isEmpty() || values.valueStream().anyMatch(JsonNode::isContainerNode)) {
+      throw notScalars(name, text);
+    }
+    try {
+      Numbers.check(values);
+    } catch (BadInputException e) {
+      throw invalid(name, "is invalid: " + e.getMessage());
+    }
+    return values.valueStream().toList();
+  }
+
+  private static Problem notScalars(String name, String text) {
+    return invalid(
+        name,
+        "takes JSON strings, numbers, booleans or null, not '%s'; put a string in double quotes,"
+                .formatted(text)
+            + " as in "
+            + name
+            + "=%22c7%22");
+  }
+
+  private static boolean isDescending(Call call) {
+    String order = call.query("order", "asc");
+    if (!order.equals("asc") && !order.equals("desc")) {
+      throw invalid("order", "must be asc or desc, not '" + order + "'");
+    }
+    return order.equals("desc");
+  }
+
+  static Problem invalid(String name, String reason) {
+    return Problem.badParameter(name, "query parameter '" + name + "' " + reason);
+  }
+}

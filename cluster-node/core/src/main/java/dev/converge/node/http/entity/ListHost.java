@@ -1,0 +1,51 @@
+package dev.converge.node.http.entity;
+
+import dev.converge.node.index.IndexCount;
+import dev.converge.node.index.IndexPage;
+import dev.converge.node.index.IndexQuery;
+import dev.converge.node.index.IndexStatus;
+import dev.converge.node.index.Indexes;
+import dev.converge.pekko.Entities;
+import dev.converge.pekko.EntityType;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The source of the states and index entries that lists return. */
+public interface ListHost {
+  /** See {@link Entities#peek}. Blocks on the database. */
+  <S> Optional<S> peek(EntityType<?, ?, S> type, String id);
+
+  /** See {@link Indexes#find}. */
+  CompletionStage<IndexPage> find(EntityType<?, ?, ?> type, IndexQuery query);
+
+  /** See {@link Indexes#count}. */
+  CompletionStage<IndexCount> count(EntityType<?, ?, ?> type, IndexQuery query);
+
+  /** Returns the declared indexes of all types, without accessing the database. */
+  List<IndexStatus> indexes();
+
+  static ListHost of(Entities entities, Indexes indexes) {
+    return new ListHost() {
+      @Override
+      public <S> Optional<S> peek(EntityType<?, ?, S> type, String id) {
+        return entities.peek(type, id);
+      }
+
+      @Override
+      public CompletionStage<IndexPage> find(EntityType<?, ?, ?> type, IndexQuery query) {
+        return indexes.find(type, query);
+      }
+
+      @Override
+      public CompletionStage<IndexCount> count(EntityType<?, ?, ?> type, IndexQuery query) {
+        return indexes.count(type, query);
+      }
+
+      @Override
+      public List<IndexStatus> indexes() {
+        return indexes.status();
+      }
+    };
+  }
+}

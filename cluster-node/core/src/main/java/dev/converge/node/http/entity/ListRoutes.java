@@ -1,0 +1,114 @@
+package dev.converge.node.http.entity;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.http.Access;
+import dev.converge.node.http.Answers;
+import dev.converge.node.http.Call;
+import dev.converge.node.http.HostedTypes;
+import dev.converge.node.http.Router;
+import dev.converge.node.json.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** The routes that list entities, by id or by a secondary index, and the indexes of a type. */
+public final class ListRoutes {
+  private static final int DEFAULT_PAGE = 1_000;
+  private static final int MAX_PAGE = 10_000;
+
+  private final EntityHost entities;
+  private final ListHost host;
+  private final HostedTypes types;
+  private final Executor blocking;
+  private final IndexReads indexes;
+
+  /**
+   * Creates the routes.
+   *
+   * @param blocking runs the calls that block on the database
+   */
+  public ListRoutes(EntityHost entities, ListHost host, HostedTypes types, Executor blocking) {
+    this.entities = entities;
+    this.host = host;
+    this.types = types;
+    this.blocking = blocking;
+    this.indexes = new IndexReads(entities, host);
+  }
+
+  public void addTo(Router router) {
+    router
+        .add("GET", "/v1/entities/{type}", Access.READ, call -> list(call, types.of(call)))
+        .add(
+            "GET",
+            "/v1/types/{type}/indexes",
+            Access.READ,
+            call -> indexes.describe(call, types.of(call).type()));
+  }
+
+  private CompletionStage<HttpResponse> list(Call call, HostedType<?, ?, ?> type) {
+    call.onlyQuery(
+        "prefix",
+        "after",
+        "limit",
+        "states",
+        "read",
+        "consistency",
+        "timeout",
+        "index",
+        "equal",
+        "from",
+        "above",
+        "to",
+        "below",
+        "order",
+        "count");
+    List<String> prefixes =
+        call.who().scopes().idsWithin(type.type().name(), call.query("prefix", ""));
+    if (call.query().containsKey("index")) {
+      return indexes.find(call, type.type(), prefixes);
+    }
+    FindParameters.checkWithoutIndex(call);
+    boolean hasStates = FindParameters.flag(call, "states");
+    int limit = call.number("limit", DEFAULT_PAGE, 1, MAX_PAGE);
+    String after = call.query("after", "");
+    CompletionStage<Void> session = EntityLevels.awaitList(call, entities, prefixes);
+    if (!hasStates) {
+      return session.thenApplyAsync(
+          reached -> idPage(ids(type, prefixes, after, limit), limit), blocking);
+    }
+    return session.thenCompose(
+        reached -> call.allowance().list(() -> statePage(type, prefixes, after, limit)));
+  }
+
+  private static HttpResponse idPage(List<String> ids, int limit) {
+    ObjectNode node = Json.object();
+    node.set("ids", Json.tree(ids));
+    node.put("next", ids.size() < limit ? null : ids.get(limit - 1));
+    return Answers.json(node);
+  }
+
+  private CompletionStage<HttpResponse> statePage(
+      HostedType<?, ?, ?> type, List<String> prefixes, String after, int limit) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          List<String> ids = ids(type, prefixes, after, limit);
+          return Answers.json(StatePage.read(host, type, ids, ids.size() >= limit));
+        },
+        blocking);
+  }
+
+  private List<String> ids(
+      HostedType<?, ?, ?> type, List<String> prefixes, String after, int limit) {
+    List<String> ids = new ArrayList<>();
+    for (String prefix : prefixes) {
+      if (ids.size() < limit) {
+        ids.addAll(entities.ids(type.type(), prefix, after, limit - ids.size()));
+      }
+    }
+    return ids;
+  }
+}

@@ -1,0 +1,50 @@
+package dev.converge.node.http.entity;
+
+import dev.converge.node.index.IndexCount;
+import dev.converge.node.index.IndexPage;
+import dev.converge.node.index.IndexQuery;
+import dev.converge.node.index.IndexStatus;
+import dev.converge.pekko.EntityType;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Counters with one index of two columns, whose responses a test sets. */
+public final class FakeLists implements ListHost {
+  Function<String, Optional<?>> states = id -> Optional.of(BigInteger.TEN);
+  IndexPage page = new IndexPage(List.of(), Optional.empty(), 0);
+  boolean isReady = true;
+  @Nullable RuntimeException failure;
+
+  @Override
+  @SuppressWarnings("unchecked") // A test sets states that fit the type that it requests.
+  public <S> Optional<S> peek(EntityType<?, ?, S> type, String id) {
+    return (Optional<S>) states.apply(id);
+  }
+
+  @Override
+  public CompletionStage<IndexPage> find(EntityType<?, ?, ?> type, IndexQuery query) {
+    return respond(page);
+  }
+
+  @Override
+  public CompletionStage<IndexCount> count(EntityType<?, ?, ?> type, IndexQuery query) {
+    return respond(new IndexCount(3, 1));
+  }
+
+  private <T> CompletionStage<T> respond(T value) {
+    return failure == null
+        ? CompletableFuture.completedFuture(value)
+        : CompletableFuture.failedFuture(failure);
+  }
+
+  @Override
+  public List<IndexStatus> indexes() {
+    return List.of(
+        new IndexStatus("counter", "i", List.of("a", "b"), isReady, 42, 7, 1, Optional.empty()));
+  }
+}
