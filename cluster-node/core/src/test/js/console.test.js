@@ -8,6 +8,7 @@ import {
   causesOf,
   concurrentSpans,
 } from '../../main/resources/dev/converge/node/http/web/console/causality.js';
+import { conditionsOf, toJson } from '../../main/resources/dev/converge/node/http/web/console/find-query.js';
 import { findingsOf } from '../../main/resources/dev/converge/node/http/web/console/findings.js';
 import { alignFields, outliers } from '../../main/resources/dev/converge/node/http/web/console/json.js';
 import { partitionsOf } from '../../main/resources/dev/converge/node/http/web/console/partitions.js';
@@ -160,4 +161,19 @@ test('a partition is summarized by its newest epoch and worst lag, with the node
     },
   ]);
   assert.deepEqual(partitionsOf([node('a', {})]), []);
+});
+
+test('a search field is a JSON scalar, or else a string', () => {
+  const texts = ['5', '"5"', '007', 'null', ' true ', 'a "b"', '[1]', '1000000000000000000000000000001'];
+  const expected = ['5', '"5"', '"007"', 'null', 'true', '"a \\"b\\""', '"[1]"', '1000000000000000000000000000001'];
+  assert.deepEqual(texts.map(toJson), expected);
+});
+
+test('a search fixes leading columns and limits the next one', () => {
+  const paths = ['customer', 'total'];
+  assert.deepEqual(conditionsOf(paths, { index: 'i', v0: 'c7', from: '0', v2: 'stale' }), {
+    conditions: { index: 'i', equal: '"c7"', from: '0', to: undefined },
+  });
+  assert.match(conditionsOf(paths, { v1: '5' }).error ?? '', /customer/);
+  assert.match(conditionsOf(paths, { v0: 'c7', v1: '5', to: '9' }).error ?? '', /range/);
 });

@@ -4,11 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.config.NodeConfig.OnCreateCreate;
+import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
+import dev.converge.node.config.NodeConfig.Resolver;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -41,6 +46,8 @@ class ConsoleTest {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String[] BROWSER = {"Accept", "text/html,application/xhtml+xml,*/*;q=0.8"};
+  private static final Config INDEXES =
+      ConfigFactory.parseString("converge.indexes.note.by-author = [fields.author, fields.year]");
 
   @TempDir static Path folder;
   private static URI url;
@@ -56,7 +63,7 @@ class ConsoleTest {
     }
     url = url(1);
     for (Peer peer : PEERS) {
-      NODES.add(ConvergeNode.start(config(peer), ConfigFactory.empty()));
+      NODES.add(ConvergeNode.start(config(peer), INDEXES));
     }
     awaitActive();
   }
@@ -113,7 +120,10 @@ class ConsoleTest {
         PEERS.stream().filter(peer -> !peer.equals(self)).toList(),
         1 << 20,
         true,
-        Map.of());
+        Map.of(
+            "note",
+            new DocumentTypeConfig(
+                Resolver.LAST_WRITER_WINS, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE)));
   }
 
   private static HttpResponse<String> get(String path, String... headers) throws Exception {
@@ -262,6 +272,47 @@ class ConsoleTest {
     post("/v1/entities/cart/%3Cb%3Ebasket", "{'command':'checkout'}");
     page.see(".event-details h3", "node-1:2");
     assertThat(page.texts("main b, main script, [role=alert]")).isEmpty();
+  }
+
+  @Test
+  void theSearchFormFindsEntitiesByAnIndexAndShowsThemAsText() throws Exception {
+    String note =
+        "{'id':'<i>%d','body':{'command':'patch','fields':{'author':'<b>ada','year':%d,'text':'%s'}}}";
+    List<String> notes = new ArrayList<>();
+    for (int year = 1900; year < 2005; year++) {
+      notes.add(note.formatted(year, year, "w".repeat(300)));
+    }
+    post("/v1/entities/note", "{'commands':[" + String.join(",", notes) + "]}");
+
+    ConsolePage page = console("#/data?type=note");
+    page.type("#find [name=v1]", "1950");
+    page.key("Enter");
+    page.see("[role=alert]", "Enter a value for “fields.author” too");
+
+    page.each("#find [name=v1]", "(it.value = '', it.dispatchEvent(new Event('input')))");
+    page.type("#find [name=v0]", "<b>ada");
+    page.see("#find", "From (fields.year)");
+    page.press("Find");
+    page.see("#list", "105 matches");
+    page.press("Next page");
+    page.see("#list tbody tr:first-child", "<i>2000");
+
+    page.type("#find [name=from]", "1950");
+    page.type("#find [name=to]", "1952");
+    page.key("Enter");
+    page.see("#list", "3 matches");
+    page.see("#list tbody tr:first-child", "\"author\":\"<b>ada\"");
+    assertThat(page.texts("#list tbody a")).containsExactly("<i>1950", "<i>1951", "<i>1952");
+    assertThat(page.each(":focus", "it.name")).containsExactly("to");
+    assertThat(page.texts("main b, main i, [role=alert]")).isEmpty();
+    page.checkAccessibility();
+
+    page.go("#/data?type=note&index=by-author&v0=%3Cb%3Eada&to=1901&order=desc");
+    page.see("#list", "2 matches");
+    assertThat(page.texts("#list tbody a")).containsExactly("<i>1901", "<i>1900");
+    assertThat(page.each("#find input", "it.value")).containsExactly("<b>ada", "", "", "1901");
+    page.press("Show all");
+    page.see("#list", "Entities of type note");
   }
 
   @Test
@@ -417,7 +468,7 @@ class ConsoleTest {
           .contains("node-1 is unreachable from node-2");
       post(url(2), "/v1/entities/counter/restart", "{'command':'increment'}");
     } finally {
-      NODES.set(0, ConvergeNode.start(config(PEERS.get(0)), ConfigFactory.empty()));
+      NODES.set(0, ConvergeNode.start(config(PEERS.get(0)), INDEXES));
       awaitActive();
     }
     page.see("#copies", "value 1 1 1");

@@ -2,12 +2,14 @@
 
 /** @import { ComponentChild, ComponentChildren } from 'preact' */
 /** @import { Params } from './route.js' */
-/** @import { Answer, Conflicts, Devices, Ids, Keys } from './types.js' */
+/** @import { Answer, Conflicts, Devices, EntityIndex, Ids, Keys, Matches } from './types.js' */
 import { Fragment, h } from 'preact';
 import { withQuery } from './api.js';
 import { useCluster } from './cluster.js';
+import { FindForm } from './find.js';
+import { conditionsOf } from './find-query.js';
 import { count } from './format.js';
-import { conflictList, deviceList, idList, keyList } from './lists.js';
+import { conflictList, deviceList, idList, keyList, matchList } from './lists.js';
 import { useAnswer, useAnswers } from './live.js';
 import { amend, href } from './route.js';
 import { button, empty, inputValue, manualLink, pageHead, panel, problem } from './ui.js';
@@ -67,6 +69,54 @@ function DataList({ params }) {
   );
 }
 
+/** @param {{type: string, conditions: Params, params: Params}} props */
+function MatchList({ type, conditions, params }) {
+  const { after, order } = params;
+  /** @type {Answer<Matches>} */
+  const answer = useAnswer(
+    dataPath(type, { ...conditions, order, after, states: 'true', limit: PAGE }),
+    SLOW_INTERVAL_MILLIS,
+  );
+  const { data } = answer;
+  // Counting reads every match, and is not needed if one page holds them all.
+  const hasPages = Boolean(after || data?.next);
+  /** @type {Answer<{count: number}>} */
+  const counted = useAnswer(hasPages ? dataPath(type, { ...conditions, count: 'true' }) : '', SLOW_INTERVAL_MILLIS);
+  const total = hasPages ? counted.data?.count : data?.entities.length;
+  const unreadable = data?.unreadable ?? 0;
+  return panel(
+    'list',
+    `Matches in ${params.index}`,
+    h('p', { class: 'muted', role: 'status' }, total !== undefined && count(total, 'match', 'matches')),
+    unreadable > 0 &&
+      h('p', { class: 'notice warn' }, `The index omits ${count(unreadable, 'entity', 'entities')} with errors.`),
+    paged(answer, { after }, (page) => matchList(type, page), 'No entity matches.'),
+  );
+}
+
+/** @type {(type: string, index: EntityIndex | undefined, params: Params) => ComponentChild} */
+function matches(type, index, params) {
+  if (!index) return problem(`The type ${type} has no index “${params.index}”.`);
+  const { conditions, error } = conditionsOf(index.paths, params);
+  if (error) return problem(error);
+  return index.ready
+    ? h(MatchList, { key: JSON.stringify(conditions), type, conditions, params })
+    : h('p', { class: 'notice info', role: 'status' }, 'The index is being built. Matches appear when it is ready.');
+}
+
+/** @param {{type: string, params: Params}} props */
+function EntityLists({ type, params }) {
+  /** @type {Answer<{indexes: EntityIndex[]}>} */
+  const { data, error } = useAnswer(`/v1/types/${encodeURIComponent(type)}/indexes`, SLOW_INTERVAL_MILLIS);
+  const index = data?.indexes.find(({ name }) => name === params.index);
+  return h(
+    Fragment,
+    null,
+    data && h(FindForm, { indexes: data.indexes, params }),
+    params.index ? (data ? matches(type, index, params) : problem(error)) : h(DataList, { params }),
+  );
+}
+
 /** @param {{params: Params}} props */
 export function DataPage({ params }) {
   const { types, self } = useCluster();
@@ -81,7 +131,7 @@ export function DataPage({ params }) {
         h('a', { href: href('data', { type }), 'aria-current': type === params.type && 'page' }, type ?? 'Store'),
       ),
     ),
-    h(DataList, { key: params.type ?? '', params }),
+    params.type ? h(EntityLists, { key: params.type, type: params.type, params }) : h(DataList, { params }),
   );
 }
 

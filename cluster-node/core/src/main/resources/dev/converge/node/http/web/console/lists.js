@@ -1,6 +1,6 @@
 // Keys, ids, devices and conflicts as lists, for their own pages and for the search.
 
-/** @import { Cluster, Conflicts, Device, Devices, Ids, Keys } from './types.js' */
+/** @import { Cluster, Conflicts, Device, Devices, Ids, Keys, Matches } from './types.js' */
 import { h } from 'preact';
 import { readable, summaryOf } from './event.js';
 import { duration, moment, number, shortened } from './format.js';
@@ -28,6 +28,18 @@ export const idList = (type, { ids }) =>
     'ul',
     { class: 'ids' },
     ids.map((id) => h('li', { key: id }, subjectLink({ kind: 'entity', type, id }))),
+  );
+
+/** @type {(type: string, page: Matches) => import('preact').ComponentChild} */
+export const matchList = (type, { entities }) =>
+  entities.length > 0 &&
+  table(
+    ['ID', 'State'],
+    // An entity appears once for each matching element of an indexed array.
+    entities.map(({ id, state }, position) => ({
+      key: `${position} ${id}`,
+      cells: [subjectLink({ kind: 'entity', type, id }), h('code', null, shortened(JSON.stringify(state) ?? '', 240))],
+    })),
   );
 
 /** @param {number | undefined} value */

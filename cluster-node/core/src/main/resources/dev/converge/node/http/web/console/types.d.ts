@@ -33,6 +33,9 @@ export type Keys = {
   next: string | null;
 };
 export type Ids = { ids: string[]; next: string | null };
+export type Matches = { entities: { id: string; state: unknown }[]; next: string | null; unreadable?: number };
+/** `scanned` and `failure` are absent if the token's scope covers only a part of the type. */
+export type EntityIndex = { name: string; paths: string[]; ready: boolean; scanned?: number; failure?: string };
 
 export type Dot = { replica: string; seq: number };
 export type Causal = { dot: Dot; dependencies: Version; alsoSeen?: { replica: string; first: number; last: number }[] };

@@ -1,0 +1,92 @@
+// The form that searches a secondary index.
+
+/** @import { Params } from './route.js' */
+/** @import { EntityIndex } from './types.js' */
+import { h } from 'preact';
+import { useLayoutEffect, useState } from 'preact/hooks';
+import { rangeColumn, valueField } from './find-query.js';
+import { count } from './format.js';
+import { href } from './route.js';
+import { badge, field, inputValue, manualLink, panel, select, submits } from './ui.js';
+
+const ORDERS = ['ascending', 'descending'];
+
+/** @param {EntityIndex} index */
+const indexState = ({ ready, scanned, failure }) =>
+  h(
+    'p',
+    { class: 'small' },
+    ready ? badge('good', 'ready') : badge('warn', 'building'),
+    !ready && scanned !== undefined && ` ${count(scanned, 'entity', 'entities')} read`,
+    failure && [' ', badge('bad', 'failing'), ` ${failure}`],
+  );
+
+/** @param {{indexes: EntityIndex[], params: Params}} props */
+export function FindForm({ indexes, params }) {
+  const [draft, setDraft] = useState(params);
+  // Back and Forward restore the fields, while turning a page keeps what was typed.
+  useLayoutEffect(() => setDraft(params), [href('data', { ...params, after: undefined, prefix: undefined })]);
+  const index = indexes.find(({ name }) => name === draft.index) ?? indexes[0];
+  if (!index) return null;
+
+  const { type } = params;
+  const ranged = rangeColumn(index.paths, draft) ?? 'no column';
+  /** @type {(label: string, name: string) => import('preact').ComponentChild} */
+  const input = (label, name) =>
+    field(
+      label,
+      h('input', {
+        name,
+        value: draft[name] ?? '',
+        autocomplete: 'off',
+        autocapitalize: 'off',
+        'aria-describedby': 'find-help',
+        onInput: (event) => setDraft({ ...draft, [name]: inputValue(event) }),
+      }),
+    );
+  const search = () => {
+    location.hash = href('data', { ...draft, type, index: index.name, prefix: undefined, after: undefined });
+  };
+  return panel(
+    'find',
+    'Find by index',
+    indexState(index),
+    h(
+      'form',
+      { class: 'stack tight', onSubmit: submits(search) },
+      h(
+        'div',
+        { class: 'form-row' },
+        field(
+          'Index',
+          select(
+            indexes.map(({ name }) => name),
+            index.name,
+            (name) => setDraft({ index: name, order: draft.order }),
+          ),
+        ),
+        index.paths.map((path, column) => input(`Value of ${path}`, valueField(column))),
+        input(`From (${ranged})`, 'from'),
+        input(`To (${ranged})`, 'to'),
+        field(
+          'Order',
+          select(ORDERS, draft.order === 'desc' ? 'descending' : 'ascending', (order) =>
+            setDraft({ ...draft, order: order === 'descending' ? 'desc' : undefined }),
+          ),
+        ),
+      ),
+      h(
+        'p',
+        { id: 'find-help', class: 'muted small' },
+        'The range is inclusive, and applies to the first column without a value. 5 is a number and "5" is a string.',
+      ),
+      h(
+        'div',
+        { class: 'row' },
+        h('button', { type: 'submit', class: 'primary' }, 'Find'),
+        params.index && h('a', { class: 'button', href: href('data', { type }) }, 'Show all'),
+        manualLink('queries.html', 'About indexes'),
+      ),
+    ),
+  );
+}
