@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -231,12 +232,25 @@ public final class ConvergeClient implements AutoCloseable {
    */
   public <T> CompletionStage<HttpResponse<T>> send(
       String method, String path, @Nullable JsonNode body, HttpResponse.BodyHandler<T> handler) {
+    return send(method, path, Map.of(), body, handler);
+  }
+
+  /**
+   * Works like {@link #send(String, String, JsonNode, HttpResponse.BodyHandler)}, with additional
+   * request headers, such as {@code Idempotency-Key} or {@code If-Match}.
+   */
+  public <T> CompletionStage<HttpResponse<T>> send(
+      String method,
+      String path,
+      Map<String, String> headers,
+      @Nullable JsonNode body,
+      HttpResponse.BodyHandler<T> handler) {
     // "//host/..." would resolve to another host, which would receive the token.
     if (!path.startsWith("/") || path.startsWith("//")) {
       throw new IllegalArgumentException(
           "the path must start with one slash, as in /v1/replicas, but was '" + path + "'");
     }
-    return new RawRequest<>(transport, method, path, body, handler).send();
+    return new RawRequest<>(transport, method, path, headers, body, handler).send();
   }
 
   /**

@@ -7,6 +7,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ final class RawRequest<T> {
   private final Transport transport;
   private final String method;
   private final String path;
+  private final Map<String, String> headers;
   private final @Nullable JsonNode body;
   private final HttpResponse.BodyHandler<T> handler;
   private final Nodes.Node node;
@@ -34,12 +36,14 @@ final class RawRequest<T> {
       Transport transport,
       String method,
       String path,
+      Map<String, String> headers,
       @Nullable JsonNode body,
       HttpResponse.BodyHandler<T> handler) {
     long now = System.nanoTime();
     this.transport = transport;
     this.method = method;
     this.path = path;
+    this.headers = Map.copyOf(headers);
     this.body = body;
     this.handler = handler;
     this.node = transport.nodes().choose(now);
@@ -90,6 +94,7 @@ final class RawRequest<T> {
   private HttpRequest httpRequest() {
     Duration left = Duration.ofNanos(Math.max(1_000_000, deadline - System.nanoTime()));
     HttpRequest.Builder request = transport.to(node, path).timeout(left);
+    headers.forEach(request::header);
     if (body == null) {
       return request.method(method, BodyPublishers.noBody()).build();
     }

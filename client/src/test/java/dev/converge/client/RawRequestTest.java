@@ -9,6 +9,7 @@ import java.net.URI;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +53,22 @@ class RawRequestTest {
     assertThat(response.body()).isEqualTo("draining");
     assertThat(first.asked).containsExactly("POST /v1/drain");
     assertThat(second.asked).isEmpty();
+  }
+
+  @Test
+  void theGivenHeadersAreSent() {
+    first.script =
+        (node, exchange) ->
+            FakeNode.says(200, String.valueOf(exchange.getRequestHeaders().getFirst("If-Match")))
+                .answer(node, exchange);
+
+    HttpResponse<String> response =
+        client
+            .send("GET", "/v1/status", Map.of("If-Match", "*"), null, BodyHandlers.ofString())
+            .toCompletableFuture()
+            .join();
+
+    assertThat(response.body()).isEqualTo("*");
   }
 
   @Test
