@@ -4,6 +4,9 @@ import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.lifecycle.NodeRunner;
 import dev.converge.node.lifecycle.StartupException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -15,6 +18,10 @@ public final class Main {
   private static final NodeRunner NODE =
       (config, raw) ->
           ConvergeNode.builder(config).settings(raw).withActorPlugins().startRestarting();
+
+  /** The commands whose arguments and output are users' data. */
+  static final List<String> DATA_COMMANDS =
+      List.of("get", "list", "find", "history", "run", "feed", "import", "export");
 
   private Main() {}
 
@@ -42,11 +49,44 @@ public final class Main {
    * @param node starts a node
    */
   public static int run(Class<?> mainClass, NodeRunner node, String... args) {
+    if (args.length > 0 && DATA_COMMANDS.contains(args[0])) {
+      // Unlike picocli's writer, this one reports write errors and does not depend on the locale.
+      PrintWriter out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
+      try {
+        return dataCommandLine(args[0]).setOut(out).execute(args);
+      } finally {
+        out.flush();
+      }
+    }
     // Inspecting the options of all other commands would delay each start of a node.
     boolean startsNodes = args.length > 0 && (args[0].equals("local") || args[0].equals("node"));
     CommandLine line =
         startsNodes ? configure(nodeCommands(mainClass, node)) : commandLine(mainClass, node);
     return line.execute(args);
+  }
+
+  /** Builds the command line for one of {@link #DATA_COMMANDS} alone. */
+  static CommandLine dataCommandLine(String name) {
+    // An id such as @ada must not be replaced by the contents of the file ada.
+    return configure(new CommandLine(new Root()).addSubcommand(name, dataCommand(name)))
+        .setExpandAtFiles(false);
+  }
+
+  private static CommandLine dataCommand(String name) {
+    Object command =
+        switch (name) {
+          case "get" -> new GetCommand();
+          case "list" -> new ListCommand();
+          case "find" -> new FindCommand();
+          case "history" -> new HistoryCommand();
+          case "run" -> new RunCommand();
+          case "feed" -> new FeedCommand();
+          case "import" -> new ImportCommand();
+          case "export" -> new ExportCommand();
+          default -> throw new IllegalArgumentException(name + " is not a data command");
+        };
+    // An id such as -hello would otherwise be read as -h, and succeed by printing the help.
+    return new CommandLine(command).setPosixClusteredShortOptionsAllowed(false);
   }
 
   private static CommandLine nodeCommands(Class<?> mainClass, NodeRunner node) {
@@ -58,6 +98,9 @@ public final class Main {
   static CommandLine commandLine(Class<?> mainClass, NodeRunner node) {
     CommandLine line = nodeCommands(mainClass, node);
     line.addSubcommand(ExampleCommand.withExamples());
+    for (String name : DATA_COMMANDS) {
+      line.addSubcommand(name, dataCommand(name));
+    }
     line.addSubcommand(new StatusCommand());
     line.addSubcommand(new DeviceCommand());
     line.addSubcommand(new CertsCommand());
@@ -77,6 +120,7 @@ public final class Main {
     line.addSubcommand(new PrepareCommand(node));
     line.addSubcommand(new CompletionCommand());
     line.addSubcommand(new CommandLine.HelpCommand());
+    CommandGroups.install(line, DATA_COMMANDS);
     return configure(line);
   }
 

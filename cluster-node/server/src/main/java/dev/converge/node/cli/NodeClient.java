@@ -17,9 +17,12 @@ import java.net.http.HttpTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -121,6 +124,27 @@ final class NodeClient {
     return response.body();
   }
 
+  /**
+   * Sends a request with headers and waits for the complete response, whatever its status.
+   *
+   * @throws IOException if the node does not respond; its cause is the client's exception
+   */
+  HttpResponse<byte[]> exchange(
+      URI node, String method, String path, Map<String, String> headers, @Nullable JsonNode body)
+      throws IOException {
+    CompletableFuture<HttpResponse<byte[]>> response =
+        builder(node)
+            .build()
+            .send(method, path, headers, body, BodyHandlers.ofByteArray())
+            .toCompletableFuture();
+    try {
+      // The client's timeout covers only the headers, and a node can also stall in the body.
+      return response.orTimeout(2 * limit.toMillis(), TimeUnit.MILLISECONDS).join();
+    } catch (CompletionException e) {
+      throw new IOException(reason(e), Failures.cause(e));
+    }
+  }
+
   private CompletableFuture<Answer> call(
       URI node, String method, String path, @Nullable JsonNode body) {
     return send(node, method, path, body, BodyHandlers.ofByteArray())
@@ -169,7 +193,7 @@ final class NodeClient {
     if (cause instanceof NoAnswerException && inner != null) {
       cause = inner;
     }
-    if (cause instanceof HttpTimeoutException) {
+    if (cause instanceof HttpTimeoutException || cause instanceof TimeoutException) {
       return "did not respond within " + limit.toSeconds() + " s";
     }
     if (cause instanceof ConnectException) {

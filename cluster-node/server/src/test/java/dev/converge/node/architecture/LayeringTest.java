@@ -136,6 +136,7 @@ class LayeringTest {
             "CommitPace",
             "Connections",
             "DrainCommand",
+            "FeedCommand",
             "LastRows",
             "NodeWiring",
             "ProbeCommand");

@@ -31,6 +31,23 @@ class CommandLineTest {
   }
 
   @Test
+  void helpGroupsTheCommandsByPurpose() {
+    assertThat(run("--help")).isZero();
+    assertThat(out.toString())
+        .containsSubsequence(
+            "Run nodes and devices:",
+            "  local ",
+            "Read and write data:",
+            "  get ",
+            "  import ",
+            "  export ",
+            "Operate a cluster:",
+            "  status ",
+            "Help:",
+            "  completion ");
+  }
+
+  @Test
   void helpShowsDefaultsOnlyWhereTheyApply() {
     assertThat(run("device", "--help")).isZero();
     assertThat(out.toString().replaceAll("\\s+", " "))

@@ -70,6 +70,8 @@ class CompletionCommandTest {
     assertThat(complete(script, "converge token cr")).isEqualTo("create");
     assertThat(complete(script, "converge backup --comp")).isEqualTo("--complete");
     assertThat(complete(script, "converge hooks sk")).isEqualTo("skip");
+    assertThat(complete(script, "converge imp")).isEqualTo("import");
+    assertThat(complete(script, "converge feed --cur")).isEqualTo("--cursor-file");
   }
 
   @Test

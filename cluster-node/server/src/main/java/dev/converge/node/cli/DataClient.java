@@ -1,0 +1,182 @@
+package dev.converge.node.cli;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.converge.client.NoAnswerException;
+import dev.converge.client.OutcomeUnknownException;
+import dev.converge.edge.client.shell.ShownAddress;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends each request to the first node that can serve it, and stays with that node. The client's
+ * typed calls do not suit a shell: they round decimals, drop fields, and retry a stopped cluster
+ * until their timeout. Not thread-safe.
+ */
+final class DataClient {
+  private static final ObjectMapper JSON =
+      JsonMapper.builder()
+          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+          .build();
+
+  private final NodeClient client;
+  private final List<URI> nodes;
+  private int current;
+
+  /**
+   * A response of any status.
+   *
+   * @param body missing if it is not JSON
+   */
+  record Response(int status, JsonNode body, Optional<String> etag) {
+    boolean isSuccess() {
+      return status == 200 && body.isObject();
+    }
+
+    /** Returns whether a write was committed although it failed. */
+    boolean isCommitted() {
+      return body.path("stands").asBoolean();
+    }
+
+    /** Returns the cause of a failure, safe to print. */
+    String detail() {
+      return status == 200
+          ? "the response is not JSON; check that the URL is that of a Converge node"
+          : TerminalText.escape(new NodeClient.Answer(status, body).detail());
+    }
+
+    /** Returns this response if it is a success, and fails the command otherwise. */
+    Response orFail() throws CommandFailedException {
+      if (!isSuccess()) {
+        throw new CommandFailedException("Request failed: " + detail());
+      }
+      return this;
+    }
+  }
+
+  /** No node could serve a request. */
+  static final class UnavailableException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private final String causes;
+    private final boolean mayBeCommitted;
+
+    private UnavailableException(String causes, boolean mayBeCommitted) {
+      super(causes);
+      this.causes = causes;
+      this.mayBeCommitted = mayBeCommitted;
+    }
+
+    boolean mayBeCommitted() {
+      return mayBeCommitted;
+    }
+
+    /** Returns a sentence with the cause for each node. */
+    String explanation() {
+      return "No node can serve the request: " + causes + ".";
+    }
+  }
+
+  DataClient(NodeClient client, List<URI> nodes) {
+    this.client = client;
+    this.nodes = List.copyOf(nodes);
+  }
+
+  /** Returns a client that does not fail over. */
+  DataClient firstNodeOnly() {
+    return new DataClient(client, nodes.subList(0, 1));
+  }
+
+  /** Starts the next request at another node. */
+  void rotate() {
+    current = (current + 1) % nodes.size();
+  }
+
+  /** Reads a resource, and fails the command unless that succeeds. */
+  Response read(RequestPath path) throws CommandFailedException {
+    try {
+      return get(path).orFail();
+    } catch (UnavailableException e) {
+      throw new CommandFailedException(e.explanation());
+    }
+  }
+
+  Response get(RequestPath path) throws UnavailableException {
+    return send(path, Map.of(), null);
+  }
+
+  /** Sends a write. It may reach several nodes, so the headers must have an idempotency key. */
+  Response post(RequestPath path, Map<String, String> headers, JsonNode body)
+      throws UnavailableException {
+    return send(path, headers, body);
+  }
+
+  private Response send(RequestPath path, Map<String, String> headers, @Nullable JsonNode body)
+      throws UnavailableException {
+    boolean isWrite = body != null;
+    boolean mayBeCommitted = false;
+    List<String> causes = new ArrayList<>();
+    for (int attempt = 0; attempt < nodes.size(); attempt++) {
+      URI node = nodes.get(current);
+      String shown = ShownAddress.of(node.toString());
+      try {
+        Response response =
+            parse(client.exchange(node, isWrite ? "POST" : "GET", path.text(), headers, body));
+        // A rejection by one node does not undo what another node may have committed.
+        if (response.isSuccess()
+            || response.isCommitted()
+            || (!isTemporary(response) && !mayBeCommitted)) {
+          return response;
+        }
+        mayBeCommitted |= isWrite && mayHaveExecuted(response);
+        causes.add(shown + " responded: " + response.detail());
+      } catch (IOException e) {
+        mayBeCommitted |= isWrite && mayHaveArrived(e);
+        causes.add(shown + " " + TerminalText.escape(String.valueOf(e.getMessage())));
+      }
+      rotate();
+    }
+    throw new UnavailableException(String.join("; ", causes), mayBeCommitted);
+  }
+
+  private static Response parse(HttpResponse<byte[]> response) {
+    JsonNode body;
+    try {
+      body = JSON.readTree(response.body());
+    } catch (IOException e) {
+      body = MissingNode.getInstance();
+    }
+    return new Response(response.statusCode(), body, response.headers().firstValue("ETag"));
+  }
+
+  private static boolean isTemporary(Response response) {
+    int status = response.status();
+    return status == 408 || status == 429 || (status >= 502 && status <= 504);
+  }
+
+  /** A node or a proxy that gives up waiting for a write does not cancel it. */
+  private static boolean mayHaveExecuted(Response response) {
+    return response.status() >= 502
+        && !response.body().path("type").asText().equals("/problems/starting");
+  }
+
+  private static boolean mayHaveArrived(IOException e) {
+    Throwable cause = e.getCause();
+    if (cause instanceof OutcomeUnknownException unknown) {
+      return !(unknown.getCause() instanceof SSLHandshakeException);
+    }
+    return !(cause instanceof NoAnswerException);
+  }
+}

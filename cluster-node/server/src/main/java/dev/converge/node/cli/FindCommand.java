@@ -1,0 +1,160 @@
+package dev.converge.node.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.json.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Queries a secondary index, or lists the indexes of a type. */
+@Command(
+    name = "find",
+    description = {
+      "Find entities by a secondary index.",
+      "Each VALUE must equal one leading field of the index, and the bounds apply to the next"
+          + " field. A JSON number, true, false or null is used as such, and any other value as a"
+          + " string. To search for digits as a string, pass the double quotes too: '\"10115\"'.",
+      "Exits with code 1 if the index is being built, or lacks entities that cannot be read."
+    },
+    mixinStandardHelpOptions = true)
+final class FindCommand extends ListingCommand {
+  private static final Pattern LITERAL =
+      Pattern.compile("true|false|null|-?(?:0|[1-9]\\d*)(?:\\.\\d+)?(?:[eE][+-]?\\d+)?");
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "INDEX",
+      description = "Index name. Without it, the type's indexes are listed.")
+  private @Nullable String index;
+
+  @Parameters(
+      index = "2..*",
+      paramLabel = "VALUE",
+      description = "Value of a leading field. Put -- before a value that starts with a dash.")
+  private List<String> values = new ArrayList<>();
+
+  @Option(names = "--from", paramLabel = "VALUE", description = "Inclusive lower bound.")
+  private @Nullable String from;
+
+  @Option(names = "--above", paramLabel = "VALUE", description = "Exclusive lower bound.")
+  private @Nullable String above;
+
+  @Option(names = "--to", paramLabel = "VALUE", description = "Inclusive upper bound.")
+  private @Nullable String to;
+
+  @Option(names = "--below", paramLabel = "VALUE", description = "Exclusive upper bound.")
+  private @Nullable String below;
+
+  @Option(names = "--descending", description = "Print the highest values first.")
+  private boolean descending;
+
+  @Option(names = "--count", description = "Print only the number of matching index entries.")
+  private boolean count;
+
+  @Override
+  public Integer call() throws CommandFailedException {
+    if (index == null) {
+      return printIndexes();
+    }
+    if ((from != null && above != null) || (to != null && below != null)) {
+      throw invalid("Specify at most one of --from and --above, and one of --to and --below");
+    }
+    if (count && (descending || hasPageOptions())) {
+      throw invalid("--count cannot be combined with --states, --limit or --descending");
+    }
+    String equal = values.stream().map(FindCommand::scalar).collect(Collectors.joining(","));
+    RequestPath query =
+        selection()
+            .with("index", index)
+            .with("equal", values.isEmpty() ? null : equal)
+            .with("from", bound(from))
+            .with("above", bound(above))
+            .with("to", bound(to))
+            .with("below", bound(below))
+            .with("order", descending ? "desc" : null);
+    Listed listed = count ? printCount(query) : printPages(query);
+    if (listed.entities() == 0) {
+      Stream.concat(values.stream(), bounds())
+          .filter(value -> LITERAL.matcher(value).matches())
+          .findFirst()
+          .ifPresent(
+              value ->
+                  notice("Nothing matches. If " + value + " is a string, pass '\"" + value + "\"'."));
+    }
+    return listed.exitCode();
+  }
+
+  /** Returns an argument as JSON. The node validates a string that the user has quoted. */
+  static String scalar(String argument) {
+    boolean isQuoted =
+        argument.length() >= 2 && argument.startsWith("\"") && argument.endsWith("\"");
+    return isQuoted || LITERAL.matcher(argument).matches()
+        ? argument
+        : Json.text(argument).toString();
+  }
+
+  private static @Nullable String bound(@Nullable String argument) {
+    return argument == null ? null : scalar(argument);
+  }
+
+  private Stream<String> bounds() {
+    return Stream.of(
+            Optional.ofNullable(from),
+            Optional.ofNullable(above),
+            Optional.ofNullable(to),
+            Optional.ofNullable(below))
+        .flatMap(Optional::stream);
+  }
+
+  private Listed printCount(RequestPath query) throws CommandFailedException {
+    JsonNode result = connect().read(query.flag("count", true)).body();
+    long entries = result.path("count").asLong();
+    long unreadable = result.path("unreadable").asLong();
+    Output out = output();
+    out.line(isJson() ? TerminalText.json(result) : Long.toString(entries));
+    out.flush();
+    reportUnreadable(unreadable);
+    return new Listed(entries, unreadable == 0);
+  }
+
+  private int printIndexes() throws CommandFailedException {
+    if (count || descending || hasPrefix() || hasPageOptions() || bounds().findAny().isPresent()) {
+      throw invalid("Specify the INDEX to search; without options, the command lists the indexes");
+    }
+    RequestPath path = new RequestPath("/v1/types/" + EntityArgument.encoded(type()) + "/indexes");
+    JsonNode indexes = connect().read(path).body().path("indexes");
+    Output out = output();
+    if (indexes.isEmpty()) {
+      notice("The type " + type() + " has no indexes; declare them in converge.indexes.");
+    } else if (isJson()) {
+      indexes.forEach(one -> out.line(TerminalText.json(one)));
+    } else {
+      List<List<String>> rows = new ArrayList<>();
+      rows.add(List.of("INDEX", "FIELDS", "STATUS"));
+      indexes.forEach(one -> rows.add(row(one)));
+      Columns.lines(rows).forEach(out::line);
+    }
+    out.flush();
+    return 0;
+  }
+
+  private static List<String> row(JsonNode info) {
+    List<String> fields = new ArrayList<>();
+    info.path("paths").forEach(path -> fields.add(TerminalText.name(path.asText())));
+    String status = info.path("ready").asBoolean() ? "ready" : "building";
+    return List.of(
+        TerminalText.name(info.path("name").asText()),
+        String.join(", ", fields),
+        info.hasNonNull("failure")
+            ? "failing: " + TerminalText.escape(info.path("failure").asText())
+            : status);
+  }
+}
