@@ -28,6 +28,7 @@ class ArchitectureTest {
                 "java.nio",
                 "java.nio.charset",
                 "java.security",
+                "java.time", // The next rule confines it to the test kit.
                 "org.jspecify.annotations",
                 "dev.converge.crdt..",
                 "dev.converge.engine.."))

@@ -4,7 +4,7 @@ import dev.converge.engine.testkit.CommandOutcome;
 import dev.converge.engine.testkit.ReplicatedEntityTestKit;
 
 /**
- * Creates a {@link ReplicatedEntityTestKit} directly from a {@link ReplicatedEntity}.
+ * Creates a {@link ReplicatedEntityTestKit} directly from a {@link ReplicatedEntity} or its type.
  *
  * <pre>{@code
  * var kit = EntityTestKit.of(new Room(), "a", "b");
@@ -25,6 +25,18 @@ public final class EntityTestKit {
         entity.model(),
         (state, command) -> outcome(entity.onCommand(state, command, () -> state)),
         replicas);
+  }
+
+  /**
+   * Works like {@link #of(ReplicatedEntity, String...)} for the entity {@code example} of a type,
+   * with the type's {@linkplain EntityType#timer timers} and revision.
+   */
+  public static <C, E, S> ReplicatedEntityTestKit<S, E, C> of(
+      EntityType<C, E, S> type, String... replicas) {
+    ReplicatedEntityTestKit<S, E, C> kit = of(type.factory().apply("example"), replicas);
+    kit.all().forEach(replica -> replica.revision(type.revision()));
+    type.timers().forEach(timer -> kit.timer(timer.name(), timer.due(), timer.command()));
+    return kit;
   }
 
   private static <E> CommandOutcome<E> outcome(Effect<E> effect) {

@@ -3,10 +3,14 @@ package dev.converge.pekko;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.crdt.platform.Backports;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.wire.TypeGraph;
+import java.time.Instant;
 import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -203,6 +207,107 @@ public record EntityType<C, E, S>(
   /** Returns whether the type is {@linkplain #keepHistory exempt from compaction}. */
   public boolean keepsHistory() {
     return Revision.of(factory).keepsHistory();
+  }
+
+  /**
+   * Returns a copy with a timer. When the time that {@code due} derives from an entity's state has
+   * come, a node runs {@code command} with the request id {@code timer/NAME/DUE}. Each due time
+   * therefore takes effect once, even if both sides of a network partition fire it. Devices do not
+   * fire timers.
+   *
+   * <p>The command should clear or move the due time. If it is rejected or leaves the time
+   * unchanged, it is not tried again until the entity changes. A cancellation can be concurrent
+   * with a firing, so the event handler must accept both orders.
+   *
+   * @param name 1 to 64 characters of {@code [A-Za-z0-9._-]}, unique within the type
+   * @param due a pure function that returns when the timer is due, or empty if it is not set.
+   *     Increase the {@linkplain #revision(int) revision} when it changes
+   * @throws IllegalArgumentException if the name is invalid or taken, or if the entity {@linkplain
+   *     ReplicatedEntity#rememberRequestsMillis remembers requests} for less than 10 seconds
+   */
+  public EntityType<C, E, S> timer(String name, Function<S, Optional<Instant>> due, C command) {
+    EntityTimer<C, S> timer = new EntityTimer<>(name, due, command);
+    if (timers().stream().anyMatch(other -> other.name().equals(name))) {
+      throw new IllegalArgumentException(
+          "entity type '" + this.name + "' has two timers named '" + name + "'; rename one");
+    }
+    long window = factory.apply("example").rememberRequestsMillis();
+    if (window < EntityTimer.MIN_WINDOW_MILLIS) {
+      throw new IllegalArgumentException(
+          "entity type '"
+              + this.name
+              + "' remembers requests for "
+              + window
+              + " ms, which is too short to deduplicate a timer; increase"
+              + " rememberRequestsMillis() to at least "
+              + EntityTimer.MIN_WINDOW_MILLIS);
+    }
+    return with(Revision.of(factory).withTimer(timer));
+  }
+
+  /**
+   * Returns the type's {@linkplain #timer timers}, in the order of their declaration.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public List<EntityTimer<C, S>> timers() {
+    return Revision.of(factory).timers();
+  }
+
+  /**
+   * Returns a copy with a reaction that runs when an event has become final, if the event has an
+   * effect of the given class. It applies to the events written after it was deployed.
+   *
+   * @param name 1 to 64 characters of {@code [A-Za-z0-9._-]}, unique within the type. It identifies
+   *     the stored progress, so renaming a reaction drops its pending calls
+   * @throws IllegalArgumentException if the name is invalid or taken
+   */
+  public <X extends E> EntityType<C, E, S> onFinal(
+      String name, Class<X> events, Reaction<X, S> reaction) {
+    return withReaction(NamedReaction.<E, X, S>of(name, true, events, reaction));
+  }
+
+  /**
+   * Works like {@link #onFinal}, but runs as soon as a majority of the replicas has stored the
+   * event, and therefore also while a minority is down. Use it only for events whose effect no
+   * concurrent event can change: the reaction is neither undone nor made up for if that happens.
+   */
+  public <X extends E> EntityType<C, E, S> onStored(
+      String name, Class<X> events, Reaction<X, S> reaction) {
+    return withReaction(NamedReaction.<E, X, S>of(name, false, events, reaction));
+  }
+
+  private EntityType<C, E, S> withReaction(NamedReaction<E, S> reaction) {
+    return with(Revision.of(factory).withBehavior(behavior().withReaction(name, reaction)));
+  }
+
+  /** Returns the names of the type's reactions, in the order of their declaration. */
+  public List<String> reactions() {
+    return Backports.listOf(behavior().reactions().stream().map(NamedReaction::name));
+  }
+
+  /**
+   * Returns a copy in which the commands of a class, including its subclasses, are internal.
+   * Timers, reactions and embedded code can send them, but the HTTP API and devices treat them as
+   * unknown.
+   */
+  public EntityType<C, E, S> internal(Class<? extends C> command) {
+    Objects.requireNonNull(command, "command");
+    return with(Revision.of(factory).withBehavior(behavior().withInternal(command)));
+  }
+
+  /** Returns whether the commands of a class are {@linkplain #internal internal}. */
+  public boolean isInternal(Class<?> command) {
+    return factory instanceof Revision<?, ?, ?> revision && revision.behavior().isInternal(command);
+  }
+
+  /** Returns whether any commands are {@linkplain #internal internal}. */
+  public boolean hasInternalCommands() {
+    return !behavior().internal().isEmpty();
+  }
+
+  private Behavior<E, S> behavior() {
+    return Revision.of(factory).behavior();
   }
 
   private EntityType<C, E, S> with(Revision<C, E, S> revision) {

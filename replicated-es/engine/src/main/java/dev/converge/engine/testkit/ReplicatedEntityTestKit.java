@@ -9,12 +9,16 @@ import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.NaiveFold;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Simulates one entity on several replicas. A test can run commands on any replica, deliver events
@@ -47,6 +51,7 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   private final EntityModel<S, E> model;
   private final Map<String, TestReplica<S, E, C>> replicas = new LinkedHashMap<>();
   private final Set<Link> cut = new HashSet<>();
+  private final TestTimers<S, E, C> timers = new TestTimers<>();
   private long now = START_MILLIS;
 
   private ReplicatedEntityTestKit(
@@ -101,12 +106,52 @@ public final class ReplicatedEntityTestKit<S, E, C> {
     return List.copyOf(replicas.values());
   }
 
-  /** Advances time on all replicas. Each command also advances it by one millisecond. */
+  /**
+   * Advances time on all replicas without firing timers. Each command also advances it by one
+   * millisecond.
+   */
   public ReplicatedEntityTestKit<S, E, C> passTime(long millis) {
     if (millis < 0) {
       throw new IllegalArgumentException("millis must not be negative, but was " + millis);
     }
     now += millis;
+    return this;
+  }
+
+  /** Returns the kit's time, which starts one second after the epoch. */
+  public Instant now() {
+    return Instant.ofEpochMilli(now);
+  }
+
+  /**
+   * Adds a timer for {@link #advance}. A kit that was created from an entity type already has that
+   * type's timers.
+   *
+   * @param due returns when the timer is due in a state, or empty if it is not set
+   * @throws IllegalArgumentException if the kit already has a timer with this name
+   */
+  public ReplicatedEntityTestKit<S, E, C> timer(
+      String name, Function<S, Optional<Instant>> due, C command) {
+    timers.add(name, due, command);
+    return this;
+  }
+
+  /**
+   * Advances time on all replicas, and fires the timers that are due by then, in order and each at
+   * its time. Every replica fires by its own state and {@linkplain TestReplica#clockAhead clock},
+   * as in a network partition, and the firings are deduplicated when they are delivered. A command
+   * that is rejected or leaves the due time unchanged is not tried again until the entity changes.
+   *
+   * @throws IllegalArgumentException if the duration is negative
+   * @throws IllegalStateException if timers fire more than 100,000 times in one call
+   */
+  public ReplicatedEntityTestKit<S, E, C> advance(Duration duration) {
+    if (duration.isNegative()) {
+      throw new IllegalArgumentException("the duration must not be negative, but was " + duration);
+    }
+    long end = Math.addExact(now, duration.toMillis());
+    timers.fireUntil(end, all(), millis -> now = Math.max(now, millis));
+    now = Math.max(now, end);
     return this;
   }
 

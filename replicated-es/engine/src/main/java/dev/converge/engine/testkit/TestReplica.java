@@ -209,6 +209,18 @@ public final class TestReplica<S, E, C> {
     return replica.state();
   }
 
+  /**
+   * Returns the state immediately after an event, in this replica's order.
+   *
+   * @throws AssertionError if this replica does not have the event
+   */
+  public S stateAfter(Dot event) {
+    return replica
+        .fold()
+        .stateAfter(event)
+        .orElseThrow(() -> new AssertionError("event " + event + " not found on " + this));
+  }
+
   /** Returns this replica's events with their outcomes, in the total order. */
   public List<Folded<E>> history() {
     return replica.history(0, ALL).events();
@@ -257,6 +269,10 @@ public final class TestReplica<S, E, C> {
   /** Returns the dots of this replica's events. */
   public VersionVector vector() {
     return replica.vector();
+  }
+
+  long aheadMillis() {
+    return ahead;
   }
 
   HybridTimestamp latestTime() {

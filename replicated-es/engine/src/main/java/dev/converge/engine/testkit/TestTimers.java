@@ -1,0 +1,96 @@
+package dev.converge.engine.testkit;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.OriginId;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The timers of a {@link ReplicatedEntityTestKit}. */
+final class TestTimers<S, E, C> {
+  /** Ends a test whose timer keeps setting itself to a time that has passed. */
+  private static final int MAX_FIRINGS = 100_000;
+
+  private record Timer<S, C>(String name, Function<S, Optional<Instant>> due, C command) {}
+
+  private record Slot(String replica, String timer) {}
+
+  /** A firing at {@code time} by the kit's clock, which is {@code due} by the replica's. */
+  private record Firing<S, E, C>(
+      TestReplica<S, E, C> replica, Timer<S, C> timer, Instant due, Instant time) {}
+
+  private final Map<String, Timer<S, C>> timers = new LinkedHashMap<>();
+
+  /** The events that a replica had when it last tried a timer. */
+  private final Map<Slot, VersionVector> tried = new HashMap<>();
+
+  void add(String name, Function<S, Optional<Instant>> due, C command) {
+    if (timers.putIfAbsent(name, new Timer<>(name, due, command)) != null) {
+      throw new IllegalArgumentException("duplicate timer name " + name);
+    }
+  }
+
+  /**
+   * Fires what is due up to a time of the kit's clock.
+   *
+   * @param reach moves the kit's clock forward to a time in milliseconds
+   */
+  void fireUntil(long endMillis, List<TestReplica<S, E, C>> replicas, LongConsumer reach) {
+    Instant end = Instant.ofEpochMilli(endMillis);
+    int firings = 0;
+    for (Firing<S, E, C> next = first(end, replicas); next != null; next = first(end, replicas)) {
+      String name = next.timer().name();
+      if (++firings > MAX_FIRINGS) {
+        throw new IllegalStateException(
+            "timer '"
+                + name
+                + "' is still due after "
+                + MAX_FIRINGS
+                + " firings; check that its command moves the due time forward, or advance in"
+                + " smaller steps");
+      }
+      reach.accept(next.time().toEpochMilli());
+      TestReplica<S, E, C> replica = next.replica();
+      tried.put(new Slot(replica.name(), name), replica.vector());
+      replica.run(next.timer().command(), new OriginId("timer/" + name + "/" + next.due()));
+    }
+  }
+
+  private @Nullable Firing<S, E, C> first(Instant end, List<TestReplica<S, E, C>> replicas) {
+    Firing<S, E, C> first = null;
+    for (TestReplica<S, E, C> replica : replicas) {
+      for (Timer<S, C> timer : timers.values()) {
+        Firing<S, E, C> firing = dueBy(end, replica, timer);
+        if (firing != null && (first == null || firing.time().isBefore(first.time()))) {
+          first = firing;
+        }
+      }
+    }
+    return first;
+  }
+
+  private @Nullable Firing<S, E, C> dueBy(
+      Instant end, TestReplica<S, E, C> replica, Timer<S, C> timer) {
+    // A node knows only entities that have events, so the empty state sets no timer.
+    VersionVector last =
+        tried.getOrDefault(new Slot(replica.name(), timer.name()), VersionVector.empty());
+    if (replica.vector().equals(last)) {
+      return null;
+    }
+    Instant due = timer.due().apply(replica.state()).orElse(null);
+    long ahead = replica.aheadMillis();
+    if (due == null || due.isAfter(end.plusMillis(ahead))) {
+      return null;
+    }
+    // Half the range keeps the order of past times, and leaves room to subtract the skew.
+    Instant earliest = Instant.ofEpochMilli(Long.MIN_VALUE / 2);
+    Instant time = (due.isBefore(earliest) ? earliest : due).minusMillis(ahead);
+    return new Firing<>(replica, timer, due, time);
+  }
+}
