@@ -6,9 +6,12 @@ import dev.converge.node.backup.NodeBackup;
 import dev.converge.node.cluster.Channels;
 import dev.converge.node.cluster.ClusterRuntime;
 import dev.converge.node.cluster.LinkAddresses;
+import dev.converge.node.config.IndexSettings;
 import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.RetirementSettings;
 import dev.converge.node.config.PartitionSettings;
+import dev.converge.node.config.TimerSettings;
 import dev.converge.node.entity.CrdtTypes;
 import dev.converge.node.entity.DocumentSettings;
 import dev.converge.node.entity.HostedType;
@@ -25,6 +28,9 @@ import dev.converge.node.http.edge.EdgeApi;
 import dev.converge.node.http.entity.EntityApi;
 import dev.converge.node.http.store.StoreApi;
 import dev.converge.node.http.stream.StreamApi;
+import dev.converge.node.index.IndexDefinition;
+import dev.converge.node.index.IndexService;
+import dev.converge.node.index.Indexes;
 import dev.converge.node.lifecycle.DataFolderLock;
 import dev.converge.node.lifecycle.OptionalLibrary;
 import dev.converge.node.lifecycle.PekkoManifests;
@@ -44,6 +50,8 @@ import dev.converge.node.sync.DeviceRegistry;
 import dev.converge.node.sync.Edge;
 import dev.converge.node.sync.MqttProvider;
 import dev.converge.node.telemetry.TelemetryService;
+import dev.converge.node.timer.TimerIndexes;
+import dev.converge.node.timer.Timers;
 import dev.converge.node.tracing.Telemetry;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
@@ -100,6 +108,8 @@ final class NodeWiring {
   final ActorSystem<Void> system;
   final List<HostedType<?, ?, ?>> hosted;
   final Entities entities;
+  final Indexes indexes;
+  private final IndexService indexService;
   final ReplicatedStore store;
   final ClusterRuntime cluster;
   final LocalPartitions partitions;
@@ -137,6 +147,7 @@ final class NodeWiring {
       throw new StartupException(
           config.name() + " cannot start: converge.edge.mqtt needs the HTTP API, which is omitted");
     }
+    RetirementSettings.retireAfter(raw); // an invalid value must stop the node, not one partition
     DataFolderLock lock = DataFolderLock.acquire(config.dataDir());
     parts.add("data directory lock", lock::close);
     config.tls().ifPresent(files -> NodeTls.of(files).configure(!config.peers().isEmpty(), raw));
@@ -169,6 +180,10 @@ final class NodeWiring {
     List<EntityType<?, ?, ?>> types = new ArrayList<>(setup.ownTypes());
     hosted.forEach(type -> types.add(type.type()));
     types.add(DeviceRegistry.TYPE);
+    List<IndexDefinition> definitions =
+        new ArrayList<>(IndexDefinition.declared(IndexSettings.from(raw, config), types, hosted));
+    TimerIndexes timers = new TimerIndexes(types);
+    definitions.addAll(timers.definitions());
     NodeClock clock = new NodeClock(wallMillis);
     ConnectionSettings link = LinkAddresses.settings(config, network, raw);
     connections = PeerConnections.create(system.classicSystem(), config.name(), link, layout);
@@ -180,6 +195,7 @@ final class NodeWiring {
 
     Optional<Entities> routed =
         layout.isPartitioned() ? Optional.of(Entities.across(partitions, types)) : Optional.empty();
+    routed.ifPresent(all -> shared.entities().routeBy(all::get));
     routed.ifPresent(all -> parts.add("entity routing", () -> StartedParts.await(all.stop())));
     readings = TelemetryService.start(config, hosted, partitions, wallMillis, ended);
     readings.ifPresent(service -> parts.add("telemetry", service::close));
@@ -198,6 +214,23 @@ final class NodeWiring {
             telemetry.api(),
             (key, position) -> readings.map(it -> it.release(key, position)).orElse(true)));
     entities = routed.isPresent() ? routed.get() : partitions.get(0).entities();
+    indexService =
+        new IndexService(
+            definitions,
+            partitions,
+            id -> NodeStorage.localDir(config, id),
+            shared.budget(),
+            ended);
+    parts.add("indexes", indexService::close);
+    indexes = indexService;
+    metrics.addIndexes(indexes);
+    if (!timers.isEmpty()) {
+      TimerSettings settings = TimerSettings.from(raw);
+      Timers firing =
+          new Timers(timers, indexService, settings, metrics.registerTimers(), wallMillis, ended);
+      parts.add("timers", firing::close);
+      firing.start(partitions);
+    }
     NodeQuestions questions = new NodeQuestions(partitions);
     AddressExchange addresses =
         AddressExchange.start(questions, questions::known, connections, ended);

@@ -272,10 +272,14 @@ public final class ConfigLoader {
     boolean faultsEnabled = faults.flag("enabled");
     faults.finish();
     Map<String, DocumentTypeConfig> documents = documents(converge.section("documents"));
+    // Only validated here: the node reads them from its raw settings.
+    IndexSettings.read(converge.section("indexes"), documents);
     EntitiesConfig entities = StorageKeys.entities(converge.section("entities"));
     DatabaseConfig database = StorageKeys.database(converge.section("database"));
     Section partitions = converge.section("partitions");
     PartitionLayout layout = PartitionSettings.read(partitions);
+    TimerSettings.read(converge.section("timers"));
+    RetirementSettings.read(converge.section("replicas"));
     Section store = converge.section("store");
     boolean isStoreDurable = store.flag("durability");
     List<Expiry> storeExpiry = StorageKeys.expiry(store);

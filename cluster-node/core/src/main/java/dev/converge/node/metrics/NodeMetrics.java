@@ -1,5 +1,6 @@
 package dev.converge.node.metrics;
 
+import dev.converge.node.index.Indexes;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -52,6 +53,13 @@ public final class NodeMetrics {
     return states.get();
   }
 
+  /** Adds the metrics of the node's indexes, if it has any. */
+  public void addIndexes(Indexes indexes) {
+    if (!indexes.status().isEmpty()) {
+      new IndexMetrics(registry, indexes).register();
+    }
+  }
+
   /** Returns the HTTP server's metrics. */
   public HttpMetrics http() {
     return http;
@@ -60,6 +68,11 @@ public final class NodeMetrics {
   /** Returns the device gateway's metrics. */
   public SyncMetrics sync() {
     return sync;
+  }
+
+  /** Adds the metrics of timers. Call it at most once. */
+  public TimerMetrics registerTimers() {
+    return new TimerMetrics(registry);
   }
 
   /**

@@ -149,6 +149,7 @@ public final class ConflictRoutes {
       Call call, HostedType<C, E, S> type, ConflictId id, JsonNode choose) {
     RunOptions options =
         EntityLevels.named(
+            type.type(),
             EntityLevels.write(call, types.levels(type)),
             IdempotencyKey.of(call),
             Json.object().put("conflict", id.text()).set("choose", choose),

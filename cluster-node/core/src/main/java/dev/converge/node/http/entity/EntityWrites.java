@@ -102,7 +102,8 @@ final class EntityWrites {
     JsonNode body = call.json();
     C command = command(type, "the body", body);
     RunOptions options =
-        EntityLevels.named(how.options(), IdempotencyKey.of(call), body, types.hasKeysPerCaller());
+        EntityLevels.named(
+            type.type(), how.options(), IdempotencyKey.of(call), body, types.hasKeysPerCaller());
     EntityRef<C, E, S> ref = entities.get(type.type(), id);
     Preconditions conditions = Preconditions.of(call);
     if (conditions.isEmpty()) {
@@ -220,7 +221,7 @@ final class EntityWrites {
           how.run(
               ref,
               given -> ref.run(command, given),
-              EntityLevels.named(how.options(), key, body, types.hasKeysPerCaller()));
+              EntityLevels.named(type.type(), how.options(), key, body, types.hasKeysPerCaller()));
     } catch (RuntimeException e) {
       written = CompletableFuture.failedFuture(e);
     }

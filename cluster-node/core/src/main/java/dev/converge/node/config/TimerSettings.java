@@ -1,0 +1,57 @@
+package dev.converge.node.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigResolveOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The settings under {@code converge.timers}.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ *
+ * @param maxRate the most timers that a node attempts per second
+ * @param takeoverDelay how long a node waits for each node that comes before it
+ */
+public record TimerSettings(int maxRate, Duration takeoverDelay) {
+  private static final String PATH = "converge.timers";
+
+  /** As in the reference file, which an embedded node does not parse. */
+  private static final Map<String, Object> DEFAULTS =
+      Map.of(PATH + ".max-rate", 500, PATH + ".takeover-delay", "3s");
+
+  /**
+   * Returns the timer settings of a node. As in the node's actor system, keys that {@code raw}
+   * lacks come from system properties and {@code application.conf}.
+   *
+   * @throws IllegalArgumentException if a value is invalid
+   */
+  public static TimerSettings from(Config raw) {
+    Config all =
+        raw.withFallback(ConfigFactory.load().withOnlyPath(PATH))
+            .withFallback(ConfigFactory.parseMap(DEFAULTS))
+            .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+    List<Problem> problems = new ArrayList<>();
+    Section converge = new Section(all.getObject("converge"), "converge", problems, warning -> {});
+    TimerSettings settings = read(converge.section("timers"));
+    if (!problems.isEmpty()) {
+      throw new IllegalArgumentException(problems.get(0).toString());
+    }
+    return settings;
+  }
+
+  static TimerSettings read(Section section) {
+    int rate = section.number("max-rate", 1, 10_000, "must be an integer from 1 to 10000");
+    Duration delay =
+        section.duration(
+            "takeover-delay",
+            Duration.ofMillis(100),
+            Duration.ofMinutes(5),
+            "must be a duration from 100ms to 5m");
+    section.finish();
+    return new TimerSettings(rate, delay);
+  }
+}

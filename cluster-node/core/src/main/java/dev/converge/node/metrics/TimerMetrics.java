@@ -1,0 +1,64 @@
+package dev.converge.node.metrics;
+
+import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.Gauge;
+import io.prometheus.metrics.core.metrics.Histogram;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.Unit;
+
+/** Metrics of the timers of entity types. Only a node with timers has them. Thread-safe. */
+public final class TimerMetrics {
+  private final Counter attempts;
+  private final Histogram delay;
+  private final Gauge overdue;
+  private final Gauge paused;
+
+  TimerMetrics(PrometheusRegistry registry) {
+    attempts =
+        Counter.builder()
+            .name("converge_timer_attempts")
+            .help("Attempts of this node to fire a timer, by outcome.")
+            .labelNames("type", "timer", "outcome")
+            .register(registry);
+    delay =
+        Histogram.builder()
+            .name("converge_timer_delay")
+            .unit(Unit.SECONDS)
+            .help("Time from a timer's due time until this node has fired it.")
+            .classicOnly()
+            .classicUpperBounds(0.25, 0.5, 1, 2, 5, 10, 60, 600, 3_600, 86_400)
+            .register(registry);
+    overdue =
+        Gauge.builder()
+            .name("converge_timer_overdue")
+            .unit(Unit.SECONDS)
+            .help("Age of the oldest due timer that waits for an attempt on this node.")
+            .register(registry);
+    paused =
+        Gauge.builder()
+            .name("converge_timer_paused")
+            .help("Partitions that are closed, are catching up, or cannot read a timer's index.")
+            .register(registry);
+  }
+
+  /** Starts a series at zero, so that its first increase is visible. */
+  public void declare(String type, String timer, String outcome) {
+    attempts.initLabelValues(type, timer, outcome);
+  }
+
+  /** Counts an attempt. */
+  public void attempted(String type, String timer, String outcome) {
+    attempts.labelValues(type, timer, outcome).inc();
+  }
+
+  /** Records how late a timer has fired. */
+  public void fired(double seconds) {
+    delay.observe(seconds);
+  }
+
+  /** Sets the age of the oldest waiting timer, and the number of paused partitions. */
+  public void backlog(double overdueSeconds, int pausedPartitions) {
+    overdue.set(overdueSeconds);
+    paused.set(pausedPartitions);
+  }
+}

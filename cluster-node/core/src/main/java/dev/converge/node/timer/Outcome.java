@@ -1,0 +1,25 @@
+package dev.converge.node.timer;
+
+import java.util.Locale;
+
+/** The result of one attempt to fire a timer. */
+enum Outcome {
+  /** The command stored events. */
+  FIRED,
+  /** The entity already had a firing for this due time. */
+  DUPLICATE,
+  /** The command was rejected or stored nothing. */
+  REJECTED,
+  /** The entity is erased, or its state has no due time. */
+  CANCELLED,
+  /** The state has a later due time, or changed it during the attempt. */
+  MOVED,
+  /** A firing now could escape deduplication, or would rest on an incomplete state. */
+  WAITING,
+  /** The entity was unavailable, or its code threw. */
+  FAILED;
+
+  String label() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

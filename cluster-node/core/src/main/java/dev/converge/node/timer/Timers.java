@@ -1,0 +1,233 @@
+package dev.converge.node.timer;
+
+import dev.converge.node.config.TimerSettings;
+import dev.converge.node.index.IndexService;
+import dev.converge.node.metrics.TimerMetrics;
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.Partitions;
+import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.threads.Worker;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The timers of a node, for all its types and partitions. One thread, which never blocks, reads the
+ * due entries of the indexes into a {@link TimerQueue} and starts the attempts that it returns.
+ *
+ * <p>Every attempt moves or removes its index entry, until the entity has new events. Rejected and
+ * failing timers therefore take no memory, and never stay ahead of the others.
+ */
+public final class Timers implements AutoCloseable {
+  private static final Duration START_PAUSE = Duration.ofMillis(50);
+  private static final Duration READ_PAUSE = Duration.ofMillis(200);
+  private static final Duration INDEX_TIMEOUT = Duration.ofSeconds(30);
+
+  /** The due timers that a node considers at a time, including those of other nodes. */
+  private static final int WINDOW = 2_048;
+
+  private static final int MIN_PARTITION_WINDOW = 128;
+
+  private final TimerIndexes timers;
+  private final IndexService indexes;
+  private final TimerSettings settings;
+  private final TimerMetrics metrics;
+  private final LongSupplier wallMillis;
+  private final Worker thread;
+  private final TimerQueue queue;
+  private final TimerLog log = new TimerLog();
+  private final Map<Integer, PartitionTimers> open = new HashMap<>();
+
+  /**
+   * Creates the timers of a node.
+   *
+   * @param indexes maintains the {@linkplain TimerIndexes#definitions indexes} of {@code timers}
+   * @param ended gets an {@link Error} on the timer thread
+   */
+  public Timers(
+      TimerIndexes timers,
+      IndexService indexes,
+      TimerSettings settings,
+      TimerMetrics metrics,
+      LongSupplier wallMillis,
+      CompletableFuture<Throwable> ended) {
+    this.timers = timers;
+    this.indexes = indexes;
+    this.settings = settings;
+    this.metrics = metrics;
+    this.wallMillis = wallMillis;
+    this.thread = new Worker("converge-entity-timers", 1, ended);
+    this.queue =
+        new TimerQueue(settings.maxRate(), settings.takeoverDelay().toMillis(), steadyMillis());
+  }
+
+  /** Starts to fire the timers of every partition that is open or opens later. */
+  public void start(Partitions partitions) {
+    for (Firing<?, ?, ?> firing : timers.all()) {
+      for (Outcome outcome : Outcome.values()) {
+        metrics.declare(firing.type().name(), firing.timer().name(), outcome.label());
+      }
+    }
+    partitions.onOpen(
+        partition -> {
+          run(() -> opened(partition));
+          partition.onClose(() -> run(() -> closed(partition)));
+        });
+    int count = partitions.layout().count();
+    thread.repeat(Duration.ZERO, READ_PAUSE, () -> readAll(count));
+    thread.repeat(START_PAUSE, START_PAUSE, () -> queue.start(steadyMillis()).forEach(this::fire));
+  }
+
+  private void run(Runnable task) {
+    try {
+      thread.execute(task);
+    } catch (RejectedExecutionException e) {
+      // The timers stop before the partitions do.
+    }
+  }
+
+  private void opened(Partition partition) {
+    long connectMillis = settings.takeoverDelay().toMillis();
+    queue.pause(partition.id().number());
+    open.put(
+        partition.id().number(),
+        new PartitionTimers(partition, connectMillis, thread, steadyMillis()));
+  }
+
+  private void closed(Partition partition) {
+    PartitionTimers known = open.get(partition.id().number());
+    if (known != null && known.partition == partition) {
+      open.remove(known.number());
+      queue.pause(known.number());
+    }
+  }
+
+  private void readAll(int partitions) {
+    int active = 0;
+    for (PartitionTimers one : open.values()) {
+      if (!one.prepare(steadyMillis())) {
+        queue.pause(one.number());
+        continue;
+      }
+      active += one.lacksIndex ? 0 : 1;
+      if (!one.isReading) {
+        read(one, Math.max(MIN_PARTITION_WINDOW, WINDOW / partitions));
+      }
+    }
+    metrics.backlog(queue.earliest().map(this::secondsSince).orElse(0.0), partitions - active);
+  }
+
+  private void read(PartitionTimers from, int limit) {
+    int number = from.number();
+    from.isReading = true;
+    queue.reading(number);
+    Instant now = now();
+    List<DueTimer> found = new ArrayList<>();
+    List<CompletableFuture<Boolean>> reads = new ArrayList<>();
+    for (Firing<?, ?, ?> firing : timers.all()) {
+      String type = firing.type().name();
+      String timer = firing.timer().name();
+      reads.add(
+          bounded(() -> indexes.due(number, firing.index(), null, now, limit))
+              .handleAsync(
+                  (entries, error) -> {
+                    if (error != null) {
+                      log.indexFailed(type, timer, Failures.cause(error), steadyMillis());
+                      return false;
+                    }
+                    for (IndexService.Due it : entries) {
+                      found.add(new DueTimer(number, type, timer, it.id(), it.time(), it.stamp()));
+                    }
+                    return true;
+                  },
+                  thread));
+    }
+    CompletableFuture.allOf(reads.toArray(new CompletableFuture<?>[0]))
+        .whenCompleteAsync(
+            (done, error) -> {
+              from.isReading = false;
+              from.lacksIndex = error != null || !reads.stream().allMatch(CompletableFuture::join);
+              if (open.get(number) == from) {
+                // Beyond the limit, the entries of one index could overtake those of another.
+                List<DueTimer> first =
+                    found.stream().sorted(DueTimer.EARLIEST_FIRST).limit(limit).toList();
+                queue.read(number, first, from.self(), from.reachablePeers(), steadyMillis());
+              }
+            },
+            thread);
+  }
+
+  private void fire(DueTimer due) {
+    PartitionTimers in = open.get(due.partition());
+    if (in == null) {
+      queue.finished(due);
+      return;
+    }
+    timers
+        .of(due)
+        .attempt(in.partition, due, now())
+        .thenComposeAsync(result -> settle(due, result), thread)
+        .whenCompleteAsync(
+            (done, error) -> {
+              queue.finished(due);
+              if (error != null) {
+                log.indexFailed(due.type(), due.timer(), Failures.cause(error), steadyMillis());
+              }
+            },
+            thread);
+  }
+
+  private CompletableFuture<Void> settle(DueTimer due, Firing.Result result) {
+    metrics.attempted(due.type(), due.timer(), result.outcome().label());
+    log.attempted(due, result, steadyMillis());
+    if (result.outcome() == Outcome.FIRED) {
+      metrics.fired(secondsSince(result.due()));
+    } else if (result.outcome() == Outcome.WAITING) {
+      // The final time of an idle cluster does not advance by itself.
+      PartitionTimers in = open.get(due.partition());
+      if (in != null) {
+        in.partition.replicas().requestFinality();
+      }
+    }
+    // A firing's entry is removed too, or an index that lags would offer it again.
+    Instant retry = TimerRules.retry(result.outcome(), result.due(), now()).orElse(null);
+    IndexService.Due entry = new IndexService.Due(due.time(), due.id(), due.stamp());
+    return bounded(() -> indexes.postpone(due.partition(), timers.of(due).index(), entry, retry));
+  }
+
+  /** Calls the index so that the result always completes, and no failure is thrown. */
+  private static <T> CompletableFuture<T> bounded(Supplier<CompletionStage<T>> call) {
+    return CompletableFuture.completedFuture(call)
+        .<T>thenCompose(it -> it.get())
+        .orTimeout(INDEX_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private Instant now() {
+    return Instant.ofEpochMilli(wallMillis.getAsLong());
+  }
+
+  private double secondsSince(Instant time) {
+    double seconds = (double) time.getEpochSecond() + time.getNano() / 1e9;
+    return Math.max(0, (double) wallMillis.getAsLong() / 1e3 - seconds);
+  }
+
+  /** The rate and the takeover delay must not react to a jump of the wall clock. */
+  private static long steadyMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+  }
+
+  /** Starts no more attempts. Those in flight end like any other command. */
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}
