@@ -138,7 +138,7 @@ export async function startConverge() {
  *
  * @param tokens lines of its file of tokens
  */
-export async function startGuardedNode(heap, tokens) {
+export async function startGuardedNode(heap, tokens, settings = '') {
   const [httpPort, remotePort] = [await freePort(), await freePort()];
   const url = `http://127.0.0.1:${httpPort}`;
   const [config, tokensFile, gcLog] = ['node.conf', 'tokens.conf', 'gc.log'].map((name) => path.join(folder, name));
@@ -152,7 +152,8 @@ export async function startGuardedNode(heap, tokens) {
       http { host = 127.0.0.1, port = ${httpPort} }
       remote { host = 127.0.0.1, port = ${remotePort} }
       security { tokens-file = ${JSON.stringify(tokensFile)}, audit = none }
-    }`,
+    }
+    ${settings}`,
   );
   const local = '-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:FreqInlineSize=70 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6';
   const options = `-Xmx${heap} ${local} -Xlog:gc:file=${gcLog}::filecount=0 ${process.env.CONVERGE_JAVA_OPTS ?? ''}`;

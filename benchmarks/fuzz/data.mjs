@@ -7,6 +7,8 @@ export const LARGE_NOTES = 24;
 export const DENSE_NOTES = 6;
 export const KEYS = 5000;
 
+export const INDEXES = 'converge.indexes.note { by-n = [fields.n], by-tag = [fields.tags] }';
+
 const SCOPES = 'types = ["note:shared/"], keys = ["shared/"]';
 const CALLERS = {
   operator: 'role = operate',
@@ -45,6 +47,8 @@ export async function load(url) {
   for (let i = 0; i < DENSE_NOTES; i++) {
     await patch(`shared/dense/${i}`, { rows: range(20_000, (n) => ({ n: [n] })) });
   }
+  // Each has the most index entries that an entity may have, and a state too large to be copied into the index.
+  for (let i = 0; i < 4; i++) await patch(`shared/tagged/${i}`, { tags: range(10_000, (n) => n) });
   for (let i = 0; i < 100; i++) await patch('shared/long', { text: text(`long ${i}`, 500_000) });
   await patch('shared/w/large', { text: text('w', 800_000) });
 

@@ -13,7 +13,7 @@ import { Worker } from 'node:worker_threads';
 import { gzipSync } from 'node:zlib';
 import { run, startGuardedNode } from '../documents/servers.mjs';
 import { frameBytes, openAll, outcomes, requestBytes, send, upgradeBytes } from './connection.mjs';
-import { load, range, tokenLines, tokenOf } from './data.mjs';
+import { INDEXES, load, range, tokenLines, tokenOf } from './data.mjs';
 import { hello, MESSAGES, REQUESTS, seeded, subscriptions } from './requests.mjs';
 
 const BURSTS_AT_ONCE = 2;
@@ -120,7 +120,7 @@ function report(node, bursts, calls) {
 
 await run(async () => {
   console.log(`--seed ${options.seed}`);
-  const node = await startGuardedNode('256m', tokenLines);
+  const node = await startGuardedNode('256m', tokenLines, INDEXES);
   const deviceToken = await load(node.url);
   const millis = 1000 * options.seconds;
   const calls = [];

@@ -79,6 +79,12 @@ const get = (path, headers) => ({ method: 'GET', path, headers });
 const post = (path, body) => ({ method: 'POST', path, body: JSON.stringify(body) });
 const EVENTS = { accept: 'text/event-stream' };
 const numbers = (random) => random.pick(['', '&numbers=text']);
+/** The last prefix matches nothing, so a query reads its whole range. */
+const listPrefix = (random) => random.pick(['', 'shared/large/', 'shared/dense/', 'shared/small/', 'shared/none/']);
+const indexQuery = (random) => {
+  const index = random.pick(['by-n', 'by-n&equal=null', 'by-n&from=0', 'by-tag', 'by-tag&from=0']);
+  return `/v1/entities/note?index=${index}&order=${random.pick(['asc', 'desc'])}&prefix=${listPrefix(random)}`;
+};
 const patch = (fields) => ({ command: 'patch', fields });
 
 /** The kinds of HTTP request. Some are refused to some of the callers, which must be cheap too. */
@@ -86,6 +92,10 @@ export const REQUESTS = {
   state: (random) => get(`${notePath(largeNote(random))}?read=local${numbers(random)}`),
   history: (random) => get(`${notePath(largeNote(random))}/history?limit=10000&from=${random.pick([0, 50, -10_000])}`),
   ids: () => get('/v1/entities/note?limit=10000'),
+  'ids with states': (random) =>
+    get(`/v1/entities/note?limit=10000&states=true&prefix=${listPrefix(random)}${numbers(random)}`),
+  'index query': (random) => get(`${indexQuery(random)}&limit=1000&states=${random.below(4) > 0}${numbers(random)}`),
+  'index count': (random) => get(`${indexQuery(random)}&count=true`),
   feed: (random) => get(`/v1/feed?limit=5000${numbers(random)}`),
   conflicts: () => get('/v1/conflicts?limit=1000'),
   value: (random) => get(`/v1/data/shared%2Fset?read=local${numbers(random)}`),

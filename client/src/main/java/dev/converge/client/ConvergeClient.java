@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each client has a session that tracks what it has read and written. Entity commands and {@link
  * EntityClient#get(String)} use the session, so they provide read-your-writes consistency on any
  * node. Store reads do so only with {@link Read#SESSION}: {@link StoreClient#get(String)} reads the
- * local state of one node, which may be stale after a failover. Listings and histories also read
- * local state. Use {@link #newSession} to give each user a separate session.
+ * local state of one node, which may be stale after a failover. Lists of ids and histories also read
+ * local state, while {@link EntityClient#find} uses the session. Use {@link #newSession} to give
+ * each user a separate session.
  *
  * <pre>{@code
  * ConvergeClient client = ConvergeClient.of(URI.create("http://127.0.0.1:8551"), ...);
@@ -111,10 +112,10 @@ public final class ConvergeClient implements AutoCloseable {
    * Works like {@link #feed(String, Consumer)}, for a consumer that needs the complete history.
    *
    * @param truncated called, possibly several times, if a subscription from {@code start} skips
-   *     events that compaction has removed. The consumer must then load the entities' states
+   *     events that compaction has removed. The consumer must then begin with {@code states}
    */
   public Subscription feed(String from, Consumer<FeedEvent> listener, Runnable truncated) {
-    return followFeed("from=" + Transport.segment(from), listener, truncated);
+    return feed(FeedQuery.from(from), entry -> listener.accept(entry.event()), truncated);
   }
 
   /**
@@ -126,17 +127,22 @@ public final class ConvergeClient implements AutoCloseable {
   public Subscription feed(
       int partition, String from, Consumer<FeedEvent> listener, Runnable truncated) {
     String query = "from=" + Transport.segment(from) + "&partition=" + partition;
-    return followFeed(query, listener, truncated);
+    return followFeed(query, entry -> listener.accept(entry.event()), truncated);
   }
 
-  private Subscription followFeed(String query, Consumer<FeedEvent> listener, Runnable truncated) {
+  /** Works like {@link #feed(String, Consumer, Runnable)}, with a filter or with states. */
+  public Subscription feed(FeedQuery query, Consumer<FeedEntry> listener, Runnable truncated) {
+    return followFeed(query.text(), listener, truncated);
+  }
+
+  private Subscription followFeed(String query, Consumer<FeedEntry> listener, Runnable truncated) {
     return EventReader.start(
         transport,
         "/v1/feed",
         query,
         (name, node) -> {
           if (name.isEmpty()) {
-            listener.accept(FeedEvent.of(node));
+            listener.accept(new FeedEntry(node));
           } else if (name.equals("truncated")) {
             truncated.run();
           }
@@ -163,6 +169,14 @@ public final class ConvergeClient implements AutoCloseable {
    */
   public CompletionStage<JsonNode> feedPage(int partition, String type, String from, int limit) {
     return transport.get(feedPath(type, from, limit) + "&partition=" + partition);
+  }
+
+  /**
+   * Works like {@link #feedPage(String, String, int)} for a query. A page can be short or empty
+   * while its {@code end} is false.
+   */
+  public CompletionStage<JsonNode> feedPage(FeedQuery query, int limit) {
+    return transport.get("/v1/feed?" + query.text() + "&limit=" + limit);
   }
 
   private static String feedPath(String type, String from, int limit) {

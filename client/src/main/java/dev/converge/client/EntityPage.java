@@ -80,8 +80,8 @@ public final class EntityPage {
   }
 
   /**
-   * Returns the number of entities that are missing from the whole index because the node cannot
-   * compute their states. Any of them might match the query.
+   * Returns the number of entities that are missing from the whole index, because the node cannot
+   * compute their states or their keys exceed its limits. Any of them might match the query.
    */
   public long unreadable() {
     return unreadable;

@@ -10,10 +10,12 @@ import java.util.Optional;
  *
  * @param name the name for {@link Find#by}
  * @param paths the path of each column in the JSON of the state
- * @param isReady whether the index serves queries; false while it is being built
- * @param scanned the number of entities that the running build has read
+ * @param isReady whether the index serves queries; false while it is being built, or while a
+ *     partition is closed
+ * @param scanned the number of entities that the running or last build has read
  * @param lag the number of journal rows that the index has not processed yet
- * @param unreadable the number of entities that are missing because their states cannot be computed
+ * @param unreadable the number of entities that the index omits; see {@link
+ *     EntityPage#unreadable}
  * @param failure the reason why the index currently makes no progress, if any
  */
 public record IndexInfo(

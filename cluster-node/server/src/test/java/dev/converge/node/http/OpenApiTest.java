@@ -47,6 +47,16 @@ class OpenApiTest {
 
   private static final class OneFailingHook implements FinalHooks {
     @Override
+    public List<String> names() {
+      return List.of("mail");
+    }
+
+    @Override
+    public FinalHooks named(String name) {
+      return this;
+    }
+
+    @Override
     public long waiting() {
       return 1;
     }

@@ -67,9 +67,9 @@ final class FindParameters {
       query = with(query, "equal", value, IndexQuery::equal);
     }
     query = bounded(query, call, "from", IndexQuery::from);
-    query = bounded(query, call, "above", IndexQuery::after);
+    query = bounded(query, call, "above", IndexQuery::above);
     query = bounded(query, call, "to", IndexQuery::to);
-    query = bounded(query, call, "below", IndexQuery::before);
+    query = bounded(query, call, "below", IndexQuery::below);
     query = query.limit(call.number("limit", DEFAULT_PAGE, 1, MAX_PAGE));
     query = isDescending(call) ? query.descending() : query;
     query = flag(call, "states") ? query.withStates() : query;
@@ -154,7 +154,7 @@ final class FindParameters {
     return order.equals("desc");
   }
 
-  static Problem invalid(String name, String reason) {
+  private static Problem invalid(String name, String reason) {
     return Problem.badParameter(name, "query parameter '" + name + "' " + reason);
   }
 }

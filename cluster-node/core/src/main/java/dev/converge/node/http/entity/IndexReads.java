@@ -6,14 +6,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
+import dev.converge.node.index.IndexBuildingException;
 import dev.converge.node.index.IndexCount;
 import dev.converge.node.index.IndexPage;
 import dev.converge.node.index.IndexQuery;
 import dev.converge.node.index.IndexStatus;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.threads.Failures;
 import java.util.List;
 import java.util.Objects;
@@ -61,7 +60,8 @@ final class IndexReads {
    * @param prefixes those of the ids that the caller requests and may read
    */
   CompletionStage<HttpResponse> find(Call call, EntityType<?, ?, ?> type, List<String> prefixes) {
-    IndexQuery scoped = FindParameters.query(call, requested(call, type)).prefixes(prefixes);
+    IndexStatus index = requested(call, type);
+    IndexQuery scoped = FindParameters.query(call, index).prefixes(prefixes);
     IndexQuery query =
         EntityLevels.listSession(call)
             .map(token -> scoped.session(token, EntityLevels.limit(call)))
@@ -75,7 +75,7 @@ final class IndexReads {
                   ? host.count(type, query).thenApply(IndexReads::counted)
                   : host.find(type, query).thenApply(page -> matches(page, hasStates));
           return body.exceptionallyCompose(
-                  error -> CompletableFuture.failedFuture(explained(call, type, error)))
+                  error -> CompletableFuture.failedFuture(explained(call, index, error)))
               .thenApply(Answers::json);
         };
     // Events of an unreachable node are awaited first, so that the wait does not occupy a turn.
@@ -105,34 +105,17 @@ final class IndexReads {
         .with("parameter", Json.text("index"));
   }
 
-  private Throwable explained(Call call, EntityType<?, ?, ?> type, Throwable error) {
-    Throwable cause = Failures.cause(error);
-    if (cause instanceof IllegalArgumentException) {
-      // All other parameters were validated against the index.
-      return call.query("after", "").isEmpty()
-          ? Problem.badRequest(String.valueOf(cause.getMessage()))
-          : FindParameters.invalid("after", "is invalid: " + cause.getMessage());
+  private static Throwable explained(Call call, IndexStatus index, Throwable error) {
+    if (!(Failures.cause(error) instanceof IndexBuildingException building)) {
+      return error;
     }
-    if (cause instanceof EntityUnavailableException
-        && !(cause instanceof PartitionUnavailableException)) {
-      IndexStatus index = requested(call, type);
-      if (!index.ready() && index.failure().isEmpty()) {
-        return building(call, index);
-      }
+    if (seesAll(call, index)) {
+      return Problem.indexBuilding(String.valueOf(building.getMessage()))
+          .with("scanned", LongNode.valueOf(building.scanned()));
     }
-    return cause;
-  }
-
-  private static Problem building(Call call, IndexStatus index) {
-    boolean hasProgress = seesAll(call, index);
-    Problem problem =
-        Problem.indexBuilding(
-            "the index '%s' of type '%s' is being built on this node%s; retry later or use another node"
-                .formatted(
-                    index.name(),
-                    index.type(),
-                    hasProgress ? " (" + index.scanned() + " entities read)" : ""));
-    return hasProgress ? problem.with("scanned", LongNode.valueOf(index.scanned())) : problem;
+    return Problem.indexBuilding(
+        "index '%s' of entity type '%s' is being built; retry, or use another node"
+            .formatted(index.name(), index.type()));
   }
 
   private static ObjectNode counted(IndexCount count) {

@@ -10,6 +10,9 @@ import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityDamagedException;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.IncompatibleDataException;
+import dev.converge.pekko.journal.JournalException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -57,10 +60,21 @@ final class StatePage {
           .ifPresent(state -> add(id, type.state(state)));
     } catch (EntityDamagedException e) {
       report(id, Problem.of(e));
+    } catch (EntityUnavailableException e) {
+      if (!concernsOnlyEntity(e)) {
+        throw e;
+      }
+      report(id, Problem.of(e));
     } catch (FoldException | UserCodeException e) {
       // Problem.of would log a stack trace for each of thousands of entities.
       report(id, new Problem(ProblemType.CODE_FAILED, String.valueOf(e.getMessage())));
     }
+  }
+
+  /** Tells an incompatible or oversized history from a failure of the journal or partition. */
+  private static boolean concernsOnlyEntity(EntityUnavailableException e) {
+    return e instanceof IncompatibleDataException
+        || (e.getCause() != null && !(e.getCause() instanceof JournalException));
   }
 
   private static boolean isDeleted(Object state) {

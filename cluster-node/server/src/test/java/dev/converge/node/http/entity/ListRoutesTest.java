@@ -7,6 +7,7 @@ import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Requests;
 import dev.converge.node.http.Requests.Answer;
 import dev.converge.node.http.Router;
+import dev.converge.node.index.IndexBuildingException;
 import dev.converge.node.index.IndexPage;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
@@ -51,7 +52,7 @@ class ListRoutesTest {
   }
 
   @Test
-  void aPageOfEntitiesWithoutStatesIsEmptyButHasACursor() throws Exception {
+  void aPageOfOmittedEntitiesIsEmptyButHasACursor() throws Exception {
     lists.states = id -> Optional.empty();
     assertThat(get("states=true&limit=1").text())
         .startsWith(json("{'ids':[],'entities':[],'next':'"));
@@ -115,6 +116,7 @@ class ListRoutesTest {
       {"index=i&from=1&above=1", "above", "cannot be combined with 'from'"},
       {"index=i&below=1e999999", "below", "limited to 1000 digits"},
       {"index=i&order=down", "order", "must be asc or desc"},
+      {"index=i&after=!", "after", "not that of an index query"},
       {"index=i&limit=1001", "limit", "from 1 to 1000"},
       {"index=i&read=majority", "consistency", "local or session"},
     };
@@ -132,12 +134,12 @@ class ListRoutesTest {
   @Test
   void anIndexThatIsBeingBuiltReportsItsProgressOnlyToCallersOfTheWholeType() throws Exception {
     lists.isReady = false;
-    lists.failure = new EntityUnavailableException("42 entities are read", null);
+    lists.failure = new IndexBuildingException("counter", "i", 42);
     Answer building = get("index=i");
     assertThat(building.status()).isEqualTo(503);
     assertThat(building.headers()).containsKey("Retry-After");
     assertThat(building.text())
-        .contains("/problems/index-building", "42 entities read", json("'scanned':42"));
+        .contains("/problems/index-building", "read 42 entities", json("'scanned':42"));
     String index = "{'indexes':[{'name':'i','paths':['a','b'],'ready':false%s}]}";
     assertThat(requests.call("GET", INDEXES, "").text())
         .isEqualTo(json(index.replace("%s", ",'scanned':42,'lag':7,'unreadable':1")));

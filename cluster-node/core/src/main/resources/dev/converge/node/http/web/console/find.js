@@ -16,7 +16,7 @@ const indexState = ({ ready, scanned, failure }) =>
   h(
     'p',
     { class: 'small' },
-    ready ? badge('good', 'ready') : badge('warn', 'building'),
+    ready ? badge('good', 'ready') : badge('warn', 'not ready'),
     !ready && scanned !== undefined && ` ${count(scanned, 'entity', 'entities')} read`,
     failure && [' ', badge('bad', 'failing'), ` ${failure}`],
   );

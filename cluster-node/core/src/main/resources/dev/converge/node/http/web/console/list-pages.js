@@ -101,7 +101,7 @@ function matches(type, index, params) {
   if (error) return problem(error);
   return index.ready
     ? h(MatchList, { key: JSON.stringify(conditions), type, conditions, params })
-    : h('p', { class: 'notice info', role: 'status' }, 'The index is being built. Matches appear when it is ready.');
+    : h('p', { class: 'notice info', role: 'status' }, 'The index is being built, or a partition is closed.');
 }
 
 /** @param {{type: string, params: Params}} props */
