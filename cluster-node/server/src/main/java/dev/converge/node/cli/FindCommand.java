@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
       "Each VALUE must equal one leading field of the index, and the bounds apply to the next"
           + " field. A JSON number, true, false or null is used as such, and any other value as a"
           + " string. To search for digits as a string, pass the double quotes too: '\"10115\"'.",
-      "Exits with code 1 if the index is being built, or lacks entities that cannot be read."
+      "Exits with code 1 if the index is being built, or omits entities that it cannot index."
     },
     mixinStandardHelpOptions = true)
 final class FindCommand extends ListingCommand {
@@ -119,7 +119,7 @@ final class FindCommand extends ListingCommand {
     long entries = result.path("count").asLong();
     long unreadable = result.path("unreadable").asLong();
     Output out = output();
-    out.line(isJson() ? TerminalText.json(result) : Long.toString(entries));
+    out.line(render(Json.object().put("count", entries), json -> Long.toString(entries)));
     out.flush();
     reportUnreadable(unreadable);
     return new Listed(entries, unreadable == 0);

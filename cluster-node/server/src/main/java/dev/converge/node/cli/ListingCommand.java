@@ -102,10 +102,10 @@ abstract class ListingCommand extends DataCommand {
   final void reportUnreadable(long entities) {
     if (entities > 0) {
       notice(
-          "The result may be incomplete. Entities that cannot be read and are missing from the"
-              + " index: "
+          "The result may be incomplete. Entities that are missing from the index, because they"
+              + " cannot be read or exceed its limits: "
               + entities
-              + ". To identify them, run converge list with --states.");
+              + ". To identify the unreadable ones, run converge list with --states.");
     }
   }
 }
