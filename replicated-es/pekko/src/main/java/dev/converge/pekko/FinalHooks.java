@@ -7,9 +7,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the {@linkplain FinalHook hooks} that one node calls: those for its own events, and those
- * that it has taken over from retired replicas. Thread-safe and non-blocking. A call that needs a
- * closed partition fails with {@link PartitionUnavailableException}.
+ * Manages the {@linkplain FinalHook hooks} and {@linkplain Reaction reactions} that one node calls:
+ * those for its own events, and those that it has taken over from retired replicas. Thread-safe and
+ * non-blocking. A call that needs a closed partition fails with {@link
+ * PartitionUnavailableException}.
  */
 public interface FinalHooks {
   /**
@@ -24,10 +25,22 @@ public interface FinalHooks {
   record Failure(
       EntityKey entity, @Nullable Dot event, long waiting, Instant since, String error) {}
 
-  /** Returns the number of events known to be waiting for finality or for their hook. */
+  /**
+   * Returns the sorted names of the reactions, preceded by the empty string if a type has a {@link
+   * FinalHook}.
+   */
+  List<String> names();
+
+  /** Returns a view whose methods concern only one of the {@link #names}. */
+  FinalHooks named(String name);
+
+  /**
+   * Returns the number of events known to be waiting for finality or for their hook. An event
+   * counts once for each reaction of its type.
+   */
   long waiting();
 
-  /** Returns the entities whose hook fails, sorted. */
+  /** Returns the entities whose hook fails, sorted, with an entry for each failing reaction. */
   List<Failure> failures();
 
   /** Retries an entity's failing call now; returns false if it has none. */

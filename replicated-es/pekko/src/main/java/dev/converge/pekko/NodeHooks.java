@@ -8,22 +8,43 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Presents the {@link HookControl} of each partition in the types of the public API. */
 final class NodeHooks implements FinalHooks {
   private final EntityPlacement placement;
+  private final UnaryOperator<HookControl> selection;
 
   NodeHooks(EntityPlacement placement) {
+    this(placement, UnaryOperator.identity());
+  }
+
+  private NodeHooks(EntityPlacement placement, UnaryOperator<HookControl> selection) {
     this.placement = placement;
+    this.selection = selection;
   }
 
   private Stream<HookControl> all() {
-    return placement.covering("").stream().map(entities -> new HookControl(entities.hosting()));
+    return placement.covering("").stream().map(this::selected);
   }
 
   private HookControl control(EntityKey entity) {
-    return new HookControl(placement.of(entity.id()).hosting());
+    return selected(placement.of(entity.id()));
+  }
+
+  private HookControl selected(PartitionEntities entities) {
+    return selection.apply(new HookControl(entities.hosting()));
+  }
+
+  @Override
+  public List<String> names() {
+    return all().flatMap(control -> control.names().stream()).distinct().sorted().toList();
+  }
+
+  @Override
+  public FinalHooks named(String name) {
+    return new NodeHooks(placement, control -> selection.apply(control).named(name));
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.converge.node.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -7,6 +9,7 @@ import dev.converge.node.cli.NodeClient.Answer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +28,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "hooks",
     description = {
-      "List, retry or skip failing hooks.",
+      "List, retry or skip failing hooks and reactions.",
       "Exits with code 1 if a node does not respond, if the list is not empty, or if the"
           + " specified entity has no failing hook."
     },
@@ -72,11 +75,18 @@ final class HooksCommand implements Callable<Integer> {
   @Option(names = "--all", description = "With skip: skip all pending events of the entity.")
   private boolean all;
 
+  @Option(
+      names = "--reaction",
+      paramLabel = "NAME",
+      description = "Apply only to this reaction. Default: all hooks and reactions.")
+  private @Nullable String reaction;
+
   @Mixin private Addresses addresses = new Addresses();
 
   @Override
   public Integer call() throws CommandFailedException {
-    String path = path();
+    String path =
+        path() + (reaction == null ? "" : "?reaction=" + URLEncoder.encode(reaction, UTF_8));
     ObjectNode body = JsonNodeFactory.instance.objectNode();
     NodeClient client = addresses.client(Duration.ofSeconds(30));
     PrintWriter out = spec.commandLine().getOut();
@@ -132,7 +142,7 @@ final class HooksCommand implements Callable<Integer> {
         "%s failing entities: %d, waiting events: %d%n",
         node, total, body.path("waiting").asLong());
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("TYPE", "ID", "EVENT", "WAITING", "SINCE", "ERROR"));
+    rows.add(List.of("TYPE", "ID", "REACTION", "EVENT", "WAITING", "SINCE", "ERROR"));
     body.path("failing").forEach(failure -> rows.add(row(failure)));
     if (total > 0) {
       Columns.lines(rows).forEach(line -> out.println("  " + line));
@@ -145,6 +155,7 @@ final class HooksCommand implements Callable<Integer> {
     return List.of(
         failure.path("type").asText(),
         failure.path("id").asText(),
+        failure.path("reaction").asText("-"),
         dot.isObject() ? dot.path("replica").asText() + ":" + dot.path("seq").asLong() : "-",
         failure.path("waiting").asText(),
         failure.path("since").asText(),

@@ -350,6 +350,16 @@ public final class IndexedFold<S, E> {
   }
 
   /**
+   * Returns the state immediately after an event, or empty if the event is not in memory. This
+   * applies the events since the nearest preceding intermediate state.
+   *
+   * @throws FoldException if the event handler or the resolver has failed
+   */
+  public Optional<S> stateAfter(Dot dot) {
+    return Optional.ofNullable(byDot.get(dot)).map(tail::stateAfter);
+  }
+
+  /**
    * Returns the state after only the events in the given context. This refolds the events in
    * memory.
    *

@@ -276,6 +276,12 @@ final class Tail<S, E> {
     return timeline.removeFirst(count);
   }
 
+  /** Returns the state after an entry in memory. */
+  S stateAfter(Entry<S, E> entry) {
+    requireFolded();
+    return stateAfter(timeline.position(entry) + 1);
+  }
+
   private S stateAfter(int count) {
     if (count == timeline.size()) {
       return state;

@@ -146,10 +146,10 @@ public final class EntityMaintenance {
   }
 
   private boolean waitsForHook(EntityType<?, ?, ?> type, String key, StoredCheckpoint checkpoint) {
-    Hooks hooks = hosting.hooks();
+    HookLanes hooks = hosting.hooks();
     return hooks != null
-        && type.finalHook() != null
-        && hooks.needs(key, CheckpointHeader.read(checkpoint.bytes()).covered());
+        && hooks.covers(type)
+        && hooks.needs(type, key, CheckpointHeader.read(checkpoint.bytes()).covered());
   }
 
   /** Returns the status of this node's entities. */
@@ -164,9 +164,13 @@ public final class EntityMaintenance {
     }
     HookControl hooks = new HookControl(hosting);
     Map<String, String> hookFailures = new TreeMap<>();
-    for (HookProgress.Failing one : hooks.failing()) {
-      hookFailures.put(
-          EntityRuntime.shown(one.key()) + " " + one.event(), String.valueOf(one.error()));
+    for (String name : hooks.names()) {
+      String suffix = name.isEmpty() ? "" : " (" + name + ")";
+      for (HookProgress.Failing one : hooks.named(name).failing()) {
+        hookFailures.put(
+            EntityRuntime.shown(one.key()) + " " + one.event() + suffix,
+            String.valueOf(one.error()));
+      }
     }
     return new EntitiesStatus(
         census.live(),

@@ -1,5 +1,7 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.EntityType;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.memory.SharedAccount;
 import dev.converge.pekko.partition.PartitionId;
@@ -9,6 +11,7 @@ import dev.converge.pekko.threads.Ticker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -18,6 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The threads, timers, caches and limits that the entity runtimes of one actor system share.
@@ -43,6 +47,13 @@ public final class EntityResources implements AutoCloseable {
   private final ResidentGroup residents = new ResidentGroup();
   private final Map<Duration, Ticker> tickers = new ConcurrentHashMap<>();
   private final AtomicLong openings = new AtomicLong();
+  private volatile @Nullable Router router;
+
+  /** The entities of all partitions of a node. */
+  public interface Router {
+    /** Returns a reference to an entity in any partition. */
+    <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id);
+  }
 
   /** Creates the resources of a node with so many partitions. */
   public EntityResources(MemoryBudget budget, int partitions) {
@@ -57,6 +68,11 @@ public final class EntityResources implements AutoCloseable {
     this.largeLoadPool = Daemon.pool("converge-load", largeLoadLimit + spare);
     this.allOldEvents =
         new OldEventCache(System::nanoTime, FoldLimits.DEFAULT, OldEvents.SPACING, budget);
+  }
+
+  /** Sets how reactions reach other partitions. Call it before a partition opens. */
+  public void routeBy(Router all) {
+    router = all;
   }
 
   MemoryBudget budget() {
@@ -99,10 +115,12 @@ public final class EntityResources implements AutoCloseable {
     final AtomicLong hookCalls = new AtomicLong();
 
     private final ActorSystem<?> system;
+    private final PartitionId partition;
     private final List<Runnable> cancellations = new CopyOnWriteArrayList<>();
 
     private View(ActorSystem<?> system, PartitionId partition, long opening) {
       this.system = system;
+      this.partition = partition;
       String name =
           partition.isWhole() && opening == 1
               ? "entities"
@@ -131,6 +149,14 @@ public final class EntityResources implements AutoCloseable {
     /** Returns how many of the node's {@link HookCalls#THREADS} calls this runtime may make now. */
     int hookAllowance() {
       return (int) hookAccount.allowance(hookCalls, HookCalls.THREADS);
+    }
+
+    /** Returns the target of a command from a reaction of {@code own}. */
+    <C, E, S> EntityRef<C, E, S> target(EntityRuntime own, EntityType<C, E, S> type, String id) {
+      if (partition.isWhole()) {
+        return new LocalRef<>(own, partition, type, id);
+      }
+      return Objects.requireNonNull(router, "commands are not routed").get(type, id);
     }
 
     /** Releases everything. Blocking calls still run, so that their callers get a response. */

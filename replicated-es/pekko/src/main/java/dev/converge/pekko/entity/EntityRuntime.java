@@ -89,9 +89,10 @@ public final class EntityRuntime implements EntityHost {
   private final ConflictWatch conflicts;
   private final Preloader preloader;
   private final OldEventCache oldEvents;
+  private final StateReader stateReader = new StateReader(this);
 
   /** Null if no type has a hook: then nothing is done for them. */
-  private final @Nullable Hooks hooks;
+  private final @Nullable HookLanes hooks;
 
   /** Begins; entities wake when they are asked. Blocks shortly on the database. */
   public EntityRuntime(
@@ -137,7 +138,7 @@ public final class EntityRuntime implements EntityHost {
                 : partition + " is closing on this node; retry, or use another node");
     // These read the database and may fail, so they come before anything that must be released.
     this.conflicts = new ConflictWatch(this);
-    this.hooks = Hooks.start(this, system.settings().config());
+    this.hooks = HookLanes.start(this, system.settings().config());
     this.preloader = new Preloader(this::hasCheckpoints, this::preload, executor);
     // An entity's weight includes its events.
     long bytes = budget.bytes(Share.ENTITIES) + budget.bytes(Share.EVENTS);
@@ -370,6 +371,7 @@ public final class EntityRuntime implements EntityHost {
   /** Evicts live entities, so that they are folded again from storage. */
   public void reload() {
     oldEvents.forgetAll();
+    stateReader.replaced();
     tell(new Registry.Replaced());
   }
 
@@ -431,7 +433,12 @@ public final class EntityRuntime implements EntityHost {
     if (!tell(new Registry.Repaired(key, done))) {
       done.complete(Done.getInstance());
     }
-    return done;
+    return done.whenComplete((evicted, error) -> stateReader.repaired(key));
+  }
+
+  @Override
+  public StateReader stateReader() {
+    return stateReader;
   }
 
   @Override
@@ -476,8 +483,8 @@ public final class EntityRuntime implements EntityHost {
 
   @Override
   public long holdBehind(EntityType<?, ?, ?> type) {
-    Hooks all = hooks;
-    return all == null || type.finalHook() == null ? Long.MAX_VALUE : all.holdBehind();
+    HookLanes all = hooks;
+    return all == null ? Long.MAX_VALUE : all.holdBehind(type);
   }
 
   @Override
@@ -553,7 +560,7 @@ public final class EntityRuntime implements EntityHost {
   }
 
   /** Returns the hooks; null if no type has one. */
-  @Nullable Hooks hooks() {
+  @Nullable HookLanes hooks() {
     return hooks;
   }
 

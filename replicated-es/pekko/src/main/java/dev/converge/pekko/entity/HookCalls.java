@@ -8,15 +8,19 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.FinalEvent;
 import dev.converge.pekko.FinalHook;
+import dev.converge.pekko.NamedReaction;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,18 +37,27 @@ final class HookCalls {
   static final int THREADS = OriginHooks.MAX_CALLS + OriginHooks.MAX_RETRIES;
 
   private final EntityRuntime hosting;
+  private final HookLane lane;
+  private final int lanes;
   private final Duration timeout;
   private final EntityResources.View shared;
 
-  HookCalls(EntityRuntime hosting, Duration timeout) {
+  /** Creates the caller for one of a partition's lanes, which divide its threads equally. */
+  HookCalls(EntityRuntime hosting, HookLane lane, int lanes, Duration timeout) {
     this.hosting = hosting;
+    this.lane = lane;
+    this.lanes = lanes;
     this.timeout = timeout;
     this.shared = hosting.shared();
   }
 
-  /** Returns this partition's present share of a limit on calls, at least 1. */
+  HookLane lane() {
+    return lane;
+  }
+
+  /** Returns this lane's present share of a limit on calls, at least 1. */
   int shareOf(int limit) {
-    return Math.max(1, limit * shared.hookAllowance() / THREADS);
+    return Math.max(1, limit * shared.hookAllowance() / THREADS / lanes);
   }
 
   /** Completes when the event needs no further call. */
@@ -54,7 +67,7 @@ final class HookCalls {
       return failedFuture(
           new EntityUnavailableException("this node does not host the entity's type", null));
     }
-    CompletionStage<?> called = call(type, entry);
+    CompletionStage<?> called = lane.isNamed() ? react(type, entry) : call(type, entry);
     shared.hookCalls.incrementAndGet();
     called.whenComplete((done, error) -> shared.hookCalls.decrementAndGet());
     return called;
@@ -67,54 +80,76 @@ final class HookCalls {
     }
     return new Outcomes(hosting)
         .of(type, entry.key(), List.of(entry.dot()))
-        .thenCompose(found -> call(hook, entry, found));
+        .thenCompose(found -> call(entry, found, event -> withTimeout(() -> hook.onFinal(event))));
   }
 
-  private <E> CompletionStage<?> call(
-      FinalHook<E> hook, HookQueue.Entry entry, Outcomes.Found<E> found) {
+  private <C, E, S> CompletionStage<?> react(EntityType<C, E, S> type, HookQueue.Entry entry) {
+    NamedReaction<E, S> reaction = lane.reactionOf(type);
+    if (reaction == null) {
+      return completedFuture(entry);
+    }
+    return new Outcomes(hosting)
+        .withStates(type, entry.key(), List.of(entry.dot()))
+        .thenCompose(
+            result -> call(entry, result.found(), event -> react(reaction, event, result)));
+  }
+
+  private <E, S> CompletionStage<Boolean> react(
+      NamedReaction<E, S> reaction, FinalEvent<E> event, Outcomes.WithStates<E, S> result) {
+    if (!reaction.appliesTo(event.outcome())) {
+      return completedFuture(true);
+    }
+    S state = Objects.requireNonNull(result.states().get(event.dot()), "state");
+    return withTimeout(() -> reaction.call(event, state, new ReactionCommands(hosting)));
+  }
+
+  private <E> CompletionStage<Boolean> call(
+      HookQueue.Entry entry,
+      Outcomes.Found<E> found,
+      Function<FinalEvent<E>, CompletionStage<Boolean>> hook) {
     String key = entry.key();
     if (hosting.isErased(key)) {
-      return completedFuture(entry);
+      return completedFuture(true);
     }
     Folded<E> folded = found.outcomes().get(entry.dot());
     if (folded == null && found.parked().isEmpty()) {
       LOG.warn("event {} of {} is no longer in the journal", entry.dot(), key);
-      return completedFuture(entry);
+      return completedFuture(true);
     }
-    if (folded == null || !folded.isFinal()) {
+    if (folded == null || (lane.awaitsFinality() && !folded.isFinal())) {
       return failedFuture(
           new EntityUnavailableException(
               "the event is blocked by events that this node cannot read", null));
     }
-    return withTimeout(hook, new FinalEvent<>(Keys.typeOf(key), Keys.idOf(key), folded));
+    return hook.apply(new FinalEvent<>(Keys.typeOf(key), Keys.idOf(key), folded));
   }
 
-  private <E> CompletionStage<?> withTimeout(FinalHook<E> hook, FinalEvent<E> event) {
+  private CompletionStage<Boolean> withTimeout(Supplier<CompletionStage<?>> hook) {
     // A separate future, because the timeout must not complete one that belongs to the hook.
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
-    FutureTask<Boolean> task = new FutureTask<>(() -> run(hook, event, ended), true);
+    FutureTask<Boolean> task = new FutureTask<>(() -> run(hook, ended), true);
     shared.hookThreads.execute(task);
     return ended
         .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
         .thenCompose(
             isDone -> {
               if (isDone) {
-                return completedFuture(event);
+                return completedFuture(true);
               }
               task.cancel(true);
               shared.hookThreads.remove(task);
               return failedFuture(
                   new TimeoutException(
-                      "the hook did not complete within %d ms (%s)"
-                          .formatted(timeout.toMillis(), TIMEOUT_SETTING)));
+                      "%s did not complete within %d ms (%s)"
+                          .formatted(lane.shown(), timeout.toMillis(), TIMEOUT_SETTING)));
             });
   }
 
-  private <E> void run(FinalHook<E> hook, FinalEvent<E> event, CompletableFuture<Boolean> ended) {
+  private void run(Supplier<CompletionStage<?>> hook, CompletableFuture<Boolean> ended) {
     try {
       // The process may have been paused while the entity loaded or the call was queued.
       LocalRef.requireConfirmed(hosting.log());
-      hook.onFinal(event)
+      hook.get()
           .whenComplete(
               (value, error) -> {
                 if (error == null) {

@@ -1,6 +1,5 @@
 package dev.converge.pekko.entity;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -13,15 +12,36 @@ public final class HookControl {
   private static final Logger LOG = LoggerFactory.getLogger(HookControl.class);
 
   private final EntityRuntime hosting;
+  private final List<Hooks> lanes;
 
   /** Creates the view for a node's entities. */
   public HookControl(EntityRuntime hosting) {
-    this.hosting = hosting;
+    this(hosting, lanesOf(hosting));
   }
 
-  private Collection<OriginHooks> logs() {
-    Hooks hooks = hosting.hooks();
-    return hooks == null ? List.of() : hooks.logs();
+  private HookControl(EntityRuntime hosting, List<Hooks> lanes) {
+    this.hosting = hosting;
+    this.lanes = lanes;
+  }
+
+  private static List<Hooks> lanesOf(EntityRuntime hosting) {
+    HookLanes hooks = hosting.hooks();
+    return hooks == null ? List.of() : hooks.all();
+  }
+
+  /** Returns the sorted names of the reactions, and the empty string for the unnamed hooks. */
+  public List<String> names() {
+    return lanes.stream().map(hooks -> hooks.lane().name()).distinct().sorted().toList();
+  }
+
+  /** Returns the view of one of the {@link #names}. */
+  public HookControl named(String name) {
+    return new HookControl(
+        hosting, lanes.stream().filter(hooks -> hooks.lane().name().equals(name)).toList());
+  }
+
+  private List<OriginHooks> logs() {
+    return lanes.stream().flatMap(hooks -> hooks.logs().stream()).toList();
   }
 
   /** Returns the number of waiting events. */

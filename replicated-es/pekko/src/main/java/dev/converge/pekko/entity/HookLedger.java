@@ -57,14 +57,19 @@ final class HookLedger {
    *
    * @param start where new hooks begin
    */
-  void deploy(Collection<EntityType<?, ?, ?>> types, VersionVector start) {
+  void deploy(Collection<EntityType<?, ?, ?>> types, HookLane lane, VersionVector start) {
     for (EntityType<?, ?, ?> type : types) {
-      if (type.finalHook() == null) {
+      if (!lane.covers(type)) {
         starts.remove(type.name());
       } else {
         starts.putIfAbsent(type.name(), start);
       }
     }
+  }
+
+  /** Returns whether any type, hosted or not, has a hook. */
+  boolean hasStarts() {
+    return !starts.isEmpty();
   }
 
   /** Lets all hooks begin after the history that a joining node has imported. */

@@ -8,6 +8,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The events of one origin's log that wait for their hook. The log is the outbox, and this is a
@@ -77,20 +78,38 @@ final class HookQueue {
 
   /** Starts at most so many entries: those that are final and the first of their entity. */
   List<Entry> begin(HybridTimestamp finalTime, int most) {
+    return beginIf(entry -> entry.time().compareTo(finalTime) <= 0, most);
+  }
+
+  /** Works like {@link #begin} for the entries up to an LSN, final or not. */
+  List<Entry> beginUpTo(long lsn, int most) {
+    return beginIf(entry -> entry.lsn() <= lsn, most);
+  }
+
+  private List<Entry> beginIf(Predicate<Entry> isDue, int most) {
     List<Entry> due = new ArrayList<>();
     Set<String> seen = new HashSet<>();
     for (Waiting waiting : entries.values()) {
       if (due.size() >= most) {
         break;
       }
-      if (seen.add(waiting.entry.key())
-          && !waiting.running
-          && waiting.entry.time().compareTo(finalTime) <= 0) {
+      if (seen.add(waiting.entry.key()) && !waiting.running && isDue.test(waiting.entry)) {
         waiting.running = true;
         due.add(waiting.entry);
       }
     }
     return due;
+  }
+
+  /** Returns the first LSN in the window after {@code lsn}; {@link #scanned} if there is none. */
+  long firstAfter(long lsn) {
+    Long first = entries.higherKey(lsn);
+    return first == null ? scanned : first;
+  }
+
+  /** Returns whether no event waits among the scanned rows. */
+  boolean isEmpty() {
+    return entries.isEmpty() && failing.size() == 0;
   }
 
   /** Removes a completed entry. */

@@ -1,12 +1,9 @@
 package dev.converge.pekko.entity;
 
-import com.typesafe.config.Config;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.entity.HookLedger.Report;
-import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.PeerRequests;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -27,14 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the hooks for this node's log, for those of the members that it supersedes and, if it is the
- * smallest voter, for those of retired replicas. Nodes exchange their {@link HookLedger}, so that a
- * successor resumes where a replica stopped. Thread-safe.
+ * Runs the hooks of one {@link HookLane} for this node's log, for those of the members that it
+ * supersedes and, if it is the smallest voter, for those of retired replicas. Nodes exchange their
+ * {@link HookLedger}, so that a successor resumes where a replica stopped. Thread-safe.
  */
 final class Hooks {
   private static final Logger LOG = LoggerFactory.getLogger(Hooks.class);
-  private static final String TOPIC = "final-hooks";
-  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final int TICKS_PER_EXCHANGE = 5;
 
@@ -46,6 +41,8 @@ final class Hooks {
   private static final long MAX_HELD_ROWS = 100_000;
 
   private final EntityRuntime hosting;
+  private final HookLane lane;
+  private final String topic;
   private final HookLedger ledger;
   private final HookCalls calls;
   private final OriginHooks own;
@@ -58,43 +55,20 @@ final class Hooks {
   /** Used by {@link #tick} alone. */
   private long ticks;
 
-  private Hooks(EntityRuntime hosting, HookLedger ledger, Duration timeout) {
+  /** Resumes from the ledger's progress. Blocks shortly on the database. */
+  Hooks(EntityRuntime hosting, HookLedger ledger, HookCalls calls) {
     this.hosting = hosting;
     this.ledger = ledger;
-    this.calls = new HookCalls(hosting, timeout);
+    this.calls = calls;
+    this.lane = calls.lane();
+    this.topic = lane.isNamed() ? "reactions/" + lane.id() : "final-hooks";
     this.own = new OriginHooks(hosting, hosting.self(), calls, ledger);
     logs.put(hosting.self(), own);
-    hosting.parts().peers().handle(TOPIC, this::answer);
+    hosting.parts().peers().handle(topic, this::answer);
   }
 
-  /**
-   * Records which types have hooks now, and resumes them. Blocks shortly on the database.
-   *
-   * @return null if no type has a hook
-   * @throws JournalException if the progress cannot be read
-   */
-  static @Nullable Hooks start(EntityRuntime hosting, Config config) {
-    ReplicaLog log = hosting.log();
-    boolean hasHooks = hosting.types().values().stream().anyMatch(one -> one.finalHook() != null);
-    boolean hasOnlyMarks = HookMarks.hasOnlyMarks(log);
-    if (!hasHooks && !hasOnlyMarks && HookMarks.report(log) == null) {
-      return null;
-    }
-    HookLedger ledger = HookMarks.ledger(log);
-    ledger.deploy(hosting.types().values(), hasOnlyMarks ? VersionVector.empty() : log.held());
-    if (hasOnlyMarks && !ledger.knows(log.self())) {
-      ledger.put(log.self(), log.held().get(log.self()));
-    }
-    // The starts must survive a crash, or the events written until then would count as past.
-    HookMarks.save(log, ledger.report(true))
-        .toCompletableFuture()
-        .orTimeout(LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-        .join();
-    Duration timeout =
-        config.hasPath(HookCalls.TIMEOUT_SETTING)
-            ? config.getDuration(HookCalls.TIMEOUT_SETTING)
-            : DEFAULT_TIMEOUT;
-    return hasHooks ? new Hooks(hosting, ledger, timeout) : null;
+  HookLane lane() {
+    return lane;
   }
 
   /** Returns the runners of this node's log and of the logs that it has taken over. */
@@ -112,6 +86,9 @@ final class Hooks {
         logs().forEach(log -> log.forget(event.key()));
         ledger.forget(event.key());
       }
+    }
+    if (!lane.awaitsFinality()) {
+      hosting.executor().execute(this::turn); // the frontier stands still while a member is down
     }
   }
 
@@ -217,7 +194,7 @@ final class Hooks {
         peers.peers(),
         peer ->
             peers
-                .ask(peer, TOPIC, report, limit)
+                .ask(peer, topic, report, limit)
                 .thenAccept(this::merge)
                 .exceptionally(error -> null));
   }
@@ -236,7 +213,7 @@ final class Hooks {
       Report report = ledger.report(true);
       if (!report.equals(stored)) {
         stored = report;
-        HookMarks.save(hosting.log(), report)
+        HookMarks.save(hosting.log(), lane, report)
             .whenComplete((done, error) -> stored = error == null ? stored : null);
       }
     }
@@ -261,7 +238,10 @@ final class Hooks {
         handOver(origin);
       } else if (!logs.containsKey(origin)
           && (set.contains(origin) || hasAskedAll || ledger.knows(origin))) {
-        LOG.info("this node takes over the hooks of the former replica {}", origin);
+        LOG.info(
+            "this node takes over {} of the former replica {}",
+            lane.isNamed() ? lane.shown() : "the hooks",
+            origin);
         logs.put(origin, new OriginHooks(hosting, origin, calls, ledger));
       }
     }

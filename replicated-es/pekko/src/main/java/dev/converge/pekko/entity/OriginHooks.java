@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls the hooks for the final events of one origin's log, and stores the progress: the shell
- * around a {@link HookQueue}. Thread-safe.
+ * Calls the hooks of one lane for the events of one origin's log, and stores the progress: the
+ * shell around a {@link HookQueue}. Thread-safe.
  */
 final class OriginHooks {
   static final int MAX_CALLS = 32;
@@ -31,6 +31,9 @@ final class OriginHooks {
   private final HookCalls calls;
   private final HookLedger ledger;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
+
+  /** Null if the lane waits for finality instead. */
+  private final @Nullable MajorityMark majority;
 
   // Guarded by this:
   private final HookQueue queue;
@@ -49,6 +52,7 @@ final class OriginHooks {
     this.origin = origin;
     this.calls = calls;
     this.ledger = ledger;
+    this.majority = calls.lane().awaitsFinality() ? null : new MajorityMark(hosting, origin);
     this.rows = new HookRows(hosting.log(), origin, ledger);
     HookProgress progress = ledger.progress(origin);
     this.queue = new HookQueue(progress, rows.at(progress.pending()), hosting.nanoTime());
@@ -106,13 +110,31 @@ final class OriginHooks {
         CompletableFuture.supplyAsync(() -> rows.after(after), hosting.blocking())
             .whenComplete((page, error) -> scanned(page, held));
       }
-      due = queue.begin(hosting.frontier().finalTime(), calls.shareOf(MAX_CALLS) - running);
+      due = begin(held, calls.shareOf(MAX_CALLS) - running);
       running += due.size();
       retries = queue.failing().begin(hosting.nanoTime(), calls.shareOf(MAX_RETRIES) - retrying);
       retrying += retries.size();
     }
     due.forEach(entry -> calls.call(entry).whenComplete((done, error) -> called(entry, error)));
     retries.forEach(this::retry);
+  }
+
+  private List<Entry> begin(long held, int most) {
+    if (majority == null) {
+      return queue.begin(hosting.frontier().finalTime(), most);
+    }
+    long lsn = majority.lsn();
+    if (!queue.isEmpty()) {
+      // After a restore to an earlier time, the progress can lie beyond the end of the log.
+      majority.await(queue.firstAfter(lsn), Math.min(held, queue.scanned()), this::turn);
+    }
+    return queue.beginUpTo(lsn, most);
+  }
+
+  private boolean isDue(Entry entry) {
+    return majority == null
+        ? entry.time().compareTo(hosting.frontier().finalTime()) <= 0
+        : entry.lsn() <= majority.lsn();
   }
 
   private void scanned(@Nullable List<LogRow> page, long held) {
@@ -153,7 +175,7 @@ final class OriginHooks {
             (found, error) -> {
               if (error != null || found.isEmpty()) {
                 retried(retry, null, 0, error);
-              } else if (found.get().entry().time().compareTo(hosting.frontier().finalTime()) > 0) {
+              } else if (!isDue(found.get().entry())) {
                 postpone(retry);
               } else {
                 Entry entry = found.get().entry();
@@ -191,9 +213,10 @@ final class OriginHooks {
     return Failures.cause(error).toString();
   }
 
-  private static void warn(String key, @Nullable Entry entry, Throwable error) {
+  private void warn(String key, @Nullable Entry entry, Throwable error) {
     LOG.warn(
-        "the hook of event {} {} failed and will be retried; see 'converge hooks': {}",
+        "{} of event {} {} failed and will be retried; see 'converge hooks': {}",
+        calls.lane().shown(),
         EntityRuntime.shown(key),
         entry == null ? "" : entry.dot(),
         describe(error));
@@ -239,7 +262,7 @@ final class OriginHooks {
     long mark = queue.mark();
     written = progress;
     saved =
-        HookMarks.save(hosting.log(), origin, progress)
+        HookMarks.save(hosting.log(), calls.lane(), origin, progress)
             .thenRun(
                 () -> {
                   savedMark = mark;

@@ -2,6 +2,7 @@ package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.fold.Folded;
+import dev.converge.engine.replica.EntityReplica;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.entity.Stretch.Place;
 import dev.converge.pekko.entity.Stretch.Wanted;
@@ -31,69 +32,106 @@ public final class Outcomes {
   public record Found<E>(Map<Dot, Folded<E>> outcomes, Set<Dot> parked) {}
 
   /**
+   * The result of a look-up with states.
+   *
+   * @param states the state after each event that has an outcome
+   */
+  public record WithStates<E, S>(Found<E> found, Map<Dot, S> states) {}
+
+  /**
    * Returns the outcomes of some events of an entity.
    *
    * @param type the entity's
    */
   public <E> CompletionStage<Found<E>> of(
       EntityType<?, E, ?> type, String key, Collection<Dot> dots) {
-    CompletableFuture<InMemory<E>> found = new CompletableFuture<>();
-    hosting.give(key, new EntityMsg.Look<>(live -> inMemory(live, dots), found));
+    return lookUp(type, key, dots, false).thenApply(result -> result.found());
+  }
+
+  /** Works like {@link #of}, and also returns the state immediately after each event. */
+  public <C, E, S> CompletionStage<WithStates<E, S>> withStates(
+      EntityType<C, E, S> type, String key, Collection<Dot> dots) {
+    return lookUp(type, key, dots, true);
+  }
+
+  private <C, E, S> CompletionStage<WithStates<E, S>> lookUp(
+      EntityType<C, E, S> type, String key, Collection<Dot> dots, boolean needsStates) {
+    CompletableFuture<InMemory<E, S>> found = new CompletableFuture<>();
+    hosting.give(
+        key, new EntityMsg.Look<>(live -> Outcomes.<E, S>inMemory(live, dots, needsStates), found));
     return found
         .thenCompose(
             live ->
                 live.others().isEmpty()
-                    ? CompletableFuture.completedFuture(new Found<>(live.found(), live.parked()))
+                    ? CompletableFuture.completedFuture(live.known())
                     : CompletableFuture.supplyAsync(
-                        () -> new Found<>(old(type, key, live), live.parked()), hosting.blocking()))
+                        () -> old(type, key, live, needsStates), hosting.blocking()))
         .exceptionallyCompose(
             error ->
                 hosting.isErased(key)
-                    ? CompletableFuture.completedFuture(new Found<E>(Map.of(), Set.of()))
+                    ? CompletableFuture.completedFuture(Outcomes.<E, S>empty())
                     : CompletableFuture.failedFuture(error));
+  }
+
+  private static <E, S> WithStates<E, S> empty() {
+    return new WithStates<E, S>(new Found<E>(new TreeMap<>(), new HashSet<>()), new TreeMap<>());
   }
 
   /**
    * The part of the answer that a live entity gives.
    *
-   * @param others those that have left memory
-   * @param gone the end of what has
+   * @param others the events that must be folded from the journal
+   * @param gone the end of that fold
    */
-  private record InMemory<E>(
-      Map<Dot, Folded<E>> found, Set<Dot> parked, Set<Dot> others, Place gone) {}
+  private record InMemory<E, S>(WithStates<E, S> known, Set<Dot> others, Place gone) {}
 
   @SuppressWarnings("unchecked") // the entity is of that type
-  private static <E> InMemory<E> inMemory(LiveEntity<?, ?, ?> live, Collection<Dot> dots) {
-    Map<Dot, Folded<E>> found = new TreeMap<>();
+  private static <E, S> InMemory<E, S> inMemory(
+      LiveEntity<?, ?, ?> live, Collection<Dot> dots, boolean needsStates) {
+    EntityReplica<S, E> replica = (EntityReplica<S, E>) live.memory().replica();
+    WithStates<E, S> known = empty();
     Set<Dot> others = new HashSet<>();
-    Set<Dot> parked = new HashSet<>();
     Place gone = live.gone();
+    // A commuting type applies a late event on top of evicted ones that follow it. Only a fold of
+    // the journal then has the states in their order.
+    boolean isUnordered =
+        needsStates && live.memory().isTentative() && replica.fold().eviction().late() > 0;
+    if (isUnordered) {
+      gone = new Place(Place.of(live.version()).events(), live.version(), gone.finalTime());
+    }
     for (Dot dot : dots) {
-      Optional<Folded<E>> event = (Optional<Folded<E>>) (Optional<?>) live.event(dot);
-      event.ifPresent(folded -> found.put(dot, folded));
-      if (event.isEmpty() && gone.dots().contains(dot)) {
+      boolean isFound = !isUnordered && add(replica, dot, needsStates, known);
+      if (!isFound && gone.dots().contains(dot)) {
         others.add(dot);
-      } else if (event.isEmpty() && live.memory().parked().contains(dot)) {
-        parked.add(dot);
+      } else if (!isFound && live.memory().parked().contains(dot)) {
+        known.found().parked().add(dot);
       }
     }
-    return new InMemory<>(found, parked, others, gone);
+    return new InMemory<>(known, others, gone);
   }
 
-  /** Reads events that have left memory. */
-  private <C, E, S> Map<Dot, Folded<E>> old(
-      EntityType<C, E, S> type, String key, InMemory<E> live) {
+  /** Adds an event to the result; returns false if the replica does not have it in memory. */
+  private static <E, S> boolean add(
+      EntityReplica<S, E> replica, Dot dot, boolean needsStates, WithStates<E, S> into) {
+    Optional<Folded<E>> event = replica.eventByDot(dot);
+    event.ifPresent(folded -> into.found().outcomes().put(dot, folded));
+    if (needsStates) {
+      replica.fold().stateAfter(dot).ifPresent(state -> into.states().put(dot, state));
+    }
+    return event.isPresent();
+  }
+
+  /** Adds the events that have left memory. */
+  private <C, E, S> WithStates<E, S> old(
+      EntityType<C, E, S> type, String key, InMemory<E, S> live, boolean needsStates) {
     return hosting.lookAtOld(
         type,
         key,
         Wanted.events(live.others()),
         live.gone(),
         replica -> {
-          Map<Dot, Folded<E>> found = new TreeMap<>(live.found());
-          for (Dot dot : live.others()) {
-            replica.eventByDot(dot).ifPresent(folded -> found.put(dot, folded));
-          }
-          return found;
+          live.others().forEach(dot -> add(replica, dot, needsStates, live.known()));
+          return live.known();
         });
   }
 }

@@ -84,6 +84,11 @@ final class PeerForms {
     return read(bytes, HookLedger.Report.class, HOOK_REPORT);
   }
 
+  /** Reads the progress of hooks in a backup, with or without reactions. */
+  static HookMarks.Backup hookBackup(byte[] bytes) {
+    return read(bytes, HookMarks.Backup.class, HOOK_REPORT.forType(HookMarks.Backup.class));
+  }
+
   static <T> T read(byte[] bytes, Class<T> form) {
     return read(bytes, form, MAPPER.readerFor(form));
   }

@@ -9,6 +9,7 @@ import dev.converge.pekko.entity.HookLedger.Report;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +37,10 @@ class HookFormatsTest {
 
   private static HookLedger ledger(VersionVector start) {
     HookLedger ledger = new HookLedger(null);
-    ledger.deploy(List.of(Board.TYPE.withFinalHook(CompletableFuture::completedFuture)), start);
+    ledger.deploy(
+        List.of(Board.TYPE.withFinalHook(CompletableFuture::completedFuture)),
+        HookLane.UNNAMED,
+        start);
     return ledger;
   }
 
@@ -51,6 +55,28 @@ class HookFormatsTest {
     assertThat(read.progress(N2)).isEqualTo(PROGRESS);
     assertThat(read.isHooked("board", N2, 5)).isFalse();
     assertThat(read.isHooked("board", N2, 6)).isTrue();
+    assertThat(PeerForms.read(bytes, Released.class).done()).isEqualTo(Map.of("n2~2", 11L));
+  }
+
+  @Test
+  void the_progress_of_reactions_in_a_backup_is_restored_next_to_that_of_unnamed_hooks() {
+    String lane = "6a66696e616c2f6d61696c";
+    String backup =
+        LEDGER.substring(0, LEDGER.length() - 2)
+            + "697265616374696f6e73bf"
+            + lane
+            + LEDGER
+            + "ffff";
+    byte[] bytes = HexFormat.of().parseHex(backup);
+    Map<String, String> states = new TreeMap<>();
+    HookMarks.states(bytes)
+        .forEach((name, value) -> states.put(name, HexFormat.of().formatHex(value)));
+
+    assertThat(states)
+        .hasSize(3)
+        .containsEntry("final-hooks-of-others", LEDGER)
+        .containsEntry("reactions", "bf6776657273696f6e01656c616e657381" + lane + "ff")
+        .containsEntry("reactions/final/mail", LEDGER);
     assertThat(PeerForms.read(bytes, Released.class).done()).isEqualTo(Map.of("n2~2", 11L));
   }
 

@@ -8,19 +8,25 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
+import dev.converge.node.http.Problem;
 import dev.converge.node.http.Router;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.FinalHooks;
 import dev.converge.pekko.ReplicaNames;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** {@code /v1/hooks}: lists, retries and skips the failing hooks of this node. */
+/** {@code /v1/hooks}: lists, retries and skips the failing hooks and reactions of this node. */
 public final class HookRoutes {
   private static final int MAX_LISTED = 10_000;
+  private static final String REACTION = "reaction";
+
+  private record Listed(String name, FinalHooks.Failure failure) {}
 
   private final FinalHooks hooks;
   private final EntityJson json;
@@ -39,18 +45,43 @@ public final class HookRoutes {
   }
 
   private CompletionStage<HttpResponse> list(Call call) {
-    call.onlyQuery("limit");
+    call.onlyQuery("limit", REACTION);
     int limit = call.number("limit", 1_000, 1, MAX_LISTED);
-    List<FinalHooks.Failure> failures = hooks.failures();
-    ObjectNode node = Json.object().put("waiting", hooks.waiting()).put("total", failures.size());
+    FinalHooks selected = selected(call);
+    List<Listed> failures = new ArrayList<>();
+    for (String name : selected.names()) {
+      selected.named(name).failures().forEach(failure -> failures.add(new Listed(name, failure)));
+    }
+    failures.sort(Comparator.comparing((Listed one) -> one.failure().entity()));
+    ObjectNode node =
+        Json.object().put("waiting", selected.waiting()).put("total", failures.size());
     ArrayNode failing = node.putArray("failing");
-    failures.stream().limit(limit).forEach(failure -> failing.add(shown(failure)));
+    failures.stream().limit(limit).forEach(one -> failing.add(shown(one.name(), one.failure())));
     return completedFuture(Answers.json(node));
   }
 
-  private ObjectNode shown(FinalHooks.Failure failure) {
+  private FinalHooks selected(Call call) {
+    String name = call.query().get(REACTION);
+    if (name == null) {
+      return hooks;
+    }
+    if (!hooks.names().contains(name)) {
+      throw Problem.badParameter(
+          REACTION,
+          "reaction '"
+              + name
+              + "' not found on this node; its reactions are "
+              + hooks.names().stream().filter(one -> !one.isEmpty()).toList());
+    }
+    return hooks.named(name);
+  }
+
+  private ObjectNode shown(String name, FinalHooks.Failure failure) {
     ObjectNode node =
         Json.object().put("type", failure.entity().type()).put("id", failure.entity().id());
+    if (!name.isEmpty()) {
+      node.put(REACTION, name);
+    }
     Dot event = failure.event();
     if (event != null) {
       node.set("dot", json.dot(event));
@@ -62,12 +93,18 @@ public final class HookRoutes {
 
   private CompletionStage<HttpResponse> retryAll(Call call) {
     requireEmpty(call);
-    return retried(hooks.failures().stream().filter(one -> hooks.retry(one.entity())).count());
+    FinalHooks selected = selected(call);
+    return retried(
+        selected.failures().stream()
+            .map(FinalHooks.Failure::entity)
+            .distinct()
+            .filter(selected::retry)
+            .count());
   }
 
   private CompletionStage<HttpResponse> retry(Call call) {
     requireEmpty(call);
-    return retried(hooks.retry(entity(call)) ? 1 : 0);
+    return retried(selected(call).retry(entity(call)) ? 1 : 0);
   }
 
   private static CompletionStage<HttpResponse> retried(long entities) {
@@ -75,19 +112,20 @@ public final class HookRoutes {
   }
 
   private CompletionStage<HttpResponse> skip(Call call) {
-    call.onlyQuery();
+    call.onlyQuery(REACTION);
     boolean all = false;
     if (call.body().length > 0) {
       Fields fields = call.fields();
       all = fields.flag("all", false);
       fields.end();
     }
-    return (all ? hooks.skipAll(entity(call)) : hooks.skip(entity(call)))
+    FinalHooks selected = selected(call);
+    return (all ? selected.skipAll(entity(call)) : selected.skip(entity(call)))
         .thenApply(skipped -> Answers.json(Json.object().put("skipped", skipped)));
   }
 
   private static void requireEmpty(Call call) {
-    call.onlyQuery();
+    call.onlyQuery(REACTION);
     if (call.body().length > 0) {
       call.fields().end();
     }

@@ -1,0 +1,139 @@
+package dev.converge.pekko;
+
+import static dev.converge.pekko.Deploys.deploy;
+import static dev.converge.pekko.Deploys.pay;
+import static dev.converge.pekko.TestCluster.eventually;
+import static dev.converge.pekko.TestCluster.join;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.pekko.Deploys.Balance;
+import dev.converge.pekko.Deploys.Paid;
+import dev.converge.pekko.TestCluster.Node;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Named reactions across deploys, compaction, outages and retirements. */
+@Tag("integration")
+class ReactionsTest {
+  private static final EntityType<Paid, Paid, Balance> PLAIN = Deploys.balance("ledger", 1);
+  private static final EntityKey LEDGER = new EntityKey("ledger", Deploys.ID);
+
+  @TempDir Path folder;
+  private TestCluster cluster;
+
+  // The balances that each reaction has seen:
+  private final List<Long> mails = new CopyOnWriteArrayList<>();
+  private final List<Long> audits = new CopyOnWriteArrayList<>();
+
+  private volatile boolean isMailDown;
+
+  private final EntityType<Paid, Paid, Balance> reacting =
+      PLAIN
+          .onFinal("mail", Paid.class, (paid, at) -> mail(at))
+          .onStored(
+              "audit",
+              Paid.class,
+              (paid, at) -> CompletableFuture.completedFuture(audits.add(at.state().cents())));
+
+  private CompletionStage<?> mail(ReactionContext<Balance> at) {
+    if (isMailDown) {
+      return CompletableFuture.failedFuture(new IllegalStateException("no mailbox"));
+    }
+    return CompletableFuture.completedFuture(mails.add(at.state().cents()));
+  }
+
+  private static List<Long> balances(long from, long to) {
+    return LongStream.rangeClosed(from, to).boxed().toList();
+  }
+
+  @BeforeEach
+  void start() {
+    cluster = new TestCluster(folder);
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void aFailingReactionDelaysNoOtherAndLaterGetsTheStatesOfACompactedEntity() {
+    Node plain = cluster.start("n1", PLAIN);
+    pay(plain, PLAIN, 30);
+    Deploys.checkpoint(cluster, plain, PLAIN, 30);
+    assertThat(Deploys.compact(plain)).isPositive();
+
+    isMailDown = true;
+    Node failing = deploy(cluster, plain, reacting);
+    pay(failing, reacting, 20);
+    cluster.settle();
+    FinalHooks hooks = failing.entities.hooks();
+    eventually(() -> assertThat(hooks.named("mail").failures()).hasSize(1));
+    eventually(() -> assertThat(audits).isEqualTo(balances(31, 50)));
+    assertThat(hooks.names()).containsExactly("audit", "mail");
+    assertThat(hooks.named("audit").failures()).isEmpty();
+    eventually(() -> assertThat(failing.entities.status().notSettled()).isZero());
+
+    Node node = deploy(cluster, failing, reacting);
+    Deploys.checkpoint(cluster, node, reacting, 50);
+    Deploys.compact(node);
+    assertThat(join(node.entities.hooks().named("audit").skip(LEDGER))).isZero();
+    assertThat(join(node.entities.hooks().named("mail").skip(LEDGER))).isEqualTo(1);
+    eventually(
+        () ->
+            assertThat(node.entities.hooks().failures()).anyMatch(next -> next.waiting() == 19));
+    isMailDown = false;
+    node.entities.hooks().retry(LEDGER);
+    eventually(() -> assertThat(mails).isEqualTo(balances(32, 50)));
+    assertThat(audits).isEqualTo(balances(31, 50));
+  }
+
+  @Test
+  void onStoredRunsForWhatAMajorityHasWhileOneNodeOfThreeIsDown() {
+    Node n1 = cluster.start("n1", reacting);
+    Node n2 = cluster.start("n2", reacting);
+    cluster.start("n3", reacting).close();
+    // The first event reaches a majority, and the second does not.
+    pay(n1, reacting, 1);
+    cluster.ship(n1, n2);
+    pay(n1, reacting, 1);
+    eventually(() -> assertThat(audits).containsExactly(1L));
+    eventually(() -> assertThat(n1.entities.hooks().named("audit").waiting()).isEqualTo(1));
+
+    cluster.ship(n1, n2);
+    eventually(() -> assertThat(audits).containsExactly(1L, 2L));
+    assertThat(mails).isEmpty();
+
+    cluster.start("n3", reacting);
+    cluster.settle();
+    eventually(() -> assertThat(mails).containsExactly(1L, 2L));
+  }
+
+  @Test
+  void aRetiredReplicasReactionsAreTakenOverAndARemovedOneStartsAgainAtTheEnd() {
+    Node n1 = cluster.start("n1", reacting);
+    Node n2 = cluster.start("n2", reacting);
+    pay(n2, reacting, 2);
+    cluster.shipAll();
+    cluster.retire(n2);
+    cluster.settle();
+    eventually(() -> assertThat(mails).containsExactly(1L, 2L));
+    eventually(() -> assertThat(audits).contains(1L, 2L));
+
+    n1 = deploy(cluster, n1, PLAIN);
+    pay(n1, PLAIN, 3);
+    n1 = deploy(cluster, n1, reacting);
+    pay(n1, reacting, 1);
+    cluster.settle();
+    eventually(() -> assertThat(mails).containsExactly(1L, 2L, 6L));
+  }
+}
