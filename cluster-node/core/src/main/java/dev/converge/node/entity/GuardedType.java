@@ -6,14 +6,17 @@ import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
+import dev.converge.node.json.Form;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.EntityType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
 /**
  * A served type whose parsing and rendering fail with a {@link UserCodeException}, whatever they
- * throw. They run on Pekko's threads, where an error would end the JVM.
+ * throw. They run on Pekko's threads, where an error would end the JVM. It also hides internal
+ * commands from HTTP and from devices.
  */
 public final class GuardedType<C, E, S> implements HostedType<C, E, S> {
   private final HostedType<C, E, S> served;
@@ -36,7 +39,12 @@ public final class GuardedType<C, E, S> implements HostedType<C, E, S> {
 
   @Override
   public C command(String name, Fields fields) {
-    return parsed("parsing a command", () -> served.command(name, fields));
+    C command = parsed("parsing a command", () -> served.command(name, fields));
+    // A derived type does not parse internal commands, but a custom parser may.
+    if (type.isInternal(command.getClass())) {
+      throw HostedType.unknownCommand(type.name(), name, String.join(", ", commands()));
+    }
+    return command;
   }
 
   @Override
@@ -51,7 +59,19 @@ public final class GuardedType<C, E, S> implements HostedType<C, E, S> {
 
   @Override
   public List<String> commands() {
-    return rendered("listing the commands", served::commands);
+    return rendered("listing the commands", served::commands).stream()
+        .filter(name -> !isInternal(name))
+        .toList();
+  }
+
+  /** Parses an example, because only the parser knows the class that a name stands for. */
+  private boolean isInternal(String name) {
+    if (!type.hasInternalCommands()) {
+      return false;
+    }
+    List<C> examples = new ArrayList<>();
+    Form.of(fields -> examples.add(parsed("parsing a command", () -> served.command(name, fields))));
+    return examples.stream().anyMatch(example -> type.isInternal(example.getClass()));
   }
 
   @Override

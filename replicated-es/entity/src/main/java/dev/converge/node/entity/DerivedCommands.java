@@ -19,6 +19,7 @@ import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import dev.converge.node.json.BadInputException;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -67,18 +69,29 @@ final class DerivedCommands<C> {
   private final DerivedSchemas schemas;
   private final Map<String, Command> commands = new TreeMap<>();
 
-  DerivedCommands(String entityType, JavaType root) {
+  DerivedCommands(String entityType, JavaType root, Predicate<Class<?>> isInternal) {
     this.entityType = entityType;
-    this.mapper =
+    ObjectMapper plain =
         new TypeGraph(STRICT, root)
             .requireReadable("The commands of '" + entityType + "'")
             .mapper();
-    this.schemas = new DerivedSchemas(mapper);
-    Map<String, JavaType> subtypes = root.isAbstract() ? schemas.subtypes(root) : Map.of();
-    if (subtypes.isEmpty()) {
-      add(TypeGraph.nameOf(root.getRawClass()), root);
+    Map<String, JavaType> all = new TreeMap<>();
+    if (root.isAbstract()) {
+      all.putAll(new DerivedSchemas(plain).subtypes(root));
     }
-    subtypes.forEach(this::add);
+    if (all.isEmpty()) {
+      all.put(TypeGraph.nameOf(root.getRawClass()), root);
+    }
+    boolean hasInternal = all.values().removeIf(type -> isInternal.test(type.getRawClass()));
+    this.mapper = hasInternal ? without(plain, isInternal) : plain;
+    this.schemas = new DerivedSchemas(mapper, isInternal);
+    all.forEach(this::add);
+  }
+
+  private static ObjectMapper without(ObjectMapper mapper, Predicate<Class<?>> isInternal) {
+    SimpleModule module = new SimpleModule("converge-internal-commands");
+    module.setDeserializerModifier(new InternalCommands(isInternal));
+    return mapper.copy().registerModule(module);
   }
 
   private void add(String name, JavaType type) {

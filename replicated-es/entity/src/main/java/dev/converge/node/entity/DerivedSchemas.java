@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -53,14 +54,22 @@ final class DerivedSchemas {
           "duration");
 
   private final ObjectMapper mapper;
+  private final Predicate<Class<?>> isHidden;
   private final List<JavaType> enclosing;
 
   DerivedSchemas(ObjectMapper mapper) {
-    this(mapper, List.of());
+    this(mapper, type -> false);
   }
 
-  private DerivedSchemas(ObjectMapper mapper, List<JavaType> enclosing) {
+  /** Creates schemas that omit some subtypes. */
+  DerivedSchemas(ObjectMapper mapper, Predicate<Class<?>> isHidden) {
+    this(mapper, isHidden, List.of());
+  }
+
+  private DerivedSchemas(
+      ObjectMapper mapper, Predicate<Class<?>> isHidden, List<JavaType> enclosing) {
     this.mapper = mapper;
+    this.isHidden = isHidden;
     this.enclosing = enclosing;
   }
 
@@ -75,7 +84,9 @@ final class DerivedSchemas {
     Map<String, JavaType> subtypes = new TreeMap<>();
     for (NamedType each :
         mapper.getSubtypeResolver().collectAndResolveSubtypesByClass(config, annotated)) {
-      if (type.isTypeOrSuperTypeOf(each.getType()) && ClassUtil.isConcrete(each.getType())) {
+      if (type.isTypeOrSuperTypeOf(each.getType())
+          && ClassUtil.isConcrete(each.getType())
+          && !isHidden.test(each.getType())) {
         subtypes.put(
             each.hasName() ? each.getName() : TypeGraph.nameOf(each.getType()),
             config.constructSpecializedType(type, each.getType()));
@@ -112,7 +123,8 @@ final class DerivedSchemas {
     } else if (enclosing.contains(type)) {
       return Schemas.any();
     }
-    return new DerivedSchemas(mapper, listOf(Stream.concat(enclosing.stream(), Stream.of(type))))
+    return new DerivedSchemas(
+            mapper, isHidden, listOf(Stream.concat(enclosing.stream(), Stream.of(type))))
         .composite(type);
   }
 

@@ -20,7 +20,8 @@ import java.util.Optional;
  * A {@link HostedType} whose JSON representation is derived from the entity's classes. Commands
  * must be a record, or a sealed interface of records: {@code record SetTitle(String title)} is
  * represented as {@code {"command": "setTitle", "title": "..."}}. Every component is required and
- * non-null unless it is an {@code Optional}. Jackson annotations are supported.
+ * non-null unless it is an {@code Optional}. Jackson annotations are supported. {@linkplain
+ * EntityType#internal Internal} commands are omitted.
  *
  * <p>Applications call {@link HostedType#of}. A plugin subclasses this class and adds a no-argument
  * constructor. Thread-safe.
@@ -55,7 +56,7 @@ public class DerivedType<C, E, S> implements HostedType<C, E, S> {
   protected DerivedType(EntityType<C, E, S> type) {
     this.type = type;
     this.classes = EntityClasses.of(type);
-    this.commands = new DerivedCommands<>(type.name(), classes.commands());
+    this.commands = new DerivedCommands<>(type.name(), classes.commands(), type::isInternal);
     this.events = new TypeGraph(WRITING, classes.events()).mapper();
     this.states = new TypeGraph(WRITING, classes.states()).mapper();
   }

@@ -1,0 +1,71 @@
+package dev.converge.node;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.typesafe.config.ConfigFactory;
+import dev.converge.engine.fold.EventContext;
+import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.lifecycle.ClockedCluster.Deployment;
+import dev.converge.pekko.Effect;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ReactionContext;
+import dev.converge.pekko.ReplicatedEntity;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Orders whose reactions count them in the entity {@code total} with an internal command. */
+final class ReactingShop {
+  sealed interface Step {}
+
+  record Place() implements Step {}
+
+  record Confirm() implements Step {}
+
+  private static final class Order extends ReplicatedEntity<Step, Step, Integer> {
+    @Override
+    public Integer emptyState() {
+      return 0;
+    }
+
+    @Override
+    public Effect<Step> onCommand(Integer confirmed, Step step) {
+      return Effect.persist(step);
+    }
+
+    @Override
+    public Integer onEvent(Integer confirmed, Step step, EventContext context) {
+      return step instanceof Confirm ? confirmed + 1 : confirmed;
+    }
+  }
+
+  /** The type without its reactions, and with no internal command. */
+  static final EntityType<Step, Step, Integer> OPEN = EntityType.of("order", Order::new);
+
+  /** The ids of the orders that a majority has stored. */
+  final Set<String> stored = ConcurrentHashMap.newKeySet();
+
+  /** The ids of the orders whose confirmation fails after it has sent its command. */
+  final Set<String> failing = ConcurrentHashMap.newKeySet();
+
+  final EntityType<Step, Step, Integer> type =
+      OPEN.internal(Confirm.class)
+          .onFinal("confirm", Place.class, (place, at) -> confirm(at))
+          .onStored("receipt", Place.class, (place, at) -> completedFuture(stored.add(at.id())));
+
+  private CompletionStage<?> confirm(ReactionContext<Integer> at) {
+    CompletionStage<Integer> total = at.run(OPEN, "total", new Confirm());
+    if (!failing.contains(at.id())) {
+      return total;
+    }
+    return total.thenCompose(
+        count -> CompletableFuture.<Integer>failedFuture(new IllegalStateException("no mailbox")));
+  }
+
+  Deployment deployment(String settings) {
+    return new Deployment(
+        Resolver.FIELD_MERGE,
+        node -> node.serve(type).settings(ConfigFactory.parseString(settings)));
+  }
+}
