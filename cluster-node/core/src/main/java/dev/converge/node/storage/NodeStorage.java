@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.RetirementSettings;
 import dev.converge.node.store.StoreDatabase;
 import dev.converge.node.store.StoreExpiry;
 import dev.converge.pekko.Entities;
@@ -226,6 +227,7 @@ public final class NodeStorage {
         LinkSettings.DEFAULT,
         ReplicasSettings.DEFAULT
             .withOfflineHorizon(horizon)
+            .retiringAfter(RetirementSettings.retireAfter(raw))
             .promisingEvery(config.entities().promiseInterval())
             .flushed(isFlushed(config))
             .onBoot(BootId.read())

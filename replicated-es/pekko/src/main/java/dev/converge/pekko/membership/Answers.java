@@ -29,6 +29,7 @@ final class Answers {
     shell.link.onAsk(
         Floors.STATE,
         (from, body) -> ifActive(now -> CompletableFuture.completedFuture(now.stableHistory())));
+    shell.link.onAsk(AutoRetirement.TOPIC, (from, body) -> ifActive(Answers::overdue));
     shell.link.onAsk(JoinForms.JOIN, this::join);
     shell.link.onAsk(
         JoinForms.EXPORT, (from, body) -> ifActive(now -> now.door().export(from, body)));
@@ -47,6 +48,11 @@ final class Answers {
         now ->
             CompletableFuture.completedFuture(
                 MajorityReads.encode(shell.self(), shell.log.held())));
+  }
+
+  private static CompletionStage<byte[]> overdue(Member member) {
+    return CompletableFuture.completedFuture(
+        AutoRetirement.encode(member.autoRetirement().overdue()));
   }
 
   private static CompletionStage<byte[]> promise(Member member, byte[] request) {

@@ -55,6 +55,7 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
   private final Lifetime lifetime;
   private final Frontiers frontiers;
   private final Proposals proposals;
+  private final AutoRetirement autoRetirement;
   private final Admissions door;
   private final Succession succession;
   private final Promises promises;
@@ -127,6 +128,7 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
             epochs,
             replica -> marks.recordOf(replica) != null || stored.first().contains(replica),
             peers::isAlive);
+    this.autoRetirement = new AutoRetirement(shell, epochs, proposals, peers, () -> accepts);
     this.succession = new Succession(shell, epochs, marks, peers::isAlive, level, successor);
     this.door = new Admissions(shell, epochs, proposals, marks, peers::isAlive);
     this.promises = new Promises(shell, this::promised);
@@ -162,6 +164,7 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
       proposals.tick();
       door.sponsor();
     }
+    autoRetirement.tick();
     ageIfDue();
     promised();
     if (isStuck()) {
@@ -509,6 +512,10 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
 
   Proposals proposals() {
     return proposals;
+  }
+
+  AutoRetirement autoRetirement() {
+    return autoRetirement;
   }
 
   private void stays(LifeInput input) {

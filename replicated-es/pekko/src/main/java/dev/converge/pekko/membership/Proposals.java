@@ -101,7 +101,7 @@ final class Proposals {
                 }));
   }
 
-  /** Requests the retirement of replicas on behalf of an operator. */
+  /** Requests the retirement of replicas for an operator or for {@link AutoRetirement}. */
   CompletionStage<ReplicaSet> retire(Set<ReplicaId> replicas, boolean force, Duration limit) {
     CompletableFuture<ReplicaSet> done = new CompletableFuture<>();
     wishes.add(0, new Wish(replicas, null, force, done, limit));

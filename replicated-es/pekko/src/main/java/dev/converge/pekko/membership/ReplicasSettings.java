@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     it
  * @param holdsLevel whether all replicas go on writing in the form that they write, though all may
  *     read a newer one: as long as one of them holds, each can go back to the version before
+ * @param retireAfter the silence after which a majority retires a member; zero for never
  */
 public record ReplicasSettings(
     Duration grace,
@@ -34,8 +35,9 @@ public record ReplicasSettings(
     @Nullable String bootId,
     boolean flushed,
     @Nullable String address,
-    boolean holdsLevel) {
-  /** Creates settings that do not hold back an upgrade. */
+    boolean holdsLevel,
+    Duration retireAfter) {
+  /** Creates settings that neither hold back an upgrade nor retire silent members. */
   public ReplicasSettings(
       Duration grace,
       Duration promiseInterval,
@@ -58,7 +60,8 @@ public record ReplicasSettings(
         bootId,
         flushed,
         address,
-        false);
+        false,
+        Duration.ZERO);
   }
 
   /** The defaults for nodes on a local network; without a boot id and an address. */
@@ -92,7 +95,8 @@ public record ReplicasSettings(
         boot,
         isFlushed,
         hostAndPort,
-        holds);
+        holds,
+        retireAfter);
   }
 
   /** Returns a copy with another offline horizon. */
@@ -108,7 +112,25 @@ public record ReplicasSettings(
         bootId,
         flushed,
         address,
-        holdsLevel);
+        holdsLevel,
+        retireAfter);
+  }
+
+  /** Returns a copy that retires members after this much silence; zero for never. */
+  public ReplicasSettings retiringAfter(Duration silence) {
+    return new ReplicasSettings(
+        grace,
+        promiseInterval,
+        retryInterval,
+        patience,
+        floorInterval,
+        floorLag,
+        pageBytes,
+        bootId,
+        flushed,
+        address,
+        holdsLevel,
+        silence);
   }
 
   /** Returns a copy with another interval between promises. */

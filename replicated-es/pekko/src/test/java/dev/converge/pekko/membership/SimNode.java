@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.wire.LogRow;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ final class SimNode {
   private boolean gone;
   private boolean unsure;
   private boolean upgraded;
+  private Duration retireAfter = Duration.ZERO;
 
   SimNode(SimWorld world, String name, Set<String> configured) {
     this.world = world;
@@ -90,6 +92,15 @@ final class SimNode {
   /** Makes the next process a version that reads newer forms than the first release. */
   void upgrade() {
     upgraded = true;
+  }
+
+  /** Makes the next process retire silent members. */
+  void retireAfter(Duration silence) {
+    retireAfter = silence;
+  }
+
+  Duration retireAfter() {
+    return retireAfter;
   }
 
   boolean isUpgraded() {

@@ -34,6 +34,7 @@ final class SimProcess implements ReplicasHost, Loop {
   private final NodeClock clock;
   private final Map<String, VersionVector> dots = new HashMap<>();
   private boolean ended;
+  private long pausedUntil;
 
   SimProcess(SimWorld world, SimNode node, SimDisk disk, List<SimDisk> attics) {
     this.world = world;
@@ -69,7 +70,8 @@ final class SimProcess implements ReplicasHost, Loop {
                 4096,
                 node.bootId(),
                 false,
-                node.name() + ":1"),
+                node.name() + ":1")
+                .retiringAfter(node.retireAfter()),
             new Random(world.random().nextLong()));
   }
 
@@ -117,6 +119,11 @@ final class SimProcess implements ReplicasHost, Loop {
     log.end();
   }
 
+  /** Runs no task for a while, like a process in a long garbage collection. */
+  void pause(long millis) {
+    pausedUntil = world.now() + millis * SimWorld.MS;
+  }
+
   boolean isOver() {
     return ended;
   }
@@ -145,7 +152,9 @@ final class SimProcess implements ReplicasHost, Loop {
     world.laterNanos(
         nanos,
         () -> {
-          if (!ended) {
+          if (!ended && world.now() < pausedUntil) {
+            laterNanos(pausedUntil - world.now(), task);
+          } else if (!ended) {
             task.run();
           }
         });

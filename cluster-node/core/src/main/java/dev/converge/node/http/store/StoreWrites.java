@@ -12,11 +12,13 @@ import dev.converge.node.http.Call;
 import dev.converge.node.http.LateWrite;
 import dev.converge.node.http.NumbersAsText;
 import dev.converge.node.http.Problem;
+import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.ScopeCheck;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.Role;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.Key;
@@ -24,6 +26,7 @@ import dev.converge.node.store.Mutation;
 import dev.converge.node.store.QuorumNotReachedException;
 import dev.converge.node.store.StoreSession;
 import dev.converge.node.store.StoreType;
+import dev.converge.node.store.Takeover;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +56,7 @@ final class StoreWrites {
 
   CompletionStage<Outcome> post(Call call) {
     Consistency consistency = level(call);
-    return operation(call.key("key"), call.fields())
+    return operation(call.who(), call.key("key"), call.fields())
         .run(store, consistency)
         .thenApply(done -> answer(call, done));
   }
@@ -154,7 +157,7 @@ final class StoreWrites {
         fields.end();
         result = delete(key, consistency);
       } else {
-        result = operation(key, fields).run(store, consistency);
+        result = operation(who, key, fields).run(store, consistency);
       }
     } catch (RuntimeException e) {
       result = CompletableFuture.failedFuture(e);
@@ -225,8 +228,16 @@ final class StoreWrites {
     }
   }
 
-  private static Operation<?> operation(String key, Fields fields) {
-    return operation(key, StoreType.named(fields.text("type")), fields);
+  private static Operation<?> operation(Principal who, String key, Fields fields) {
+    Operation<?> operation = operation(key, StoreType.named(fields.text("type")), fields);
+    // A node that was retired for its silence may still be spending its rights.
+    if (operation.mutation() instanceof Takeover<?> && !who.role().includes(Role.OPERATE)) {
+      throw new Problem(
+          ProblemType.FORBIDDEN,
+          "take-over requires the role operate; ask an operator to confirm that the retired node"
+              + " is no longer running");
+    }
+    return operation;
   }
 
   private static <V extends CausalCrdt<V>> Operation<V> operation(

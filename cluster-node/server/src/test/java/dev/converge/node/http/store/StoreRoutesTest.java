@@ -10,6 +10,8 @@ import dev.converge.node.http.Requests;
 import dev.converge.node.http.Requests.Answer;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.entity.FakeEntities;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.Role;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.Entry;
@@ -60,6 +62,17 @@ class StoreRoutesTest {
 
   private Answer post(String key, String body) throws Exception {
     return call("POST", "/v1/data/" + key, body);
+  }
+
+  @Test
+  void onlyAnOperatorTakesOverRightsAlsoInAMapOrABatch() throws Exception {
+    String takeOver = "'type':'boundedcounter','op':'take-over','from':'n3'";
+    requests.who = Principal.anybody(Role.WRITE);
+    assertThat(post("stock", "{" + takeOver + "}").status()).isEqualTo(403);
+    String inMap = "{'type':'ormap','op':'update','field':'f','update':{" + takeOver + "}}";
+    assertThat(post("map", inMap).status()).isEqualTo(403);
+    assertThat(call("POST", "/v1/data", "{'operations':[{'key':'k'," + takeOver + "}]}").text())
+        .contains("requires the role operate");
   }
 
   @Test

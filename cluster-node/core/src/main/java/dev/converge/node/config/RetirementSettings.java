@@ -1,0 +1,52 @@
+package dev.converge.node.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Reads {@code converge.replicas}.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public final class RetirementSettings {
+  private static final String SECTION = "converge.replicas";
+  private static final String KEY = "retire-after";
+  private static final String OFF = "off";
+
+  /** Below this, a reconnection or a long garbage collection would retire a healthy node. */
+  private static final Duration LEAST = Duration.ofSeconds(10);
+
+  private RetirementSettings() {}
+
+  /**
+   * Returns the silence after which a member is retired; zero for never. As in the node's actor
+   * system, a key that {@code raw} lacks comes from system properties and {@code application.conf}.
+   *
+   * @throws IllegalArgumentException if the value is invalid
+   */
+  public static Duration retireAfter(Config raw) {
+    Config source = raw.hasPath(SECTION + "." + KEY) ? raw : ConfigFactory.load();
+    if (!source.hasPath(SECTION + "." + KEY)) {
+      return Duration.ZERO;
+    }
+    List<Problem> problems = new ArrayList<>();
+    Duration silence =
+        read(new Section(source.getObject(SECTION), SECTION, problems, warning -> {}));
+    if (!problems.isEmpty()) {
+      throw new IllegalArgumentException(problems.get(0).toString());
+    }
+    return silence;
+  }
+
+  static Duration read(Section section) {
+    String description = "must be off, or a duration from 10s to 365d";
+    boolean isOff = section.text(KEY, text -> true, description, OFF).equals(OFF);
+    Duration silence =
+        isOff ? Duration.ZERO : section.duration(KEY, LEAST, Duration.ofDays(365), description);
+    section.finish();
+    return silence;
+  }
+}
