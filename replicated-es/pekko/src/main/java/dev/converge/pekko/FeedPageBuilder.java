@@ -8,6 +8,7 @@ import dev.converge.pekko.FinalFeed.FeedErasure;
 import dev.converge.pekko.FinalFeed.FeedEvent;
 import dev.converge.pekko.FinalFeed.Page;
 import dev.converge.pekko.FinalFeed.Result;
+import dev.converge.pekko.FinalFeed.ResultWithStates;
 import dev.converge.pekko.FinalFeed.Unreadable;
 import dev.converge.pekko.entity.Outcomes;
 import dev.converge.pekko.feed.FeedCursor;
@@ -18,6 +19,7 @@ import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +31,12 @@ final class FeedPageBuilder {
   /** What this node can tell about the events of an entity. */
   sealed interface Lookup {}
 
-  /** The entity was folded. */
-  record Known(Outcomes.Found<?> found) implements Lookup {}
+  /**
+   * The entity was folded.
+   *
+   * @param states the state after each event; empty unless the reader wants them
+   */
+  record Known(Outcomes.Found<?> found, Map<Dot, ?> states) implements Lookup {}
 
   /** The entity could not be read. */
   record Failed(Throwable error) implements Lookup {}
@@ -52,6 +58,7 @@ final class FeedPageBuilder {
   private final boolean reportsUnreadable;
   private final FeedCursor from;
   private final List<FeedEvent> events = new ArrayList<>();
+  private final List<Object> states = new ArrayList<>();
   private final List<FeedErasure> erasures = new ArrayList<>();
   private final List<Unreadable> unreadable = new ArrayList<>();
   private FeedCursor next;
@@ -82,7 +89,7 @@ final class FeedPageBuilder {
       Erasure erasure = Erasure.of(one.record());
       erasures.add(new FeedErasure(one.row().cursor(), events.size(), one.entity(), erasure));
     } else if (lookup instanceof Known known) {
-      add(one, known.found());
+      addKnown(one, known);
     } else if (lookup instanceof Failed failed) {
       add(one, failed.error());
     } else if (lookup instanceof NotHosted missing) {
@@ -93,14 +100,24 @@ final class FeedPageBuilder {
     }
   }
 
-  private void add(Wanted one, Outcomes.Found<?> found) {
+  /** Ends the page after the rows that were added, although more were read. */
+  void cut() {
+    isCut = true;
+  }
+
+  private void addKnown(Wanted one, Known known) {
+    Outcomes.Found<?> found = known.found();
     Dot dot = one.record().dot();
     Folded<?> outcome = found.outcomes().get(dot);
     if (found.parked().contains(dot) || (outcome != null && !outcome.isFinal())) {
-      block(one.entity() + " has events that were written by newer code; upgrade this node");
+      block(needsUpgrade(one.entity()));
     } else if (outcome != null) {
       FinalEvent<?> event = new FinalEvent<>(one.entity().type(), one.entity().id(), outcome);
       events.add(new FeedEvent(one.row().cursor(), event));
+      Object state = known.states().get(dot);
+      if (state != null) {
+        states.add(state);
+      }
     } else if (rows.accepts(one.row())) {
       truncated = true;
     } else {
@@ -113,11 +130,30 @@ final class FeedPageBuilder {
     }
   }
 
-  private void add(Wanted one, Throwable error) {
-    if (error instanceof FoldException
+  /** Returns whether only other code can end a failure, so that a retry is useless. */
+  static boolean isCausedByCode(Throwable error) {
+    return error instanceof FoldException
         || error instanceof UserCodeException
         || error instanceof IncompatibleDataException
-        || error.getCause() instanceof UserCodeException) {
+        || error.getCause() instanceof UserCodeException;
+  }
+
+  static String needsUpgrade(EntityKey entity) {
+    return entity + " has events that were written by newer code; upgrade this node";
+  }
+
+  static String hostedElsewhere(String type) {
+    return "this node does not host entity type '"
+        + type
+        + "', which other nodes may host; deploy it on this node";
+  }
+
+  static String nowhereHosted(String type) {
+    return "no node hosts entity type '" + type + "'";
+  }
+
+  private void add(Wanted one, Throwable error) {
+    if (isCausedByCode(error)) {
       reportOrFail(one, String.valueOf(error.getMessage()), error);
     } else {
       fail(error); // a retry, a repair or another node delivers it
@@ -127,12 +163,9 @@ final class FeedPageBuilder {
   private void add(Wanted one, NotHosted missing) {
     String type = one.entity().type();
     if (missing.isElsewhere()) {
-      block(
-          "this node does not host entity type '"
-              + type
-              + "', which other nodes may host; deploy it on this node");
+      block(hostedElsewhere(type));
     } else {
-      report(one, "no node hosts entity type '" + type + "'");
+      report(one, nowhereHosted(type));
     }
   }
 
@@ -161,9 +194,9 @@ final class FeedPageBuilder {
     isCut = true;
   }
 
-  Result build() {
+  ResultWithStates build() {
     boolean atEnd = isCut ? blocked != null : rows.atEnd();
     Page page = new Page(events, erasures, isCut ? next : rows.next(), atEnd, truncated);
-    return new Result(page, unreadable, blocked);
+    return new ResultWithStates(new Result(page, unreadable, blocked), states);
   }
 }

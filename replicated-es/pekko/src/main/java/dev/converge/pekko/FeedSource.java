@@ -24,6 +24,15 @@ interface FeedSource {
 
   CompletionStage<FeedCursor> end();
 
+  /**
+   * Works like {@link #end}, with a cursor whose size, like that of its successors, does not depend
+   * on the number of logs.
+   */
+  CompletionStage<FeedCursor> countedEnd();
+
+  /** Runs a task with the replicas that this feed covers, in the order of their partitions. */
+  <T> CompletionStage<T> withReplicas(Function<List<ReplicaFeed>, CompletionStage<T>> task);
+
   CompletionStage<Void> moved();
 
   CompletionStage<List<ReplicaId>> heldBackBy();

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * order within an entity. The feed pauses at an event that this node cannot read until the node is
  * upgraded: an event written by newer code, or one of a type that only other nodes host. The feed
  * has no storage of its own. It reads the journal, so it reaches back only as far as compaction
- * allows.
+ * allows; a new read model begins with {@link #firstStates}.
  *
  * <p>With several partitions, the feed merges their events in the same order, up to the lowest
  * final time. It can therefore lag a second or two behind the feed of one {@link #partition}, and
@@ -53,6 +53,9 @@ import org.jspecify.annotations.Nullable;
 public final class FinalFeed {
   /** Thousands of entities at once would hold up the loads of all other requests. */
   private static final int LOOKUPS_AT_ONCE = 16;
+
+  /** A page holds a state for each event, which may be much larger than the event. */
+  private static final int MAX_STATES = 200;
 
   private final FeedSource source;
 
@@ -121,6 +124,17 @@ public final class FinalFeed {
     }
   }
 
+  /**
+   * A page with the entities' states.
+   *
+   * @param states for each of the page's events, the state of its entity immediately after it
+   */
+  public record ResultWithStates(Result result, List<Object> states) {
+    public ResultWithStates {
+      states = List.copyOf(states);
+    }
+  }
+
   FinalFeed(
       NodeParts parts,
       Map<String, EntityType<?, ?, ?>> types,
@@ -181,7 +195,7 @@ public final class FinalFeed {
    * @throws IllegalArgumentException if the cursor belongs to another partition or partition count
    */
   public CompletionStage<Page> page(FeedCursor from, int limit) {
-    return read(from, limit, entity -> true, false).thenApply(Result::page);
+    return read(from, limit, entity -> true, false, false).thenApply(read -> read.result().page());
   }
 
   /**
@@ -192,22 +206,63 @@ public final class FinalFeed {
    * @param wanted selects the entities; must not block
    */
   public CompletionStage<Result> read(FeedCursor from, int limit, Predicate<EntityKey> wanted) {
-    return read(from, limit, wanted, true);
+    return read(from, limit, wanted, true, false).thenApply(ResultWithStates::result);
   }
 
-  private CompletionStage<Result> read(
-      FeedCursor from, int limit, Predicate<EntityKey> filter, boolean reportsUnreadable) {
+  /** Works like {@link #read}, and adds the state after each event. Its pages may be shorter. */
+  public CompletionStage<ResultWithStates> readWithStates(
+      FeedCursor from, int limit, Predicate<EntityKey> wanted) {
+    return read(from, limit, wanted, true, true);
+  }
+
+  /**
+   * Returns the next of the states with which a new read model begins, also after compaction. The
+   * first page cuts the feed at its end. Each entity that exists there is delivered once, with the
+   * state that it has exactly there, and the last page returns the cursor of the events after the
+   * cut. That cursor, and those that follow from it, have at most 255 characters.
+   *
+   * <p>The cursors are valid on every node. A page folds its entities from the journal, without
+   * loading them into memory.
+   *
+   * @param from {@link FirstStates#START}, or a cursor from an earlier page
+   * @param limit the maximum number of entities, at least 1
+   * @param type an entity type, or an empty string for all types
+   * @param wanted selects the entities; must not block
+   * @return the page. Fails like {@link #page}, in particular if events after the cut were
+   *     compacted
+   * @throws IllegalArgumentException if the cursor is invalid, or belongs to another partition or
+   *     partition count
+   */
+  public CompletionStage<FirstStates> firstStates(
+      String from, int limit, String type, Predicate<EntityKey> wanted) {
+    requirePositive(limit);
+    return new FirstStatesReader(source, limit, type, wanted).read(from);
+  }
+
+  private static void requirePositive(int limit) {
     if (limit < 1) {
       throw new IllegalArgumentException("limit must be at least 1, but was " + limit);
     }
+  }
+
+  private CompletionStage<ResultWithStates> read(
+      FeedCursor from,
+      int limit,
+      Predicate<EntityKey> filter,
+      boolean reportsUnreadable,
+      boolean needsStates) {
+    requirePositive(limit);
     source.scope().require(from);
     return source
         .rows(from, limit)
         .thenCompose(
             batch -> {
               FinalRows.Page page = batch.page();
-              List<Wanted> wanted = wanted(page, filter);
-              Map<EntityKey, CompletableFuture<Lookup>> lookups = lookUp(wanted, batch.replicaOf());
+              List<Wanted> all = wanted(page, filter);
+              boolean isCut = needsStates && all.size() > MAX_STATES;
+              List<Wanted> wanted = isCut ? all.subList(0, MAX_STATES) : all;
+              Map<EntityKey, CompletableFuture<Lookup>> lookups =
+                  lookUp(wanted, batch.replicaOf(), needsStates);
               FeedPageBuilder builder = new FeedPageBuilder(from, page, reportsUnreadable);
               return CompletableFuture.allOf(lookups.values().toArray(CompletableFuture<?>[]::new))
                   .thenApply(
@@ -215,6 +270,9 @@ public final class FinalFeed {
                         for (Wanted one : wanted) {
                           builder.add(
                               one, Objects.requireNonNull(lookups.get(one.entity())).join());
+                        }
+                        if (isCut) {
+                          builder.cut();
                         }
                         return builder.build();
                       });
@@ -235,7 +293,7 @@ public final class FinalFeed {
 
   /** Looks at each entity once. The results never fail. */
   private static Map<EntityKey, CompletableFuture<Lookup>> lookUp(
-      List<Wanted> wanted, Function<String, ReplicaFeed> replicaOf) {
+      List<Wanted> wanted, Function<String, ReplicaFeed> replicaOf, boolean needsStates) {
     Map<EntityKey, List<Dot>> dots = new LinkedHashMap<>();
     for (Wanted one : wanted) {
       dots.computeIfAbsent(one.entity(), entity -> new ArrayList<>()).add(one.record().dot());
@@ -256,7 +314,7 @@ public final class FinalFeed {
                       .thenApply(NotHosted::new)
                   : chains
                       .get(chain)
-                      .thenCompose(turn -> replica.lookUp(entity.type(), key, events));
+                      .thenCompose(turn -> replica.lookUp(entity.type(), key, events, needsStates));
           CompletableFuture<Lookup> result =
               lookup
                   .exceptionally(error -> new Failed(Failures.cause(error)))

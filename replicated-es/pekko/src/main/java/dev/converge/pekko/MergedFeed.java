@@ -66,6 +66,16 @@ final class MergedFeed implements FeedSource {
     return finalTime.caughtUp().thenCompose(done -> withConfirmed(this::endOf));
   }
 
+  @Override
+  public CompletionStage<FeedCursor> countedEnd() {
+    return end();
+  }
+
+  @Override
+  public <T> CompletionStage<T> withReplicas(Function<List<ReplicaFeed>, CompletionStage<T>> task) {
+    return members.<T>withAll(all -> task.apply(all.stream().map(FeedMember::feed).toList()));
+  }
+
   /** Reads from all partitions, and fails unless this process still owns their journals. */
   private <T> CompletionStage<T> withConfirmed(
       Function<List<FeedMember>, CompletionStage<T>> read) {

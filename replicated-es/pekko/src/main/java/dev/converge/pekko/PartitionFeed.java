@@ -7,6 +7,7 @@ import dev.converge.pekko.partition.PartitionId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** The feed of one of several partitions, which stays valid when it reopens. Thread-safe. */
 final class PartitionFeed implements FeedSource {
@@ -36,6 +37,17 @@ final class PartitionFeed implements FeedSource {
   public CompletionStage<FeedCursor> end() {
     CompletionStage<FeedCursor> end = members.withOne(number, member -> member.feed().end());
     return end.thenApply(cursor -> scope.stamp(cursor));
+  }
+
+  @Override
+  public CompletionStage<FeedCursor> countedEnd() {
+    CompletionStage<FeedCursor> end = members.withOne(number, member -> member.feed().countedEnd());
+    return end.thenApply(cursor -> scope.stamp(cursor));
+  }
+
+  @Override
+  public <T> CompletionStage<T> withReplicas(Function<List<ReplicaFeed>, CompletionStage<T>> task) {
+    return members.<T>withOne(number, member -> task.apply(List.of(member.feed())));
   }
 
   @Override

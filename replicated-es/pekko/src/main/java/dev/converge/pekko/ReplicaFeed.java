@@ -8,12 +8,15 @@ import dev.converge.pekko.FeedPageBuilder.Lookup;
 import dev.converge.pekko.TypesStatus.Difference;
 import dev.converge.pekko.entity.EntityMaintenance;
 import dev.converge.pekko.entity.EntityRuntime;
+import dev.converge.pekko.entity.FinalStates;
 import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.entity.Outcomes;
 import dev.converge.pekko.feed.EventIndex;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedScope;
 import dev.converge.pekko.feed.FinalRows;
+import dev.converge.pekko.feed.MergedRows;
+import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /** The feed of one replica: its final rows, and the outcomes of their events. Thread-safe. */
 @SuppressWarnings("deprecation") // the wiring is deprecated for applications only
@@ -33,6 +37,12 @@ final class ReplicaFeed implements FeedSource {
   private final EntityMaintenance care;
   private final FinalRows rows;
   private final Executor blocking;
+
+  /** Serves the readers that began with first states, whose cursors have a bounded size. */
+  private final MergedRows counted = new MergedRows(FeedScope.SINGLE);
+
+  /** Used only by {@link #counted}, which guards it. */
+  private final EventIndex index;
 
   /** Guarded by this. */
   private CompletableFuture<Void> moved = new CompletableFuture<>();
@@ -48,6 +58,7 @@ final class ReplicaFeed implements FeedSource {
     this.hosting = hosting;
     this.outcomes = new Outcomes(hosting);
     this.rows = new FinalRows(parts.log(), parts.rows());
+    this.index = EventIndex.of(parts.log(), parts.rows());
     this.blocking = hosting.blocking();
     parts.replicas().onFrontier(() -> wake(blocking));
   }
@@ -83,7 +94,10 @@ final class ReplicaFeed implements FeedSource {
     Frontier frontier = frontier();
     return CompletableFuture.supplyAsync(
         () -> {
-          FinalRows.Page page = rows.page(from, frontier.finalTime(), frontier.floor(), limit);
+          FinalRows.Page page =
+              MergedRows.hasIssued(from)
+                  ? counted.page(view(frontier), from, limit)
+                  : rows.page(from, frontier.finalTime(), frontier.floor(), limit);
           requireConfirmed();
           return new Batch(page, id -> this);
         },
@@ -100,6 +114,29 @@ final class ReplicaFeed implements FeedSource {
           return end;
         },
         blocking);
+  }
+
+  @Override
+  public CompletionStage<FeedCursor> countedEnd() {
+    MergedRows.View view = view(frontier());
+    return CompletableFuture.supplyAsync(
+        () -> {
+          FeedCursor end = counted.end(view);
+          requireConfirmed();
+          return end;
+        },
+        blocking);
+  }
+
+  /** A replica compacts only final events, so its own final time always counts as current. */
+  private MergedRows.View view(Frontier frontier) {
+    return new MergedRows.View(
+        List.of(index), frontier.finalTime(), true, !frontier.floor().isEmpty());
+  }
+
+  @Override
+  public <T> CompletionStage<T> withReplicas(Function<List<ReplicaFeed>, CompletionStage<T>> task) {
+    return task.apply(List.of(this));
   }
 
   /**
@@ -137,15 +174,34 @@ final class ReplicaFeed implements FeedSource {
   }
 
   /** Folds an entity of a hosted type, and returns the outcomes of these events. */
-  CompletionStage<Lookup> lookUp(String type, String key, List<Dot> events) {
+  CompletionStage<Lookup> lookUp(String type, String key, List<Dot> events, boolean needsStates) {
     EntityType<?, ?, ?> hosted = Objects.requireNonNull(types.get(type));
-    return outcomes
-        .of(hosted, key, events)
+    return known(hosted, key, events, needsStates)
         .<Lookup>thenApply(
-            found -> {
+            known -> {
               requireConfirmed();
-              return new Known(found);
+              return known;
             });
+  }
+
+  private <C, E, S> CompletionStage<Known> known(
+      EntityType<C, E, S> type, String key, List<Dot> events, boolean needsStates) {
+    if (needsStates) {
+      return outcomes
+          .withStates(type, key, events)
+          .thenApply(result -> new Known(result.found(), result.states()));
+    }
+    return outcomes.of(type, key, events).thenApply(found -> new Known(found, Map.of()));
+  }
+
+  /** Lists the keys in the journal; those of persistent actors are among them. Blocks. */
+  List<String> keys(String prefix, String after, int limit) {
+    return parts.rows().keys(prefix, after, limit);
+  }
+
+  /** See {@link FinalStates#at}. Blocks. */
+  FinalStates.Result stateAt(String key, HybridTimestamp time) {
+    return new FinalStates(hosting).at(types.get(Keys.typeOf(key)), key, time);
   }
 
   boolean isErased(String key) {

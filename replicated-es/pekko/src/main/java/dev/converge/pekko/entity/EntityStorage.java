@@ -155,6 +155,20 @@ final class EntityStorage<S, E> {
     return fold == null ? null : fold.finish();
   }
 
+  /**
+   * Folds a prefix of the total order from the newest checkpoint within it. If there is none and
+   * the entity is compacted, the result has more events.
+   *
+   * @param all the entity's checkpoints, newest first
+   */
+  EntityMemory<S, E> loadUpTo(VersionVector upTo, List<StoredCheckpoint> all) {
+    return new FoldSearch<>(this, all, List.of(), List.of())
+        .find(
+            place -> upTo.covers(place.dots()),
+            attempt(Load.complete(List.of(), FoldLimits.DEFAULT), upTo))
+        .finish();
+  }
+
   private FoldSearch.Attempt<S, E> attempt(Load load, @Nullable VersionVector upTo) {
     return new FoldSearch.Attempt<>() {
       @Override

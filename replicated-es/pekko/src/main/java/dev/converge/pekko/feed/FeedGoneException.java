@@ -1,8 +1,8 @@
 package dev.converge.pekko.feed;
 
 /**
- * Thrown when compaction has removed events after the cursor from this node's journal. Read from
- * the start again, or use another node.
+ * Thrown when compaction has removed events after the cursor from this node's journal. Use another
+ * node, or begin again with the entities' first states.
  */
 public final class FeedGoneException extends RuntimeException {
   private static final long serialVersionUID = 1L;

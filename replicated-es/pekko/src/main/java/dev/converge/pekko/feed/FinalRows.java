@@ -172,8 +172,8 @@ public final class FinalRows {
 
   static FeedGoneException compacted() {
     return new FeedGoneException(
-        "compaction has removed events after this cursor (converge.entities.retention); read"
-            + " from 'start' again, and load the entities' states");
+        "compaction has removed events after this cursor (converge.entities.retention); rebuild"
+            + " the read model from 'states'");
   }
 
   private final class Source implements LogSource {

@@ -32,6 +32,14 @@ record MergedCursor(FeedPlace last, HybridTimestamp accepted, long count) {
         cursor.whole().get(COUNT) - 1);
   }
 
+  /**
+   * Returns whether a cursor has a count in place of log positions. A node that ignores counts adds
+   * positions, and the count is then outdated.
+   */
+  static boolean hasCount(FeedCursor cursor) {
+    return cursor.whole().get(COUNT) > 0 && AcceptedHoles.removedFrom(cursor.whole()).isEmpty();
+  }
+
   /** Returns the position after all events of this time, whatever their origin. */
   static FeedPlace endOf(HybridTimestamp time) {
     return new FeedPlace(time, NO_ORIGIN, Long.MAX_VALUE);

@@ -40,6 +40,11 @@ public final class MergedRows {
     this.pageBytes = pageBytes;
   }
 
+  /** Returns whether a cursor comes from this class, and not from {@link FinalRows}. */
+  public static boolean hasIssued(FeedCursor cursor) {
+    return MergedCursor.hasCount(cursor);
+  }
+
   /**
    * Returns the next events after a cursor.
    *
@@ -134,7 +139,7 @@ public final class MergedRows {
     if (count < cursor.count()) {
       throw new FeedGoneException(
           "this cursor follows events that the cluster does not have, as after a restore from a"
-              + " backup; read from 'start' again, and load the entities' states");
+              + " backup; rebuild the read model from 'states'");
     }
   }
 
